@@ -52,6 +52,7 @@ type planForecast struct {
 
 type forecastRow struct {
 	Subscription, Target, State, Reason string
+	Note                                string
 	At                                  time.Time
 	Old                                 amount `json:"old_bill"`
 	New                                 amount `json:"new_bill"`
@@ -117,6 +118,10 @@ func retirePlan(t *turn) string {
 		t.try(forecasts+"/"+f.ID+"/overrule", object{"subscription": id, "stay": true}, nil)
 	}
 	t.post(forecasts+"/"+f.ID+"/overrule", object{"subscription": s.id, "target": p.id()}, nil)
+	if t.err != nil && strings.Contains(t.err.Error(), "the credit limit does not cover") {
+		t.err = nil
+		return "try to retire the plan"
+	}
 	row, at := t.forecastRows(f.ID)[s.id], s.fees[0].due()
 	t.same("the time of the move", instantOf(row.At), at)
 	m := t.wave(f.ID, 0)
@@ -124,7 +129,7 @@ func retirePlan(t *turn) string {
 	t.forecast(forecasts+"/"+f.ID, terms)
 	var outlook struct{ Scheduled []struct{ Order string } }
 	if t.get("/v1/customers/"+t.id+"/service-changes", &outlook); len(outlook.Scheduled) == 0 {
-		t.same(fmt.Sprint("the limit is why it stays ", m.Notes), strings.Contains(fmt.Sprint(m.Notes), "credit limit"), true)
+		t.same(fmt.Sprint("the moves of a wave with the notes ", m.Notes), len(outlook.Scheduled), 1)
 		return "try to retire the plan"
 	}
 	s.waiting = &waitingChange{order: outlook.Scheduled[0].Order, plan: p, at: at - 15, imposed: true,

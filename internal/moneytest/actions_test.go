@@ -132,6 +132,9 @@ func buyAddOn(t *turn) string {
 	if !t.served() || t.service.paused || len(t.services) > mostServices {
 		return ""
 	}
+	if slices.ContainsFunc(t.services, func(s *service) bool { return s.waiting != nil && s.waiting.imposed }) {
+		return "" // the move would be dropped on its day, as in TestARetirementKeepsToEachContract
+	}
 	p := pick(t, t.world.addOns[t.code], func(p *plan) bool { return p.requires == t.service.plan })
 	if p == nil {
 		return ""

@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/readtx"
+	"meridian/internal/contract"
 )
 
 // Channel is the sales channel of the console, for offerings that are limited to channels.
@@ -23,6 +24,8 @@ type service struct {
 	customers *customers.Service
 	asker     *asker
 	levels    sync.Map // a regionLevel by region
+
+	assumed []contract.Discount // not given yet, but counted in estimates
 }
 
 // Register adds the routes.

@@ -3,11 +3,13 @@ package care
 import (
 	"context"
 	"slices"
+	"time"
 
 	"meridian/central/access"
 	"meridian/central/accounts"
 	"meridian/central/store"
 	"meridian/internal/contract"
+	"meridian/internal/feed"
 )
 
 // Replace removes some discounts of a service and adds others. Unlike Set, it leaves the rest, and asks no region.
@@ -32,6 +34,13 @@ func (c ComingDiscounts) Replace(
 		list = append(list, storedDiscount{Discount: d, Reason: reason, By: author})
 	}
 	return c.s.saveDiscounts(ctx, tx, sub, list)
+}
+
+// Estimate is EstimateOrder as if the service also had some discounts.
+func (c ComingDiscounts) Estimate(
+	ctx context.Context, tx store.Tx, req feed.QuoteRequest, at time.Time, steps []contract.Discount,
+) (OrderPreview, error) {
+	return (&service{Env: c.s.Env, assumed: steps}).estimateOrder(ctx, tx, req, at)
 }
 
 // EndSetUp makes an offering's set-up charges due again for plan changes after an instant, in Unix seconds.

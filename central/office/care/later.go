@@ -94,7 +94,12 @@ func (s *service) checkAhead(at time.Time) error {
 func EstimateOrder(
 	ctx context.Context, tx store.Tx, env *feature.Env, req feed.QuoteRequest, at time.Time,
 ) (out OrderPreview, err error) {
-	s := &service{Env: env}
+	return (&service{Env: env}).estimateOrder(ctx, tx, req, at)
+}
+
+func (s *service) estimateOrder(
+	ctx context.Context, tx store.Tx, req feed.QuoteRequest, at time.Time,
+) (out OrderPreview, err error) {
 	asked := orderPreviewRequest{Subscription: req.Subscription, Action: string(req.Action), Offering: req.Offering, At: at}
 	if req.Promotion, err = s.promotionOfChange(ctx, tx, &asked); err != nil {
 		return out, err

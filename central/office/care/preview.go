@@ -240,6 +240,7 @@ func (s *service) orderFacts(ctx context.Context, tx store.Tx, req feed.QuoteReq
 	if err != nil {
 		return f, err
 	}
+	line.Discounts = append(line.Discounts, s.assumed...)
 	order, currency := timeline.Order{At: at, Action: req.Action}, line.Held().Currency
 	if req.Action == feed.ActionChange {
 		order.Offering, order.Promotion = req.Offering, req.Promotion

@@ -28,7 +28,7 @@ func followed() []events.Kind {
 		invoices.EventIssued, observe.PaymentReceived, observe.OrderExecuted, events.ServiceSuspended,
 		events.ServiceResumed, events.PauseStarted, events.PauseEnded,
 		"collection.step", "collection.restored", "balance.low", "balance.short", "usage.threshold", "price.changed",
-		"plan.retiring", "plan.kept", "account.overdue", "balance.used_up",
+		"plan.retiring", "plan.altered", "plan.kept", "account.overdue", "balance.used_up",
 	}
 }
 
@@ -153,6 +153,9 @@ func (s *Service) compose(f *facts, t *topic, template NotificationTemplate, c *
 		template = withNothingToPay(template)
 	}
 	now, values := s.env.Now(), f.values(template.Language)
+	if values["effects"] != "" {
+		template = withEffects(template)
+	}
 	r := row{Key: f.ID, Channel: c.name, Topic: t.name, Priority: t.priority, Subject: fill(template.Subject, values), Body: fill(template.Text, values),
 		CreatedAt: f.At, DueAt: now, ExpiresAt: f.At.Add(t.life)}
 	if c.name == SMS {
@@ -188,6 +191,7 @@ func (f *facts) values(language string) map[string]string {
 				amount(d["discount"])).Replace(phrase(language, name))
 		}
 	}
+	v["effects"] = planEffects(ctx, language, d)
 	if f.Kind == "balance.low" {
 		v["balance"] = v["amount"] // as the region saw it
 	}

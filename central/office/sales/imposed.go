@@ -45,7 +45,7 @@ func (f *Flows) Move(ctx context.Context, tx store.Tx, in moves.Request) (out mo
 	if err != nil {
 		return out, err
 	}
-	o.move, o.Replaces, o.Date = &in.Move, sub.Offering, in.Date
+	o.move, o.Replaces, o.Date, o.trial = &in.Move, sub.Offering, in.Date, in.Trial
 	if in.Date != "" {
 		if err := s.setTiming(ctx, tx, o, &sub); err != nil {
 			return out, err
@@ -57,7 +57,7 @@ func (f *Flows) Move(ctx context.Context, tx store.Tx, in moves.Request) (out mo
 	if err := s.sell(ctx, tx, o, OfferRequest{Offering: in.Target}); err != nil {
 		return out, err
 	}
-	subject := moves.Subject{Subscription: sub, Customer: o.Customer, Sold: o.Promotion, Quote: in.Quote}
+	subject := moves.Subject{Subscription: sub, Customer: o.Customer, Sold: o.Promotion, Quote: in.Quote, Trial: in.Trial}
 	if out, err = s.planner.Check(ctx, tx, &subject, o.move); err != nil {
 		return out, err
 	}
@@ -71,11 +71,23 @@ func (f *Flows) Move(ctx context.Context, tx store.Tx, in moves.Request) (out mo
 			return out, err
 		}
 	}
+	if in.Trial {
+		return out, nil
+	}
 	o.move.Rise, out.Taper = out.Rise, o.move.Taper
+	o.move.AddOnsStay = len(out.Effects.AddOns) == 0
+	o.move.Told = !o.move.Notice && len(out.Effects.Data()) > 0
 	if err := s.placeMove(ctx, tx, o, &out); err != nil {
 		return out, err
 	}
 	out.LeaveBefore, err = s.waiveForRise(ctx, tx, o, cmp.Or(out.Order, out.Command), &out)
+	if err != nil {
+		return out, err
+	}
+	if o.move.Told {
+		err = s.Events.Emit(ctx, tx, events.Event{Kind: moves.EventAltered, Customer: o.Customer, Account: o.Account,
+			Subscription: o.Subscription, Data: out.NoticeData(o.Offering)})
+	}
 	return out, err
 }
 
@@ -134,7 +146,7 @@ func sendTime(planned *moves.Result) time.Time {
 	return planned.At.UTC()
 }
 
-// waiveForRise lets a customer whose bill rises leave without the exit fees of the service and of its add-ons.
+// waiveForRise lets a customer whose bill rises or speed falls leave without the exit fees of the service and of its add-ons.
 func (s *service) waiveForRise(ctx context.Context, tx store.Tx, o *record, order string, planned *moves.Result) (time.Time, error) {
 	if !planned.Frees {
 		return time.Time{}, nil
@@ -210,6 +222,11 @@ func (s *service) sendMove(ctx context.Context, tx store.Tx, o *record, due time
 	}
 	if planned.Renewal { // afterwards the old plan's next period is paid
 		o.expires = planned.At.Unix()
+	}
+	if o.move.KeepsAddOns() {
+		if err := s.sendAddOnsFirst(ctx, tx, o, due); err != nil {
+			return err
+		}
 	}
 	return s.send(ctx, tx, o)
 }

@@ -91,7 +91,8 @@ func (s *service) withdrawEffects(ctx context.Context, tx store.Tx, o *record) e
 	if err != nil {
 		return err
 	}
-	if !hasNotice(o.move) || o.replaced || sub.Terminated || sub.Offering != o.Replaces {
+	told := hasNotice(o.move) || o.move.Told
+	if !told || o.replaced || sub.Terminated || sub.Offering != o.Replaces {
 		return nil
 	}
 	return s.Events.Emit(ctx, tx, events.Event{Kind: moves.EventKept, Customer: o.Customer, Account: o.Account,

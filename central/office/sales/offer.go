@@ -85,6 +85,9 @@ func (s *service) sell(ctx context.Context, tx store.Tx, o *record, in OfferRequ
 		return err
 	}
 	o.Offering, o.PromoCode = in.Offering, in.PromoCode
+	if o.trial {
+		return nil
+	}
 	sold, err := s.Core.Accounts.ReservePromotionTx(ctx, tx, accounts.Sale{
 		ID: o.ID, Offering: &offering, Code: in.PromoCode, Customer: o.Customer, Account: o.Account, Subscription: o.Subscription, Home: o.Region,
 	})

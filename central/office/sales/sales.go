@@ -160,6 +160,7 @@ type record struct {
 	expires   int64 // of a command that must come before a renewal
 
 	move      *moves.Move // of a plan change that the provider has decided
+	trial     bool        // the move is only checked, so it reserves nothing
 	overtakes bool        // the service already waits for another such change, which gives way
 	replaced  bool        // this one is cancelled because it gives way
 

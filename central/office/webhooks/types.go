@@ -25,7 +25,7 @@ func Types() []string {
 		"note.added",
 		"order.executed", "order.placed", "order.refused",
 		"payment.received", "payment.reversed",
-		"plan.kept", "plan.retiring", "price.changed",
+		"plan.altered", "plan.kept", "plan.retiring", "price.changed",
 		"sales_order.activated", "sales_order.cancelled", "sales_order.created", "sales_order.provisioned", "sales_order.sent_back",
 		"service.pause_ended", "service.paused", "service.resumed", "service.suspended",
 		"subscription.address_changed", "subscription.created", "subscription.password_reset",

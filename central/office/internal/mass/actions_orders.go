@@ -70,7 +70,11 @@ func amountOf(cost *care.OrderPreview) (money.Amount, error) {
 	return total + again, err
 }
 
-const addOnsEnd = "add-ons end with it"
+// Notes on a plan change, which do not skip its row.
+const (
+	SpeedFalls   = "the new plan is slower"
+	DiscountEnds = "a personal discount ends"
+)
 
 func (w *worker) estimatePlan(ctx context.Context, tx store.Tx, r *row) error {
 	from, err := bundles.InForce(ctx, tx, w.Env, r.Offering)
@@ -85,8 +89,6 @@ func (w *worker) estimatePlan(ctx context.Context, tx store.Tx, r *row) error {
 		return refuse("the service already has this plan")
 	case from.Currency != to.Currency:
 		return refuse("the account has another currency")
-	case from.Service != to.Service || len(from.Requires) > 0 && len(to.Requires) == 0:
-		return refuse("it is another kind of service")
 	}
 	made, err := w.movePlan(ctx, tx, r)
 	if err != nil {
@@ -102,7 +104,19 @@ func (w *worker) estimatePlan(ctx context.Context, tx store.Tx, r *row) error {
 	if r.Amount, err = amountOf(&made.Cost); err != nil {
 		return err
 	}
-	return w.checkCost(r, &made.Cost)
+	if len(made.Effects.AddOns) == 0 { // the cost also lists those that move first
+		made.Cost.AddOns = nil
+	}
+	if err := w.checkCost(r, &made.Cost); err != nil {
+		return err
+	}
+	switch {
+	case made.Effects.Slower():
+		r.Note = cmp.Or(r.Note, SpeedFalls)
+	case made.Effects.Discount:
+		r.Note = cmp.Or(r.Note, DiscountEnds)
+	}
+	return nil
 }
 
 // checkCost warns of a plan change that would stop the service or its add-ons.
@@ -113,7 +127,7 @@ func (w *worker) checkCost(r *row, cost *care.OrderPreview) error {
 	case cost.LimitNeeded != "":
 		return w.warn(r, "the credit limit does not cover the new plan")
 	case len(cost.AddOns) > 0:
-		return w.warn(r, addOnsEnd)
+		return w.warn(r, moves.AddOnsEnd)
 	}
 	return nil
 }
@@ -132,7 +146,7 @@ func (w *worker) impose(ctx context.Context, tx store.Tx, r *row, in moves.Reque
 	if err := w.changeable(ctx, tx, r); err != nil {
 		return moves.Result{}, err
 	}
-	in.Quote = w.State == Previewing
+	in.Quote, in.Trial = w.State == Previewing, w.trial
 	made, err := w.Flows.Move(ctx, tx, in)
 	r.EffectiveAt = made.ScheduledAt
 	if !in.Quote {
@@ -144,8 +158,14 @@ func (w *worker) impose(ctx context.Context, tx store.Tx, r *row, in moves.Reque
 }
 
 func (w *worker) changePlan(ctx context.Context, tx store.Tx, r *row) error {
-	if _, err := w.movePlan(ctx, tx, r); err != nil {
+	made, err := w.movePlan(ctx, tx, r)
+	if err != nil {
 		return err
+	}
+	if len(made.Effects.AddOns) > 0 {
+		if err := w.warn(r, moves.AddOnsEnd); err != nil {
+			return err
+		}
 	}
 	return w.checkTerm(ctx, tx, r)
 }
@@ -167,7 +187,7 @@ func (w *worker) estimateEnd(ctx context.Context, tx store.Tx, r *row) (err erro
 		return err
 	}
 	if len(cost.AddOns) > 0 {
-		r.Note = cmp.Or(r.Note, addOnsEnd)
+		r.Note = cmp.Or(r.Note, moves.AddOnsEnd)
 	}
 	if !w.Terms.CausedBy.Rules().ExitFee {
 		return nil
@@ -235,9 +255,11 @@ func (w *worker) idle(ctx context.Context, tx store.Tx, r *row, actions ...feed.
 }
 
 func (w *worker) changeable(ctx context.Context, tx store.Tx, r *row) error {
-	service := api.Ref{Field: "subscription", Kind: api.SubscriptionRef, ID: r.Subscription}
-	if err := w.API.CheckScope(ctx, tx, w.user, service); err != nil {
-		return err
+	if !w.trial {
+		service := api.Ref{Field: "subscription", Kind: api.SubscriptionRef, ID: r.Subscription}
+		if err := w.API.CheckScope(ctx, tx, w.user, service); err != nil {
+			return err
+		}
 	}
 	if err := w.unchanged(ctx, tx, r); err != nil {
 		return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strconv"
 	"time"
 
 	"meridian/central/access"
@@ -34,6 +35,9 @@ type Move struct {
 	InTerm    bool                `json:"in_term,omitempty"`  // a minimum term does not prevent it
 	Versions  map[string]uint32   `json:"versions,omitempty"` // the newest of both plans
 	Discounts []contract.Discount `json:"discounts,omitempty"`
+	AddOns    map[string]string   `json:"add_ons,omitempty"`  // the new plans of its add-ons, which move first
+	FairUse   int64               `json:"fair_use,omitempty"` // the lower speed that its usage will cause, in bit/s
+	Renews    string              `json:"renews,omitempty"`   // the first renewal, if that is on another day of the month
 }
 
 func waveAction() *Action {
@@ -48,6 +52,35 @@ type Waves struct{ s *service }
 func (x Waves) Add(ctx context.Context, tx store.Tx, call *api.Call, forecast, name, day string) (MassChange, error) {
 	c := x.s.newChange(call.User, MassTerms{Action: RetirePlan, When: day, Reason: name, Forecast: forecast})
 	return x.s.begin(ctx, tx, call, &c)
+}
+
+// Trial is a move that a forecast considers.
+type Trial struct {
+	Customer, Subscription, Offering, Target string
+	Move                                     Move
+}
+
+// Try makes the checks of a wave's preview, and writes nothing. It returns why the wave would skip the move, or "".
+func (x Waves) Try(ctx context.Context, tx store.Tx, t *Trial) (string, error) {
+	w := &worker{service: x.s, trial: true}
+	w.State = Previewing
+	r := &row{Customer: t.Customer, Subscription: t.Subscription, Offering: t.Offering, Target: t.Target}
+	err := w.checkMove(ctx, tx, r, &plannedMove{Move: t.Move})
+	if f := refusal(err); f != nil {
+		return f.Message, nil
+	}
+	return "", err
+}
+
+func (w *worker) checkMove(ctx context.Context, tx store.Tx, r *row, m *plannedMove) error {
+	made, err := w.imposeMove(ctx, tx, r, m)
+	if err != nil {
+		return err
+	}
+	if made.Cost.LimitNeeded != "" {
+		return refuse("the credit limit does not cover the new plan")
+	}
+	return nil
 }
 
 // plannedMove is a row of the forecast.
@@ -77,13 +110,8 @@ func (w *worker) estimateMove(ctx context.Context, tx store.Tx, r *row) error {
 	if err != nil {
 		return err
 	}
-	switch made, err := w.imposeMove(ctx, tx, r, &m); {
-	case err != nil:
+	if err := w.checkMove(ctx, tx, r, &m); err != nil {
 		return err
-	case made.Cost.LimitNeeded != "":
-		return refuse("the credit limit does not cover the new plan")
-	case len(made.Cost.AddOns) > 0:
-		return refuse(addOnsEnd)
 	}
 	r.EffectiveAt, r.Amount, r.Monthly = m.Move.At, -m.Discount, m.NewBill-m.OldBill
 	on, err := w.Notify.Enabled(ctx, tx)
@@ -106,14 +134,20 @@ func (w *worker) imposeMove(ctx context.Context, tx store.Tx, r *row, m *planned
 			return moves.Result{}, err
 		}
 	}
-	if err := w.discounts.Set(ctx, tx, r.Subscription, r.Target, "", nil); err != nil {
-		return moves.Result{}, err
+	if !w.trial {
+		if err := w.discounts.Set(ctx, tx, r.Subscription, r.Target, "", nil); err != nil {
+			return moves.Result{}, err
+		}
 	}
-	taper := slices.DeleteFunc(m.Move.Discounts, func(d contract.Discount) bool { return d.SetUp }) // of an older forecast
-	return w.impose(ctx, tx, r, moves.Request{Move: moves.Move{
+	taper := slices.DeleteFunc(slices.Clone(m.Move.Discounts), func(d contract.Discount) bool { return d.SetUp }) // of an older forecast
+	move := moves.Move{
 		Subscription: r.Subscription, Target: r.Target, Reason: w.Terms.Reason, At: m.Move.At, AtRenewal: true,
-		Notice: true, Rise: m.NewBill - m.OldBill, Taper: taper,
-	}})
+		Notice: true, Rise: m.NewBill - m.OldBill, Taper: taper, Throttled: m.Move.FairUse != 0,
+	}
+	if w.State == Previewing { // later the add-ons' moves must be scheduled
+		move.Along = m.Move.AddOns
+	}
+	return w.impose(ctx, tx, r, moves.Request{Move: move})
 }
 
 // announceMove schedules the plan change, and tells the customer.
@@ -127,12 +161,16 @@ func (w *worker) announceMove(ctx context.Context, tx store.Tx, r *row) error {
 		return err
 	}
 	day := func(unix int64) string { return time.Unix(unix, 0).In(made.At.Location()).Format(time.DateOnly) }
-	data := map[string]string{"offering": r.Target, "old": m.OldBill.String(), "from": day(made.At.Unix())}
+	data := made.NoticeData(r.Target)
+	data["old"] = m.OldBill.String()
 	if steps := made.Taper; m.Discount > 0 && len(steps) > 0 {
 		data["discount"], data["discount_until"] = m.Discount.String(), day(steps[len(steps)-1].Until-1)
 	}
-	if !made.LeaveBefore.IsZero() {
-		data["leave_by"] = day(made.LeaveBefore.Unix() - 1)
+	if m.Move.FairUse != 0 {
+		data["fair_use_bps"] = strconv.FormatInt(m.Move.FairUse, 10)
+	}
+	if m.Move.Renews != "" {
+		data["renews"] = m.Move.Renews
 	}
 	return w.Events.Emit(ctx, tx, events.Event{Kind: EventRetiring, Customer: r.Customer, Account: r.Account,
 		Subscription: r.Subscription, Amount: m.NewBill, Currency: money.Currency(r.Currency), Data: data})

@@ -22,6 +22,7 @@ type worker struct {
 	user     access.Principal
 	job      *jobs.Run
 	progress jobs.Progress
+	trial    bool                    // it checks a move for a forecast, and has no job or user
 	refused  map[string]*fault.Error // the rows of the present batch that its next attempt leaves out
 }
 

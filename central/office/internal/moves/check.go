@@ -24,6 +24,9 @@ type Subject struct {
 	Sold     string    // the promotion that comes with the new plan
 	Sending  time.Time // a move up to this instant is sent now, so the present balance must cover it
 	Quote    bool
+	Trial    bool
+
+	assumed []contract.Discount // those that a trial would have given
 }
 
 // Check finds when a move happens, gives its discounts for that time, and refuses a move that breaks a rule. It runs
@@ -37,15 +40,24 @@ func (p *Planner) Check(ctx context.Context, tx store.Tx, x *Subject, m *Move) (
 	if err != nil {
 		return out, err
 	}
-	out.At, out.Renewal = a.at, a.renewal
+	out.At, out.Renewal, out.Effects = a.at, a.renewal, a.Effects()
+	if x.Quote {
+		if err := p.checkFit(ctx, tx, m, a); err != nil {
+			return out, err
+		}
+	}
+	if err := a.checkAddOns(m, out.Effects); err != nil {
+		return out, err
+	}
 	if err := p.checkAnnounced(ctx, tx, x, m, a.Target()); err != nil {
 		return out, err
 	}
 	if out.Rise, out.Frees, err = p.judge(ctx, tx, x, m, a); err != nil {
 		return out, err
 	}
+	out.Frees = out.Frees || m.Throttled || out.Effects.Slower() && m.Undoes == nil
 	setUp := len(a.Target().OneTime)+len(a.joined.OneTime) > 0
-	if err := p.giveDiscounts(ctx, tx, &x.Subscription, m, a.at, setUp); err != nil {
+	if err := p.giveDiscounts(ctx, tx, x, m, a.at, setUp); err != nil {
 		return out, err
 	}
 	later := a.at.After(p.Now()) && a.at.After(x.Sending)
@@ -108,7 +120,7 @@ func (p *Planner) uncovered(ctx context.Context, tx store.Tx, a *Arrival, cost *
 }
 
 func (p *Planner) estimate(ctx context.Context, tx store.Tx, x *Subject, action feed.Action, target string, at time.Time) (care.OrderPreview, error) {
-	return care.EstimateOrder(ctx, tx, p.Env, feed.QuoteRequest{Subscription: x.ID, Action: action, Offering: target}, at)
+	return p.Discounts.Estimate(ctx, tx, feed.QuoteRequest{Subscription: x.ID, Action: action, Offering: target}, at, x.assumed)
 }
 
 // checkAnnounced records the target's prices the first time. Later it refuses higher ones that nobody has announced.

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/accounts"
 	"meridian/central/internal/cause"
 	"meridian/central/office/calendar"
 	"meridian/central/store"
@@ -24,7 +23,7 @@ func Months(at time.Time, n int) []int64 {
 }
 
 // giveDiscounts gives a service the discounts of a move at an instant, in place of those for an earlier instant.
-func (p *Planner) giveDiscounts(ctx context.Context, tx store.Tx, sub *accounts.Subscription, m *Move, at time.Time, setUp bool) error {
+func (p *Planner) giveDiscounts(ctx context.Context, tx store.Tx, x *Subject, m *Move, at time.Time, setUp bool) error {
 	starts := Months(at, len(m.Taper))
 	for i := range m.Taper {
 		m.Taper[i].From, m.Taper[i].Until = starts[i], starts[i+1]
@@ -36,5 +35,9 @@ func (p *Planner) giveDiscounts(ctx context.Context, tx store.Tx, sub *accounts.
 		m.Given = append(m.Given, contract.Discount{Offering: m.Target, SetUp: true, Percent: tariff.Hundred,
 			From: m.AnnouncedAt.Add(-time.Hour).Unix(), Until: at.AddDate(1, 0, 0).Unix()})
 	}
-	return p.Discounts.Replace(ctx, tx, sub, m.Reason, old, m.Given)
+	if x.Trial {
+		x.assumed = m.Given
+		return nil
+	}
+	return p.Discounts.Replace(ctx, tx, &x.Subscription, m.Reason, old, m.Given)
 }

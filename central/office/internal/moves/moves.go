@@ -16,6 +16,9 @@ import (
 // EventKept tells a customer that a move of which they had a notice will not happen.
 const EventKept events.Kind = "plan.kept"
 
+// EventAltered tells a customer of the Effects of a move that has no notice of its own.
+const EventAltered events.Kind = "plan.altered"
+
 // Move is stored with the sales order.
 type Move struct {
 	Subscription string `json:"subscription"`
@@ -37,9 +40,19 @@ type Move struct {
 	Bill        money.Amount `json:"bill_micro"` // that version's fees for a month
 	Rise        money.Amount `json:"rise_micro"` // of the customer's own monthly bill
 
+	Told       bool `json:"told,omitempty"`         // the customer has got EventAltered
+	Throttled  bool `json:"throttled,omitempty"`    // by the forecast, a fair-use limit lowers the speed
+	AddOnsStay bool `json:"add_ons_stay,omitempty"` // it ended no add-on when it was placed
+
+	// Along has the new plans of the add-ons that will move first, by subscription. Only a preview may rely on it.
+	Along map[string]string `json:"-"`
+
 	Taper []contract.Discount `json:"taper,omitempty"` // one step for each month from At on
 	Given []contract.Discount `json:"given,omitempty"` // the discounts that the service has got for the move
 }
+
+// KeepsAddOns reports whether the move must be refused if it would end an add-on.
+func (m *Move) KeepsAddOns() bool { return m.Notice || m.AddOnsStay }
 
 // Undone is an executed move that another one reverses.
 type Undone struct {
@@ -55,6 +68,7 @@ type Request struct {
 	Move
 	Date  string // as in a customer's change; it takes the place of the timing rule
 	Quote bool   // the result is to have the cost
+	Trial bool   // the move is only checked, and nothing is written
 }
 
 // Result is what a move will do.
@@ -62,7 +76,8 @@ type Result struct {
 	At      time.Time // in the plan's zone; it is now for a move that is due
 	Renewal bool      // the old plan would be renewed at At
 	Rise    money.Amount
-	Frees   bool // the bill rises, so the customer may leave without an exit fee
+	Frees   bool // the bill rises or the speed falls, so the customer may leave without an exit fee
+	Effects Effects
 
 	// Set if a quote was asked for.
 	Cost      care.OrderPreview

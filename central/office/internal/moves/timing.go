@@ -2,12 +2,14 @@ package moves
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"meridian/central/office/care"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/timeline"
 	"meridian/central/store"
+	"meridian/internal/addon"
 	"meridian/internal/contract"
 	"meridian/internal/tariff"
 	"meridian/internal/zones"
@@ -52,7 +54,18 @@ type Arrival struct {
 	at       time.Time         // in the plan's zone
 	renewal  bool              // the old plan would be renewed then, so the order comes a little early
 	joined   *contract.Plan
-	replaced bool // it keeps a grandfathered version that is no longer sold at that renewal
+	replaced bool            // it keeps a grandfathered version that is no longer sold at that renewal
+	account  []addon.Service // just before the move
+}
+
+// held returns the version that the service would have without the move.
+func (a *Arrival) held() *tariff.Offering { return a.now.Plan.At(a.at.Unix()).Offering }
+
+// Staying returns a service's contract if it keeps its plan. An add-on then outlasts the move of the plan that it requires.
+func Staying(line *timeline.Line) (contract.Position, error) {
+	p, err := line.Staying().Position()
+	p.Events = slices.DeleteFunc(p.Events, func(e contract.Event) bool { return e.Kind == contract.Ends })
+	return p, err
 }
 
 // Target returns the version that charges the first fee.
@@ -63,7 +76,7 @@ func Arrive(ctx context.Context, tx store.Tx, env *feature.Env, line *timeline.L
 	if err := line.Catalog.Read(ctx, tx, m.Target); err != nil {
 		return nil, err
 	}
-	position, err := line.Staying().Position()
+	position, err := Staying(line)
 	if err != nil {
 		return nil, err
 	}
@@ -79,9 +92,27 @@ func Arrive(ctx context.Context, tx store.Tx, env *feature.Env, line *timeline.L
 		return nil, err
 	}
 	if a.renewal {
-		err = a.joinEarly(ctx, tx, env, m)
+		if err := a.joinEarly(ctx, tx, env, m); err != nil {
+			return nil, err
+		}
 	}
-	return a, err
+	return a, a.findAccount(ctx, tx, m.Along)
+}
+
+// findAccount finds the account's services just before the move, if some add-ons have got other plans by then.
+func (a *Arrival) findAccount(ctx context.Context, tx store.Tx, along map[string]string) error {
+	at := a.at.Unix()
+	if a.renewal {
+		at--
+	}
+	a.account = a.line.Staying().AccountAt(at)
+	for id, target := range along {
+		if err := a.line.Catalog.Read(ctx, tx, target); err != nil {
+			return err
+		}
+		a.account = addon.Replace(a.account, id, tariff.OnSale(a.line.Catalog.Versions(target), at))
+	}
+	return nil
 }
 
 // joinEarly takes the version that is sold just before the renewal. If that one is grandfathered and is replaced at the

@@ -27,7 +27,7 @@ func pricesUsage(o *tariff.Offering) bool {
 }
 
 func (p *Planner) compareUsage(ctx context.Context, tx store.Tx, m *Move, a *Arrival) (out usageBills, _ error) {
-	from, to := a.now.Plan.At(a.at.Unix()).Offering, a.Target()
+	from, to := a.held(), a.Target()
 	if !pricesUsage(from) && !pricesUsage(to) {
 		return out, nil
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/office/internal/moves/speeds"
 	"meridian/internal/loginrule"
 	"meridian/internal/passhash"
 	"meridian/internal/shadow"
@@ -34,8 +35,6 @@ const (
 	MaxAge = 31 * day * time.Second
 	// sameEnd is how far two ends may be apart: a calendar fee moves to the nearest midnight.
 	sameEnd = day / 2
-	// sameSpeed is how many percent two speeds may be apart: a megabit is 1000 or 1024 kilobits.
-	sameSpeed = 5
 )
 
 // Old is one answer of the old system. Times are Unix seconds.
@@ -174,7 +173,7 @@ func (s *Service) differences(old *Old) (list []Difference) {
 	case old.SpeedUnknown: // a person has chosen the offering
 		list = append(list, Difference{Cause: SpeedUnknown, Old: Unknown, New: speed(down, up)})
 	case !exact && (old.DownKbps+old.UpKbps == 0 || s.Offering.Switched()):
-	case !near(old.DownKbps, down) || !near(old.UpKbps, up):
+	case !speeds.Same(old.DownKbps, down) || !speeds.Same(old.UpKbps, up):
 		list = append(list, Difference{Cause: Speed, Old: speed(old.DownKbps, old.UpKbps), New: speed(down, up)})
 	}
 	if was, is := address(old.Address), address(s.Address); was != is && (exact || was != "" && is != "") {
@@ -205,8 +204,6 @@ func (s *Service) endCause(old, end int64) string {
 	}
 	return EndsLater
 }
-
-func near(a, b int64) bool { return max(a-b, b-a) <= max(a, b)/100*sameSpeed }
 
 func speed(down, up int64) string {
 	if down == 0 && up == 0 {

@@ -128,7 +128,7 @@ func (v *forecastView) moveColumns() []web.Column[retire.ForecastSum] {
 		{Title: web.T(r, "Plan"), Cell: func(x row) web.Cell {
 			switch {
 			case x.Reason != "":
-				return web.Text(web.T(r, "Unchanged")).WithNote(reasonText(r, x.Reason))
+				return web.Text(web.T(r, "Unchanged")).WithNote(cmp.Or(noteText(r, x.Note), reasonText(r, x.Reason)))
 			case x.Offering == "":
 				return web.Text(web.T(r, "Total"))
 			}
@@ -137,7 +137,7 @@ func (v *forecastView) moveColumns() []web.Column[retire.ForecastSum] {
 		{Title: web.T(r, "New plan"), Hide: !v.retires(), Cell: func(x row) web.Cell { return v.planCell(x.Target) }},
 		{Title: web.T(r, "Services"), Numeric: true, Cell: func(x row) web.Cell {
 			return web.Link(web.Number(r, x.Services),
-				v.rowsLink("offering", x.Offering, "target", x.Target, "reason", x.Reason))
+				v.rowsLink("offering", x.Offering, "target", x.Target, "reason", x.Reason, "note", x.Note))
 		}},
 		{Title: web.T(r, "Before"), Numeric: true, Cell: func(x row) web.Cell {
 			return web.AmountCell(r, x.OldRevenue, v.Currency)

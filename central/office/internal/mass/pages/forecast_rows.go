@@ -10,6 +10,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/mass"
 	"meridian/central/office/internal/mass/retire"
 	"meridian/internal/web"
 )
@@ -48,6 +49,7 @@ func servicesPage(r *console.Request) error {
 				{Value: "other_invoice", Label: web.T(r, "Not invoiced as forecast")},
 			}},
 			{Name: "target", Type: "hidden"}, {Name: "reason", Type: "hidden"}, {Name: "wave", Type: "hidden"},
+			{Name: "note", Type: "hidden"},
 		},
 	}.Serve(r)
 }
@@ -99,6 +101,12 @@ func (v *forecastView) remarks(x retire.ForecastRow) string {
 	parts := []string{reasonText(v.r, x.Reason), noteText(v.r, x.Note)}
 	if x.Overruled && x.Target != "" {
 		parts = append(parts, reasonText(v.r, retire.Overruled))
+	}
+	if x.Slower {
+		parts = append(parts, noteText(v.r, mass.SpeedFalls))
+	}
+	if x.DiscountEnds {
+		parts = append(parts, noteText(v.r, mass.DiscountEnds))
 	}
 	if x.AtRisk {
 		parts = append(parts, web.T(v.r, "Likely to leave"))

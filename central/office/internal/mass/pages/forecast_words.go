@@ -56,6 +56,8 @@ var reasons = map[string]string{
 	retire.NoUsage:     web.Mark("A month of their usage is not available"),
 	retire.Dearer:      web.Mark("The plans that fit cost too much"),
 	retire.MinimumTerm: web.Mark("A minimum term is running"),
+	retire.Refused:     web.Mark("A wave would skip them"),
+	retire.Leaving:     web.Mark("Their end is scheduled"),
 	retire.Overruled:   web.Mark("Decided by staff"),
 }
 

@@ -21,6 +21,7 @@ type engine struct {
 	ForecastTerms
 	now      time.Time
 	catalog  map[string]offerings.Versioned
+	ordered  []string // see addOnsFirst
 	draft    *tariff.Offering
 	tables   map[string]*rating.Prefixes
 	billing  *billing.Forecaster
@@ -48,6 +49,7 @@ func (s *service) newEngine(ctx context.Context, tx store.Tx, terms ForecastTerm
 			used = append(used, e.catalog[id])
 		}
 	}
+	e.ordered = e.addOnsFirst()
 	if terms.YAML != "" {
 		review, err := s.API.ReviewPublishing(ctx, tx, []byte(terms.YAML))
 		if err != nil {

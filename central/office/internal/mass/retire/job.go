@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/accounts"
 	"meridian/central/internal/corerows"
 	"meridian/central/internal/isolation"
 	"meridian/central/office/db"
@@ -71,7 +70,7 @@ func (r *run) next(ctx context.Context) error {
 	if plan == int64(len(e.Plans)) {
 		return r.commit(ctx, r.finish)
 	}
-	after.Offering = e.Plans[plan]
+	after.Offering = e.ordered[plan]
 	b, err := store.Read(ctx, e.DB, "retire.load", func(ctx context.Context, tx store.Tx) (batch, error) {
 		return r.readBatch(ctx, tx, after)
 	})
@@ -85,8 +84,11 @@ func (r *run) next(ctx context.Context) error {
 		plan++
 	}
 	return r.commit(ctx, func(ctx context.Context, tx store.Tx, p *jobs.Progress) error {
+		if err := store.ByKey(ctx, tx); err != nil {
+			return err
+		}
 		for _, x := range b.subjects {
-			if err := e.save(ctx, tx, &r.PlanForecast, *x); err != nil {
+			if _, err := e.save(ctx, tx, &r.PlanForecast, *x); err != nil {
 				return err
 			}
 		}
@@ -111,7 +113,7 @@ func (r *run) readBatch(ctx context.Context, tx store.Tx, after corerows.Subscri
 		chosen[x.Subscription], busy[x.Subscription] = x.Chosen, x.State == InWave || x.State == Told
 	}
 	free := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return busy[id] })
-	if b.subjects, err = r.engine.load(ctx, tx, free, chosen); err != nil {
+	if b.subjects, err = r.engine.load(ctx, tx, &r.PlanForecast, free, chosen); err != nil {
 		return b, err
 	}
 	if b.count = len(ids); len(b.subjects) < len(free) {
@@ -122,18 +124,11 @@ func (r *run) readBatch(ctx context.Context, tx store.Tx, after corerows.Subscri
 }
 
 // save completes the row of a service that is decided, and stores it.
-func (e *engine) save(ctx context.Context, tx store.Tx, f *PlanForecast, x subject) error {
-	if x.Target != "" && f.Kind == Retirement {
-		sale := accounts.Sale{Offering: e.newest(x.Target), Account: x.Account, Subscription: x.Subscription, Home: x.Region}
-		sold, err := e.Core.Accounts.PromotionTx(ctx, tx, sale)
-		if err != nil {
-			return err
-		}
-		if e.planMove(ctx, &x, sold.Promotion) != nil {
-			x.stays(NotRated)
-		}
+func (e *engine) save(ctx context.Context, tx store.Tx, f *PlanForecast, x subject) (row, error) {
+	if err := e.choose(ctx, tx, &x); err != nil {
+		return row{}, err
 	}
-	return saveRow(ctx, tx, f, &x.row)
+	return x.row, saveRow(ctx, tx, f, &x.row)
 }
 
 // finish drops the rows of services that have left the old plans outside a wave.

@@ -35,9 +35,12 @@ type ForecastRow struct {
 	Target        string `json:"target,omitempty"`
 	State         string `enum:"stays,planned,in_wave,told,moved,not_moved,other_plan,left" json:"state"`
 	Reason        string `doc:"Why it stays. With a target: why the bills are incomplete." json:"reason,omitempty"`
-	Note          string `doc:"From its wave." json:"note,omitempty"`
+	Note          string `doc:"From its wave, or why a wave would refuse it." json:"note,omitempty"`
 	Overruled     bool   `json:"overruled,omitempty"`
 	AtRisk        bool   `doc:"It pays more, and is at a high risk of leaving." json:"at_risk,omitempty"`
+
+	Slower       bool `doc:"Its speed falls." json:"slower,omitempty"`
+	DiscountEnds bool `doc:"It loses a personal discount." json:"discount_ends,omitempty"`
 
 	At        time.Time `doc:"When it changes." json:"at,omitzero"`
 	OldBill   string    `doc:"For an average month." json:"old_bill"`
@@ -55,6 +58,7 @@ type rowsRequest struct {
 	Offering     string `json:"-" query:"offering"`
 	Target       string `json:"-" query:"target"`
 	Reason       string `json:"-" query:"reason"`
+	Note         string `json:"-" query:"note"`
 	Wave         string `doc:"The id of a mass change." json:"-" query:"wave"`
 	Subscription string `json:"-" query:"subscription"`
 	Account      string `doc:"An account's number." json:"-" query:"account_number"`
@@ -80,8 +84,9 @@ func (s *service) listRows(
 	}
 	rows, err := readRows(ctx, tx, onlyConditions[in.Only]+` AND subscription > $2 AND $3::TEXT IN ('', state)
 		AND $4::TEXT IN ('', offering) AND $5::TEXT IN ('', target) AND $6::TEXT IN ('', reason) AND $7::TEXT IN ('', mass_change)
-		AND $8::TEXT IN ('', subscription) AND $9::TEXT IN ('', account) ORDER BY subscription LIMIT $10`,
-		in.ID, in.After, in.State, in.Offering, in.Target, in.Reason, in.Wave, in.Subscription, in.Account, in.Limit+1)
+		AND $8::TEXT IN ('', subscription) AND $9::TEXT IN ('', account) AND $11::TEXT IN ('', note)
+		ORDER BY subscription LIMIT $10`,
+		in.ID, in.After, in.State, in.Offering, in.Target, in.Reason, in.Wave, in.Subscription, in.Account, in.Limit+1, in.Note)
 	if err != nil {
 		return out, err
 	}
@@ -100,6 +105,7 @@ func (r *row) view(names mass.Names) ForecastRow {
 	if r.Target == "" {
 		return out
 	}
+	out.Slower, out.DiscountEnds = r.Move.Slower, r.Move.DiscountEnds
 	if out.At = r.Move.At; r.InvoiceTo != "" {
 		out.InvoiceTo, out.Expected = r.InvoiceTo, r.Expected.String()
 	}

@@ -26,6 +26,7 @@ type ForecastReport struct {
 	Moves   []ForecastSum    `doc:"By old and new plan, and then those who stay by reason." json:"moves,omitempty"`
 	States  map[string]int64 `doc:"Services by state." json:"states,omitempty"`
 	Bands   []int64          `doc:"Services whose bill changes by below -10, -10 to -5, -5 to 0, 0, 0 to 5, 5 to 10, over 10 %." json:"bands,omitempty"`
+	Relaxed []RelaxedRules   `doc:"What dropping rules would do to those who stay." json:"relaxed,omitempty"`
 	Results []WaveResult     `doc:"For each wave that has services." json:"results,omitempty"`
 
 	PlansBefore int      `json:"plans_before"`
@@ -38,6 +39,7 @@ type ForecastSum struct {
 	Offering   string `json:"offering,omitempty"`
 	Target     string `json:"target,omitempty"`
 	Reason     string `doc:"Why they stay." json:"reason,omitempty"`
+	Note       string `doc:"With the reason refused: why a wave would refuse them." json:"note,omitempty"`
 	Services   int64  `json:"services"`
 	PayMore    int64  `json:"pay_more"`
 	AtRisk     int64  `doc:"Of those who pay more, the ones at a high risk of leaving." json:"at_risk"`
@@ -59,9 +61,9 @@ type WaveResult struct {
 	Invoiced   string           `json:"invoiced"`
 }
 
-// group is the rows that have the same first six fields.
+// group is the rows that have the same first seven fields.
 type group struct {
-	Offering, Target, Reason, MassChange, State          string
+	Offering, Target, Reason, Note, MassChange, State    string
 	Band                                                 int
 	Services, AtRisk, Compared, Equal                    int64
 	OldRevenue, NewRevenue, Discount, Expected, Invoiced money.Amount
@@ -79,16 +81,19 @@ func (s *service) report(ctx context.Context, tx store.Tx, _ *api.Call, in byID)
 		}
 		return out, err
 	}
-	groups, err := db.Rows[group](ctx, tx, "sum a forecast", `SELECT offering, target, reason, mass_change, state, band,
+	groups, err := db.Rows[group](ctx, tx, "sum a forecast", `SELECT offering, target, reason, note, mass_change, state, band,
 			count(*) AS services, count(*) FILTER (WHERE risky AND band > 0) AS at_risk, count(invoiced) AS compared,
 			count(*) FILTER (WHERE invoiced = expected) AS equal, sum(old_revenue)::INT8 AS old_revenue,
 			sum(new_revenue)::INT8 AS new_revenue, sum(discount)::INT8 AS discount, coalesce(sum(invoiced), 0)::INT8 AS invoiced,
 			coalesce(sum(expected) FILTER (WHERE invoiced IS NOT NULL), 0)::INT8 AS expected
-		FROM `+rowsWithState+` GROUP BY offering, target, reason, mass_change, state, band`, in.ID)
+		FROM `+rowsWithState+` GROUP BY offering, target, reason, note, mass_change, state, band`, in.ID)
 	if err != nil {
 		return out, err
 	}
 	out.add(groups)
+	if out.Relaxed, err = readRelaxed(ctx, tx, in.ID); err != nil {
+		return out, err
+	}
 	if _, out.Scored, err = s.AtRisk(ctx, tx, nil); err != nil {
 		return out, err
 	}
@@ -103,7 +108,7 @@ func (f *ForecastReport) add(groups []group) {
 	moves, waves := map[ForecastSum][]group{}, map[string][]group{}
 	for _, g := range groups {
 		before[g.Offering], after[cmp.Or(g.Target, g.Offering)] = true, true
-		key := ForecastSum{Reason: g.Reason}
+		key := ForecastSum{Reason: g.Reason, Note: g.Note}
 		if g.Target != "" {
 			key = ForecastSum{Offering: g.Offering, Target: g.Target}
 			f.Bands[Bands+g.Band] += g.Services
@@ -119,7 +124,7 @@ func (f *ForecastReport) add(groups []group) {
 	}
 	slices.SortFunc(f.Moves, func(a, b ForecastSum) int {
 		return cmp.Or(cmp.Compare(a.Reason, b.Reason), cmp.Compare(b.Services, a.Services),
-			cmp.Compare(a.Offering, b.Offering), cmp.Compare(a.Target, b.Target))
+			cmp.Compare(a.Offering, b.Offering), cmp.Compare(a.Target, b.Target), cmp.Compare(a.Note, b.Note))
 	})
 	for _, id := range f.Waves {
 		if waves[id] != nil {

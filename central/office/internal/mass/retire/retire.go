@@ -47,12 +47,14 @@ const (
 	NoUsage     = "no_usage"
 	Dearer      = "dearer"
 	MinimumTerm = "minimum_term"
+	Refused     = "refused" // by a check of the wave, which the note names
+	Leaving     = "leaving"
 	Overruled   = "overruled"
 )
 
 // Reasons lists them in that order.
 func Reasons() []string {
-	return []string{NotSold, AddOns, OtherTerms, Slower, NotRated, NoUsage, Dearer, MinimumTerm, Overruled}
+	return []string{NotSold, AddOns, OtherTerms, Slower, NotRated, NoUsage, Dearer, MinimumTerm, Refused, Leaving, Overruled}
 }
 
 // PlanForecast is a retirement of plans, or a question about a price.

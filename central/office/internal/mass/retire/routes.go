@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"meridian/central/access"
 	"meridian/central/api"
@@ -146,7 +147,7 @@ func (s *service) overrule(ctx context.Context, tx store.Tx, call *api.Call, in 
 	if err != nil {
 		return in, err
 	}
-	list, err := e.load(ctx, tx, []string{in.Subscription}, map[string]string{in.Subscription: chosen})
+	list, err := e.load(ctx, tx, &f, []string{in.Subscription}, map[string]string{in.Subscription: chosen})
 	if err != nil {
 		return in, err
 	}
@@ -154,13 +155,21 @@ func (s *service) overrule(ctx context.Context, tx store.Tx, call *api.Call, in 
 	if x.sub.Terminated || !slices.Contains(e.Plans, x.Offering) {
 		return in, gone
 	}
-	if e.decide(ctx, x); in.Target != "" && x.Target == "" {
-		return in, fault.Bad("target", in.Target, "the plan is not sold to this customer, ends an add-on or cannot be rated",
-			"choose another plan")
+	e.decide(ctx, x)
+	saved, err := e.save(ctx, tx, &f, *x)
+	if err != nil {
+		return in, err
+	}
+	if in.Target != "" && saved.Target == "" {
+		why := cmp.Or(saved.Move.Refusal, "the plan is not sold to this customer, ends an add-on or cannot be rated")
+		return in, fault.Bad("target", in.Target, why, "choose another plan")
 	}
 	call.Object = "plan-forecast/" + f.ID
-	return in, e.save(ctx, tx, &f, *x)
+	return in, e.followAddOn(ctx, tx, &f, x)
 }
+
+// afterAddOns is true of a row that must be placed after those of its add-ons. A mass change goes by due_at.
+const afterAddOns = `((move::JSONB ->> 'add_ons') IS NOT NULL)`
 
 // addWave orders the services by a hash of their account, so that a small wave is a fair sample.
 func (s *service) addWave(
@@ -174,7 +183,7 @@ func (s *service) addWave(
 		return wave, err
 	}
 	ids, err := db.Values[string](ctx, tx, "choose a wave", `SELECT subscription FROM `+rowsWithState+`
-		WHERE state = 'planned' AND run = $2 ORDER BY md5(account), subscription LIMIT $3`,
+		WHERE state = 'planned' AND run = $2 ORDER BY md5(account), `+afterAddOns+`, subscription LIMIT $3`,
 		f.ID, f.Run, cmp.Or(in.Services, mass.MaxRows))
 	if err != nil {
 		return wave, err
@@ -185,11 +194,12 @@ func (s *service) addWave(
 	for part := range slices.Chunk(ids, 10_000) {
 		if _, err := db.Exec(ctx, tx, "fill a wave", `WITH chosen AS (UPDATE plan_forecast_rows SET mass_change = $2::TEXT
 				WHERE forecast = $1 AND subscription = ANY($3::TEXT[])
-				RETURNING subscription, customer, account, region, offering, target)
+				RETURNING subscription, customer, account, region, offering, target, move)
 			INSERT INTO mass_rows (mass_change, unit, line, customer, account, subscription, region, currency, offering,
-				target, state, note)
+				target, state, note, due_at)
 			SELECT $2::TEXT, subscription, 0, customer, account, subscription, region, $4::TEXT, offering, target,
-				'previewing', '' FROM chosen`, f.ID, wave.ID, part, f.Currency); err != nil {
+				'previewing', '', CASE WHEN `+afterAddOns+` THEN $5::TIMESTAMPTZ ELSE $6::TIMESTAMPTZ END FROM chosen`,
+			f.ID, wave.ID, part, f.Currency, f.ForecastAt, time.Time{}); err != nil {
 			return wave, err
 		}
 	}

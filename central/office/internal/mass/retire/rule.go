@@ -8,12 +8,13 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/fault"
 	"meridian/central/office/internal/moves/sample"
+	"meridian/central/office/internal/moves/speeds"
 	"meridian/internal/contract"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
 )
 
-// decide gives a service its target and its bills, or the reason why it stays.
+// decide answers a what-if. In a retirement it prices the candidates of a service, which stays until choose picks one.
 func (e *engine) decide(ctx context.Context, x *subject) {
 	old, err := e.monthly(ctx, x, x.held, &x.position)
 	x.OldBill, x.OldRevenue = old.total, old.revenue
@@ -23,15 +24,15 @@ func (e *engine) decide(ctx context.Context, x *subject) {
 	case x.Chosen == stay:
 		x.stays(Overruled)
 	case x.Chosen != "":
-		e.chooseAmong(ctx, x, old, x.Chosen)
-	case x.inTerm && !e.InTerm:
-		x.stays(MinimumTerm)
+		e.rank(ctx, x, old, x.Chosen)
+	case e.kind() == Retirement && x.line.Unmoved().Leaves():
+		x.stays(Leaving)
 	case old.doubt != "":
 		x.stays(old.doubt)
 	case e.kind() == WhatIf:
 		e.imagine(ctx, x)
 	default:
-		e.chooseAmong(ctx, x, old, e.Targets...)
+		e.rank(ctx, x, old, e.Targets...)
 	}
 }
 
@@ -79,24 +80,32 @@ func (e *engine) imagine(ctx context.Context, x *subject) {
 	}
 }
 
-func (e *engine) chooseAmong(ctx context.Context, x *subject, old bill, targets ...string) {
-	var best bill
-	var target string
+// candidate is a target that a service can get, if the rules that it breaks are relaxed.
+type candidate struct {
+	bill
+	target       string
+	breaks       rules
+	slower       bool
+	fairUse      int64 // see mass.Move
+	discountEnds bool
+}
+
+// rank finds a service's candidates, and the reason why it stays if it gets none of them.
+func (e *engine) rank(ctx context.Context, x *subject, old bill, targets ...string) {
 	furthest := 0
 	for _, id := range targets {
-		b, obstacle := e.consider(ctx, x, old, id)
-		if obstacle != "" {
-			furthest = max(furthest, slices.Index(Reasons(), obstacle))
-		} else if target == "" || e.compare(old, b, best) < 0 {
-			target, best = id, b
+		c, obstacle := e.consider(ctx, x, old, id)
+		if obstacle == "" {
+			x.candidates = append(x.candidates, c)
+			obstacle = cmp.Or(c.breaks.reasons()...)
 		}
+		if c.breaks.includes(keepTerm) {
+			obstacle = MinimumTerm
+		}
+		furthest = max(furthest, slices.Index(Reasons(), obstacle))
 	}
-	if target == "" {
-		x.stays(Reasons()[furthest])
-		return
-	}
-	best.doubt = cmp.Or(best.doubt, old.doubt)
-	x.takes(target, best)
+	slices.SortStableFunc(x.candidates, func(a, b candidate) int { return e.compare(old, a.bill, b.bill) })
+	x.stays(Reasons()[furthest])
 }
 
 // compare is negative if the rule prefers the first bill. In a tie, the lower one wins, and then the faster plan.
@@ -109,48 +118,63 @@ func (e *engine) compare(old, a, b bill) int {
 	return cmp.Or(cmp.Compare(distance(a), distance(b)), order)
 }
 
-// consider prices a target, or says what is in its way. A choice of staff need only be possible.
-func (e *engine) consider(ctx context.Context, x *subject, old bill, id string) (b bill, obstacle string) {
-	if !slices.Contains(e.Targets, id) {
-		return b, NotSold
+// consider prices a target, or names an obstacle that no setting removes. A choice of staff need only be possible.
+func (e *engine) consider(ctx context.Context, x *subject, old bill, id string) (c candidate, obstacle string) {
+	arrival, ruled := x.arrivals[id], x.Chosen == ""
+	if arrival == nil {
+		return c, NotSold
 	}
-	o, ruled := x.targets[id], x.Chosen == ""
+	o, effects := arrival.Target(), arrival.Effects()
 	switch {
-	case !e.sells(x, o):
-		return b, NotSold
-	case len(x.addOns.Ending(o, x.Subscription)) > 0:
-		return b, AddOns
+	case !arrival.SameKind() || !e.sells(x, o):
+		return c, NotSold
+	case len(effects.AddOns) > 0:
+		return c, AddOns
 	case ruled && !sameTerms(x.held, o):
-		return b, OtherTerms
-	case ruled && !e.AllowSlower && slower(&x.held.Profile, &o.Profile):
-		return b, Slower
+		return c, OtherTerms
 	}
-	switch b, err := e.monthly(ctx, x, o, nil); {
-	case err != nil:
-		return b, NotRated
+	b, err := e.monthly(ctx, x, o, nil)
+	if err != nil {
+		return c, NotRated
+	}
+	b.doubt = cmp.Or(b.doubt, old.doubt)
+	c = candidate{bill: b, target: id, discountEnds: effects.Discount}
+	throttled := b.lowest < min(old.lowest, sample.Speed(o.Profile.DownBps))
+	if throttled && !speeds.Same(old.lowest, b.lowest) {
+		c.fairUse = b.lowest
+	}
+	c.slower = effects.Slower() || c.fairUse != 0
+	switch {
 	case !ruled:
-		return b, ""
+		return c, ""
+	case throttled && b.lowest == 0: // the service would stop
+		return c, Slower
 	case b.doubt != "":
-		return b, b.doubt
-	case b.lowest < old.lowest && (!e.AllowSlower || b.lowest == 0):
-		return b, Slower
-	case e.MaxRise != "" && b.total > plusPercent(old.total, e.MaxRise, 1):
-		return b, Dearer
-	default:
-		return b, ""
+		return c, b.doubt
 	}
+	c.breaks = e.broken(x, old, c)
+	return c, ""
 }
 
-// sells applies the rules of sale.
+// broken returns the rules of the terms that a candidate breaks.
+func (e *engine) broken(x *subject, old bill, c candidate) (set rules) {
+	if c.slower && !e.AllowSlower {
+		set |= keepSpeed
+	}
+	if e.MaxRise != "" && c.total > plusPercent(old.total, e.MaxRise, 1) {
+		set |= limitRise
+	}
+	if x.inTerm && !e.InTerm {
+		set |= keepTerm
+	}
+	return set
+}
+
+// sells applies the rules of sale for the day of the move, so that only possible targets are priced.
 func (e *engine) sells(x *subject, o *tariff.Offering) bool {
 	var faults fault.Collector
 	accounts.Eligible(&faults, "offering", e.newest(o.ID), x.buyer, x.Move.At.Unix())
-	sameKind := o.Service == x.held.Service && (len(o.Requires) > 0) == (len(x.held.Requires) > 0)
-	return faults.Err() == nil && sameKind && (x.postpaid || !x.billing.Net(o.ID))
-}
-
-func slower(old, next *tariff.Profile) bool {
-	return sample.Speed(next.DownBps) < sample.Speed(old.DownBps) || sample.Speed(next.UpBps) < sample.Speed(old.UpBps)
+	return faults.Err() == nil && (x.postpaid || !x.billing.Net(o.ID))
 }
 
 // sameTerms reports whether a plan has all services and sessions of the old one, and asks for no longer payment.

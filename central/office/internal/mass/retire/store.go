@@ -52,7 +52,7 @@ type row struct {
 	Discount                                 money.Amount
 	Band                                     int
 	Risky                                    bool
-	Move                                     mass.Move
+	Move                                     storedMove
 	InvoiceFrom, InvoiceTo                   string // the first and last day of the first whole billing cycle
 	Expected                                 money.Amount
 
@@ -61,11 +61,23 @@ type row struct {
 	MassChange, State, Note string
 }
 
+// storedMove is the column move. A wave reads only its own part.
+type storedMove struct {
+	mass.Move
+	Slower       bool `json:"slower,omitempty"`
+	DiscountEnds bool `json:"discount_ends,omitempty"`
+
+	// Of a service that stays.
+	Refusal string   `json:"refusal,omitempty"`
+	Options []option `json:"options,omitempty"`
+}
+
 const rowColumns = `subscription, customer, account, region, offering, target, reason, chosen, old_bill, new_bill,
 	old_revenue, new_revenue, discount, band, risky, invoice_from, invoice_to, expected`
 
 // rowsWithState is the rows of the forecast $1, with what their waves have made of them.
-const rowsWithState = `(SELECT ` + rowColumns + `, run, move, invoiced, f.mass_change, coalesce(m.note, '') AS note,
+const rowsWithState = `(SELECT ` + rowColumns + `, run, move, invoiced, f.mass_change,
+	coalesce(CASE WHEN f.reason = 'refused' THEN f.move::JSONB ->> 'refusal' ELSE m.note END, '') AS note,
 	coalesce(m.sales_order, '') <> '' AS told, CASE
 		WHEN f.target = '' THEN 'stays'
 		WHEN f.outcome <> '' THEN f.outcome

@@ -12,7 +12,6 @@ import (
 	"meridian/central/office/billing"
 	"meridian/central/office/care"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/addons"
 	"meridian/central/office/internal/mass"
 	"meridian/central/office/internal/moves"
 	"meridian/central/office/internal/moves/sample"
@@ -21,6 +20,7 @@ import (
 	"meridian/central/office/sales"
 	"meridian/central/store"
 	"meridian/internal/contract"
+	"meridian/internal/money"
 	"meridian/internal/tariff"
 	"meridian/internal/zones"
 )
@@ -32,17 +32,21 @@ type subject struct {
 	position contract.Position // a second before the change
 	held     *tariff.Offering  // the version that it would have at the change
 	buyer    *accounts.Buyer
-	addOns   addons.Account
 	billing  *billing.Forecaster
 	postpaid bool
 	inTerm   bool
+	exitFee  money.Amount // at the change
 	usage    sample.Usage
 	line     *timeline.Line
-	targets  map[string]*tariff.Offering // the version that it would get of each new plan
+	arrivals map[string]*moves.Arrival // on each new plan
+
+	candidates []candidate // the best first
 }
 
 // load reads services. chosen has the choices of staff. It stops early when it holds a lot of usage.
-func (e *engine) load(ctx context.Context, tx store.Tx, ids []string, chosen map[string]string) (list []*subject, _ error) {
+func (e *engine) load(
+	ctx context.Context, tx store.Tx, f *PlanForecast, ids []string, chosen map[string]string,
+) (list []*subject, _ error) {
 	if err := store.ByKey(ctx, tx); err != nil {
 		return nil, err
 	}
@@ -65,7 +69,7 @@ func (e *engine) load(ctx context.Context, tx store.Tx, ids []string, chosen map
 		if x.line == nil {
 			return nil, fault.Missing("subscription", id, "the subscription", "check the subscription id")
 		}
-		if err := e.findChange(x); err != nil {
+		if err := e.findChange(ctx, tx, f, x); err != nil {
 			return nil, fmt.Errorf("service %s: %w", id, err)
 		}
 		for _, step := range []func(context.Context, store.Tx, *subject) error{e.findTargets, e.loadBuyer, e.loadSample} {
@@ -87,9 +91,10 @@ func (e *engine) load(ctx context.Context, tx store.Tx, ids []string, chosen map
 }
 
 // findChange finds when a service changes: at its first renewal from the terms' day on, or else early on that day.
-func (e *engine) findChange(x *subject) error {
+// It waits for the moves of its add-ons.
+func (e *engine) findChange(ctx context.Context, tx store.Tx, f *PlanForecast, x *subject) error {
 	x.Account, x.Region, x.Offering = x.sub.Account, x.sub.Home, x.sub.Offering
-	p, err := x.line.Staying().Position()
+	p, err := moves.Staying(x.line)
 	if err != nil {
 		return err
 	}
@@ -98,6 +103,13 @@ func (e *engine) findChange(x *subject) error {
 		return err
 	}
 	day, _ := time.ParseInLocation(time.DateOnly, e.Day, zone) // checkTerms has read it
+	addOns, last, err := e.movingAddOns(ctx, tx, f, x)
+	if err != nil {
+		return err
+	}
+	if last.After(day) {
+		day = last.In(zone)
+	}
 	at, running, err := moves.Renewal(p, day)
 	if err != nil {
 		return err
@@ -105,7 +117,8 @@ func (e *engine) findChange(x *subject) error {
 	if !running {
 		at = day.Add(30 * time.Minute)
 	}
-	x.Move = mass.Move{At: at, TellBy: sample.Midnight(at).AddDate(0, 0, 1-e.NoticeDays), InTerm: e.InTerm || x.Chosen != ""}
+	x.Move.Move = mass.Move{At: at, TellBy: sample.Midnight(at).AddDate(0, 0, 1-e.NoticeDays),
+		AddOns: addOns, InTerm: e.InTerm || x.Chosen != ""}
 	if x.position, _, err = p.Forward(at.Unix() - 1); err != nil {
 		return err
 	}
@@ -115,13 +128,14 @@ func (e *engine) findChange(x *subject) error {
 
 // findTargets asks the rules of a move which version of each new plan the service would get.
 func (e *engine) findTargets(ctx context.Context, tx store.Tx, x *subject) error {
-	x.targets = map[string]*tariff.Offering{}
+	x.arrivals = map[string]*moves.Arrival{}
 	for _, id := range e.Targets {
-		arrival, err := moves.Arrive(ctx, tx, e.Env, x.line, &moves.Move{Target: id, At: x.Move.At, AtRenewal: true})
+		move := moves.Move{Target: id, At: x.Move.At, AtRenewal: true, Along: x.Move.AddOns}
+		arrival, err := moves.Arrive(ctx, tx, e.Env, x.line, &move)
 		if err != nil {
 			return err
 		}
-		x.targets[id] = arrival.Target()
+		x.arrivals[id] = arrival
 	}
 	return nil
 }
@@ -155,11 +169,11 @@ func (e *engine) loadBuyer(ctx context.Context, tx store.Tx, x *subject) error {
 	if x.billing, err = e.billing.For(ctx, tx, x.Account); err != nil || e.kind() == WhatIf {
 		return err
 	}
-	if x.addOns, err = addons.Read(ctx, tx, e.Env, x.Account); err != nil {
-		return err
-	}
 	terms, err := sales.Terms(ctx, tx, x.Customer, x.Subscription, x.Move.At)
-	x.inTerm = len(terms) > 0
+	if len(terms) > 0 {
+		x.inTerm = true
+		x.exitFee, _ = money.Parse(terms[0].ExitFee) // absent without a fee
+	}
 	return err
 }
 

@@ -90,14 +90,16 @@ func TestMassPlanChangeAndItsOpposite(t *testing.T) {
 		"filter": "region=north&offering=home"})
 	const running, poor = "busy skipped the service already has a running order; ",
 		"; poor skipped the balance does not cover the new plan"
-	w.Want("anna ready; "+running+"moved ready"+poor, w.rows(m))
+	const slower = " the new plan is slower" // 50 instead of 100 Mbit/s
+	w.Want("anna ready"+slower+"; "+running+"moved ready"+slower+poor, w.rows(m))
 	w.Want("2 -40.00 0", m.Customers, m.Totals[0].Monthly,
 		w.Number(`SELECT count(*) FROM orders WHERE action = 'change_offering'`))
 
 	w.Subscriber("Late", "late", "north", "90")
 	w.Post("/v1/orders", body{"subscription": moved.Subscription, "action": "change_offering", "offering": "metered"}, nil)
 	w.answer()
-	w.Want("anna sent; "+running+"moved failed the plan has changed since the preview"+poor, w.rows(w.run(m, massPlaced)))
+	w.Want("anna sent"+slower+"; "+running+"moved failed the plan has changed since the preview"+poor,
+		w.rows(w.run(m, massPlaced)))
 	w.answer()
 	awaitMass(t, w.Client, m.ID, massDone)
 	w.Refused(http.StatusConflict, http.MethodPost, mass.Route+"/"+m.ID+"/start", body{})

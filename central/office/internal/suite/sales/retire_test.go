@@ -99,7 +99,8 @@ func TestAWaveKeepsToItsNoticeAndItsPrices(t *testing.T) {
 	var outlook sales.Outlook
 	w.Get("/v1/customers/anna/service-changes", &outlook)
 	w.Want("near true", outlook.Scheduled[0].Offering, outlook.Scheduled[0].StaffOnly)
-	w.Want("anna skipped the service already has a running order", w.rows(w.wave(forecastPlans(t, w.Client, terms))))
+	held := forecastPlans(t, w.Client, terms).Moves[0]
+	w.Want("refused the service already has a running order", held.Reason, held.Note)
 }
 
 func TestPlanChangesOfACrowdedHourGoAhead(t *testing.T) {

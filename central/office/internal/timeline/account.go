@@ -1,0 +1,48 @@
+package timeline
+
+import (
+	"slices"
+
+	"meridian/internal/addon"
+)
+
+// AccountAt returns the services that the account will have at an instant, with their plans.
+func (s *Schedule) AccountAt(at int64) (services []addon.Service) {
+	for _, m := range s.moments() {
+		if m.at <= max(at, s.now+1) { // an order that is due is expected in the next second
+			services = m.services
+		}
+	}
+	return services
+}
+
+// Unmoved returns the schedule as if the operator had scheduled no plan change for any service of the account.
+func (s *Schedule) Unmoved() (out *Schedule) {
+	account := make([]*Schedule, len(s.account))
+	for i, other := range s.account {
+		x := *other
+		x.orders = slices.DeleteFunc(slices.Clone(x.orders), func(o Order) bool { return o.Imposed })
+		x.account, account[i] = account, &x
+		if x.ID == s.ID {
+			out = &x
+		}
+	}
+	return out
+}
+
+// Leaves reports whether the service is scheduled to end, by its own order or with a plan that it requires.
+func (s *Schedule) Leaves() bool {
+	tenures := s.Tenures()
+	return tenures[len(tenures)-1].Until != 0
+}
+
+// WaitsForPlan reports whether an add-on is suspended with its plan at an instant, or is scheduled to be later.
+func (s *Schedule) WaitsForPlan(from int64) bool {
+	_, pauses := s.Ahead()
+	for _, p := range pauses[len(s.pauses):] {
+		if p.Until == 0 || p.Until > from {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,79 @@
+package sales
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/office/db"
+	"meridian/central/office/internal/addons"
+	"meridian/central/office/internal/bundles"
+	"meridian/central/office/internal/moves"
+	"meridian/central/orders"
+	"meridian/central/store"
+	"meridian/internal/feed"
+)
+
+// sendAddOnsFirst lets a move follow the orders of the add-ons that still require its old plan. Otherwise the region
+// would end those add-ons.
+func (s *service) sendAddOnsFirst(ctx context.Context, tx store.Tx, o *record, due time.Time) error {
+	account, err := addons.Read(ctx, tx, s.Env, o.Account)
+	if err != nil {
+		return err
+	}
+	target, err := bundles.InForce(ctx, tx, s.Env, o.Offering)
+	if err != nil {
+		return err
+	}
+	if due.Before(s.Now()) {
+		due = s.Now()
+	}
+	ending := account.Ending(target, o.Subscription)
+	for i := range ending {
+		id := ending[i].ID
+		if id == o.Subscription || !slices.ContainsFunc(account.Offering(id).Requires, account.Offering(o.Subscription).Is) {
+			continue // it depends on another add-on
+		}
+		if err := s.sendDueOf(ctx, tx, id, due); err != nil {
+			return err
+		}
+		open, err := s.DB.Orders(tx).OpenOf(ctx, []string{id})
+		if err != nil {
+			return err
+		}
+		first := slices.IndexFunc(open, func(x orders.Order) bool {
+			return x.Action == feed.ActionChange || x.Action == feed.ActionTerminate
+		})
+		if first < 0 {
+			return conflict(moves.AddOnsEnd, "preview the change again")
+		}
+		if at := open[first].NotBefore; at != 0 {
+			o.notBefore = max(o.notBefore, at+1)
+		}
+	}
+	return nil
+}
+
+// sendDueOf sends the orders of a service that are scheduled up to an instant.
+func (s *service) sendDueOf(ctx context.Context, tx store.Tx, subscription string, due time.Time) error {
+	ids, err := db.Values[string](ctx, tx, "find the due orders of a service", `SELECT o.id
+		FROM sales_holds AS h JOIN sales_orders AS o ON o.id = h.sales_order
+		WHERE h.kind IN ('subscription', 'imposed') AND h.value = $1 AND o.scheduled_at <= $2`, subscription, due)
+	if err != nil {
+		return err
+	}
+	for _, id := range ids {
+		o, err := s.load(ctx, tx, access.Principal{}, id)
+		if err != nil {
+			return err
+		}
+		if err := s.sendDue(ctx, tx, o); err != nil {
+			return err
+		}
+		if err := s.save(ctx, tx, o); err != nil {
+			return err
+		}
+	}
+	return nil
+}
