@@ -68,6 +68,13 @@ func (s *Service) PrepareMigrationTx(ctx context.Context, tx store.Tx, m Migrati
 	if err := b.load(ctx, rows); err != nil {
 		return nil, nil, err
 	}
+	for _, row := range rows { // the old system has sold these add-ons already
+		if o, err := b.offering(ctx, row.Offering); err != nil {
+			return nil, nil, err
+		} else if o != nil {
+			o.Requires = nil
+		}
+	}
 	var all []Refusal
 	for i := range m.Accounts {
 		refused, err := b.checkMigrated(ctx, &m, i)
@@ -129,6 +136,7 @@ func (b *batch) acceptMigrated(m *Migration, in *MigratedAccount) error {
 			return err
 		}
 		sub.CutOver, sub.PaidUntil, sub.Barred = b.now/1_000_000, request.PaidUntil, request.Barred
+		sub.FirstDay = request.FirstDay
 		if err := b.subscribe(a, sub); err != nil {
 			return err
 		}

@@ -36,6 +36,7 @@ func (c *ctl) branch() *cobra.Command {
 		c.branchList("changes", "List the old system's open changes to accounts that have moved", "source kind message value until remedy", "only"),
 		c.branchList("bars", "List the bars that stand for a pause or an end", "source subscription message value remedy", "only"),
 		c.branchList("accounts", "Compare each account of a run with the old system", "source number class old new note", "class"),
+		c.branchList("bills", "List each account's next three bills beside its last old one", "source number last next cause", "cause"),
 		c.branchList("problems", "List the rows that a run could not carry over", "severity row account message remedy", "severity"))
 	return cmd
 }

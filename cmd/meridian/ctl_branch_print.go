@@ -36,6 +36,8 @@ func branchVerdict(run branches.Run) string {
 		return strings.ReplaceAll(run.State, "_", " ")
 	case run.Result.Passed && run.Result.Counts[branches.AccessCount] > 0:
 		return "reconciled, with access differences"
+	case run.Result.Passed && run.Result.OtherBills > 0:
+		return "reconciled, with different bills"
 	case run.Result.Passed:
 		return words[0]
 	default:
@@ -87,6 +89,9 @@ func (c *ctl) printBranchRun(cmd *cobra.Command, b branchclient.Client, run bran
 	fmt.Fprintf(&out, "%s %d: %s\n%s\n", run.Kind, run.Number, branchVerdict(run), branchCounts(result.Counts))
 	if len(result.Groups) > 0 {
 		fmt.Fprintf(&out, "groups: %s\n", branchCounts(result.Groups))
+	}
+	if len(result.Bills) > 0 {
+		fmt.Fprintf(&out, "next bills: %s\n", branchCounts(result.Bills))
 	}
 	head, row := "\n\tOLD\tNEW\tOLD %[1]s\tNEW %[1]s\n", "%[1]s\t%[2]d\t%[3]d\t%[4]s\t%[5]s\n"
 	switch run.Kind {

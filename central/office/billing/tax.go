@@ -211,12 +211,10 @@ func (s *Service) setNetPrices(ctx context.Context, tx store.Tx, c *api.Call, in
 			return out, fault.New(fault.Conflict, "offering", in.Offering,
 				"prepaid accounts have this offering, and net prices are for postpaid accounts only",
 				"publish a separate offering with net prices")
-		case len(rules.Net) >= maxTaxRules:
-			return out, fault.Bad("offering", in.Offering, "at most "+strconv.Itoa(maxTaxRules)+
-				" offerings can have net prices", "remove offerings that are no longer sold")
 		}
-		rules.Net = append(rules.Net, in.Offering)
-		slices.Sort(rules.Net)
+		if err := rules.addNet(in.Offering); err != nil {
+			return out, err
+		}
 	}
 	c.Object, c.After = "offering/"+in.Offering, in
 	if err := settings.Save(ctx, tx, settingRow(taxSettings), rules); err != nil {

@@ -22,12 +22,16 @@ func (l *loader) batch(ctx context.Context, m mode, fresh, moved []unit, next in
 		if err != nil {
 			return err
 		}
+		var compared []line
 		var found map[string]*tally
 		switch good := slices.DeleteFunc(slices.Clone(units), func(u unit) bool { return u.blocked() }); {
 		case m == rehearsal:
 			units = slices.DeleteFunc(units, func(u unit) bool { return !u.blocked() })
 		case m == dryRun:
 			found = planned(good, records)
+			if compared, err = l.compareBills(ctx, r, units); err != nil {
+				return err
+			}
 		case len(good) > 0:
 			if err := l.write(ctx, tx, good, records); err != nil {
 				return err
@@ -53,7 +57,7 @@ func (l *loader) batch(ctx context.Context, m mode, fresh, moved []unit, next in
 		if m != rehearsal {
 			r.nextAccount = int64(next)
 		}
-		return l.insertLines(ctx, tx, r, append(lines, more...))
+		return l.insertLines(ctx, tx, r, slices.Concat(lines, compared, more))
 	})
 	l.done.Store(l.run.Result.loaded() + l.run.Result.Counts[Blocked])
 	return err
@@ -113,16 +117,22 @@ type link struct {
 	Alias  bool   `json:"alias,omitempty"` // its login is Branch.uniqueLogin of the old one
 }
 
+// renamed reports whether the subscription's old login becomes an alias of another.
+func (s *oldSubscription) renamed(login string) bool { return s.Login != "" && s.Login != login }
+
 func (u *unit) links() []link {
 	out := make([]link, len(u.subscriptions))
 	for i, sub := range u.target.Subscriptions {
-		out[i] = link{Source: u.subscriptions[i].ID, ID: sub.ID, Alias: sub.Login != u.subscriptions[i].Login}
+		out[i] = link{Source: u.subscriptions[i].ID, ID: sub.ID, Alias: u.subscriptions[i].renamed(sub.Login)}
 	}
 	return out
 }
 
 func (l *loader) write(ctx context.Context, tx store.Tx, units []unit, records *imports.Records) error {
 	if err := l.Core.Imports.WriteMigrationTx(ctx, tx, records); err != nil {
+		return err
+	}
+	if err := writeProfiles(ctx, tx, units); err != nil {
 		return err
 	}
 	if err := l.customers.AddPersonal(ctx, tx, db.Column(units, func(u unit) customers.Person {
@@ -174,7 +184,7 @@ func targets(units []unit) []string {
 
 // identify lets a subscriber log in as before: by the old login, only from the bound device, and with the old reply.
 func (l *loader) identify(ctx context.Context, tx store.Tx, old *oldSubscription, sub *accounts.NewSubscription) (err error) {
-	if sub.Login != old.Login {
+	if old.renamed(sub.Login) {
 		err = loginrules.SetAlias(ctx, l.Env, tx, l.branch.Region, old.Login, sub.ID)
 	}
 	if old.MAC != "" && err == nil {

@@ -10,6 +10,7 @@ import (
 
 	"meridian/central/office/jobs"
 	"meridian/internal/branch/acquisition"
+	"meridian/internal/branch/pack"
 	"meridian/internal/money"
 )
 
@@ -187,6 +188,9 @@ type Result struct {
 	Passed bool             `doc:"A dry run is clean, a wave is reconciled, a parallel run is a go, or a check has no critical finding." json:"passed"`
 	Notes  []string         `doc:"Such as the reasons for a no-go." json:"notes,omitempty"`
 
+	Bills      map[string]int64 `doc:"Of a dry run: accounts by how their next bills compare with their last one." json:"bills,omitempty"`
+	OtherBills int64            `doc:"How many of them the old system would have billed otherwise." json:"other_bills,omitempty"`
+
 	NoMoney    bool                  `doc:"Of a map: the source keeps no money, so a wave needs no parallel run." json:"no_money,omitempty"`
 	Statements []acquisition.Figures `doc:"Of a statement: that of a package, then that of the live branch." json:"statements,omitempty"`
 }
@@ -218,6 +222,15 @@ type Plan struct {
 	Attributes    string `doc:"The reply attributes that a grandfathered offering gets, one on each line." json:"attributes,omitempty"`
 	Subscriptions int64  `doc:"That are not closed." json:"subscriptions"`
 	Offering      string `doc:"Absent until the plan is mapped." json:"offering,omitempty"`
+
+	Service  string `doc:"The kind of service, unless it is internet." json:"service,omitempty"`
+	AddOnOf  string `doc:"Of an add-on: the keys of the plans that it is held with, separated by spaces." json:"add_on_of,omitempty"`
+	TaxRate  string `doc:"Per cent. Absent for the default tax." json:"tax_rate,omitempty"`
+	NetPrice bool   `doc:"The prices are without tax." json:"net_price,omitempty"`
+	Prepaid  bool   `doc:"A prepaid account has this net price, so a grandfathered offering includes the tax." json:"prepaid,omitempty"`
+	Arrears  bool   `doc:"The fee is due at the end of its period." json:"in_arrears,omitempty"`
+
+	terms pack.Plan // while its package is read
 }
 
 // MapRequest is the request of POST /v1/branches/{id}/plans.

@@ -24,7 +24,7 @@ const pauseBecameBar = "the paused subscription becomes a blocked one, which pay
 
 // RegisterWithFollowUp is Register with what follows a cut-over: letters, and the mass changes of moved accounts.
 func RegisterWithFollowUp(env *feature.Env, base *customers.Service, bills *billing.Service, messages *notify.Service, waves mass.Waves) {
-	s := &service{Env: env, customers: base}
+	s := &service{Env: env, customers: base, billing: bills}
 	s.letters = &letter.Sender{Env: env, Customers: base, Notify: messages, Billing: bills}
 	s.register()
 	lists := followUp{s.changes(), s}

@@ -2,6 +2,7 @@ package branches
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"meridian/central/fault"
@@ -50,9 +51,15 @@ func (w *worker) parallel(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	tax, err := store.Read(ctx, w.DB, "branches.taxes", func(ctx context.Context, tx store.Tx) (*taxes, error) {
+		return w.readTaxes(ctx, tx, w.branch.Region)
+	})
+	if err != nil {
+		return err
+	}
 	sum, err := parallel.Run(ctx, w.pack, from, until, func(sub pack.Subscription) *tariff.Offering {
 		if p := plans.of(&sub); p != nil {
-			return offerings[p.Key]
+			return tax.asCharged(offerings[p.Key], sub, &p.terms, from)
 		}
 		return nil
 	}, func(l parallel.Line) error {
@@ -73,4 +80,22 @@ func (w *worker) parallel(ctx context.Context) error {
 	reasons, err := sum.NoGo(limits.MaxUnexplainedAccounts, limits.MaxUnexplainedMoney)
 	result.Passed, result.Notes = len(reasons) == 0, append(reasons, sum.Notes...)
 	return err
+}
+
+// asCharged returns an offering with the fees that one subscriber pays for it from an instant: less their discount,
+// and with tax. Its id differs for each set of fees.
+func (t *taxes) asCharged(o *tariff.Offering, sub pack.Subscription, old *pack.Plan, at time.Time) *tariff.Offering {
+	if o == nil || !t.net(o) && sub.DiscountPercent == "" && sub.DiscountAmount == 0 {
+		return o
+	}
+	own := *o
+	own.Recurring = slices.Clone(o.Recurring)
+	t.convertDiscount(&sub, old, o)
+	for i := range own.Recurring {
+		fee := &own.Recurring[i]
+		fee.Price = t.gross(o, discounted(sub, fee.Price, at, o.Currency))
+		sub.DiscountAmount = 0 // it comes off one fee
+	}
+	own.ID = "own-" + digest(o.ID, own.Recurring)
+	return &own
 }

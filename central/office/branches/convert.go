@@ -12,6 +12,7 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/buckets"
 	"meridian/central/imports"
+	"meridian/central/office/billing"
 	"meridian/central/office/branches/internal/parity"
 	"meridian/central/office/customers"
 	"meridian/internal/branch/pack"
@@ -43,6 +44,7 @@ type unit struct {
 
 	// What it becomes. target.Subscriptions has the order of subscriptions.
 	target   imports.MigratedAccount
+	profile  billing.KeptProfile
 	personal customers.Personal
 	fields   []imports.FieldValues
 }
@@ -110,7 +112,8 @@ func (l *loader) convert(u *unit) {
 	}
 	u.target.Credit = l.credit(u)
 	u.limitOpenInvoices()
-	u.target.Due = dueDates(-u.Balance, u.entries, l.Now(), l.pack.Location())
+	u.profile = l.keepProfile(u)
+	u.target.Due = dueDates(-u.Balance, u.entries, u.termDays(), l.Now(), l.pack.Location())
 }
 
 func (l *loader) convertCustomer(u *unit) {
@@ -160,7 +163,8 @@ func (l *loader) convertSubscription(u *unit, i int) (out imports.MigratedSubscr
 		u.note(Warning, sub.Origin, "mac is not a MAC address, so the login is not bound to one", "")
 	}
 	offline := out.Barred || statusOf(&sub.Subscription) == statusPaused
-	if sub.Password == "" && out.PasswordType != passhash.Any && (offline || loginrule.ParseMAC(sub.Login) != "") {
+	lacksPassword := sub.Login != "" && sub.Password == "" && out.PasswordType != passhash.Any
+	if lacksPassword && (offline || loginrule.ParseMAC(sub.Login) != "") {
 		out.Password, out.PasswordType = rand.Text(), ""
 		u.note(Warning, sub.Origin, "the subscription has no password, and gets a random one", "set one, or let the NAS identify it by a login rule")
 	}
@@ -175,6 +179,9 @@ func (l *loader) convertSubscription(u *unit, i int) (out imports.MigratedSubscr
 		u.note(Error, sub.Origin, "the offering of plan "+sub.Key+" is not in force", "have its proposal approved, or wait until it starts")
 	default:
 		out.Offering, out.PaidUntil = o.ID, l.paidUntil(u, sub)
+		l.keepKind(u, sub, &out, o)
+		l.keepBasis(u, sub, o)
+		l.keepPeriods(u, sub, &out, o)
 		l.schedule(u, sub, &out, o)
 	}
 	return out
@@ -185,7 +192,11 @@ func (l *loader) paidUntil(u *unit, sub *oldSubscription) int64 {
 	until := sub.PaidUntil
 	for i := 0; sub.PaidUntil.IsZero() && i < len(u.entries); i++ {
 		if e := &u.entries[i]; e.Side == charge && e.Kind == "fee" && e.Amount > 0 && cmp.Or(e.Subscription, sub.ID) == sub.ID {
-			until = later(until, periodEnd(e.At.In(l.pack.Location()), sub.Period))
+			end := e.At
+			if !sub.Terms.Arrears {
+				end = periodEnd(e.At.In(l.pack.Location()), sub.Period)
+			}
+			until = later(until, end)
 		}
 	}
 	until = later(until, sub.FreeUntil)
@@ -233,8 +244,8 @@ func fees(o *tariff.Offering) (sum money.Amount) {
 	return sum
 }
 
-// credit converts an account's credit. In Meridian a lasting limit makes an account postpaid, and none is endless.
-// Credit with an end date becomes a promised payment.
+// credit converts an account's credit. In Meridian a lasting limit makes an account postpaid. One without a limit gets
+// a limit on usage only, which no fee uses while it pays on time. Credit with an end date becomes a promised payment.
 func (l *loader) credit(u *unit) buckets.Credit {
 	extracted := l.pack.Branch.ExtractedAt
 	switch {
@@ -255,8 +266,11 @@ func (l *loader) credit(u *unit) buckets.Credit {
 		return buckets.Credit{Postpaid: true, Limit: int64(u.CreditLimit)}
 	}
 	var due, charged money.Amount
+	metered := false
 	for i := range u.subscriptions {
-		due += 2 * fees(l.offeringOf[u.subscriptions[i].Key])
+		o := l.offeringOf[u.subscriptions[i].Key]
+		due += 2 * fees(o)
+		metered = metered || o != nil && len(o.Usage) > 0
 	}
 	for i := range u.entries {
 		if e := &u.entries[i]; e.Side == charge && e.At.After(extracted.AddDate(0, -2, 0)) {
@@ -264,10 +278,12 @@ func (l *loader) credit(u *unit) buckets.Credit {
 		}
 	}
 	limit := max(-u.Balance, 0) + max(due, charged)
-	u.problems = append(u.problems,
-		problem(Warning, u.Origin, "the account has no credit limit, and gets one of its debt plus two periods' charges",
-			"change it after the wave").worth(limit))
-	return buckets.Credit{Postpaid: true, Limit: int64(limit)}
+	if metered {
+		u.problems = append(u.problems,
+			problem(Warning, u.Origin, "the account has no credit limit, and gets one of its debt plus two periods' charges",
+				"change it after the wave").worth(limit))
+	}
+	return buckets.Credit{Postpaid: true, UsageOnly: true, Limit: int64(limit)}
 }
 
 // limitOpenInvoices leaves open no more than the account's debt, on the newest invoices. So an invoice that a credit

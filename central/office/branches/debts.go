@@ -5,18 +5,17 @@ import (
 	"time"
 
 	"meridian/central/imports"
-	"meridian/central/office/invoices"
 	"meridian/internal/money"
 )
 
 // dueDates divides an account's debt by what its history says, oldest first. Payments are taken to have settled the
 // oldest charges, so the debt is the newest ones:
 //
-//   - An unpaid invoice keeps its due date. Without one, it has the default term from its date.
-//   - Charges after the last invoice were not due yet, and get the default term from now.
+//   - An unpaid invoice keeps its due date. Without one, it has the account's term from its date.
+//   - Charges after the last invoice were not due yet, and get the account's term from now.
 //   - The rest is divided by the months of its charges. Each part has been due since its oldest unpaid charge, and the
 //     oldest part takes what is older than the history. Without charges the rest has no date.
-func dueDates(debt money.Amount, entries []oldEntry, now time.Time, zone *time.Location) (parts []imports.DebtPart) {
+func dueDates(debt money.Amount, entries []oldEntry, termDays int, now time.Time, zone *time.Location) (parts []imports.DebtPart) {
 	if debt <= 0 {
 		return nil
 	}
@@ -27,7 +26,7 @@ func dueDates(debt money.Amount, entries []oldEntry, now time.Time, zone *time.L
 			rest, parts = rest-amount, append(parts, imports.DebtPart{Amount: amount, Due: due.In(zone), Invoice: oneLine(number, maxText)})
 		}
 	}
-	term := func(from time.Time) time.Time { return from.In(zone).AddDate(0, 0, invoices.DefaultTermDays) }
+	term := func(from time.Time) time.Time { return from.In(zone).AddDate(0, 0, termDays) }
 	var unbilled money.Amount
 	var invoiced time.Time
 	for i := range entries {

@@ -19,6 +19,7 @@ const (
 	collisionList = "collisions"
 	findingList   = "findings"
 	accountList   = "accounts"
+	billList      = "bills"
 	problemList   = "problems"
 
 	differenceList = "differences"
@@ -59,7 +60,7 @@ func (r *Run) personalLists() []string {
 }
 
 func (r *Run) lists() []string {
-	return append(r.personalLists(), r.list(planList), r.list(accountList), r.list(problemList))
+	return append(r.personalLists(), r.list(planList), r.list(accountList), r.list(billList), r.list(problemList))
 }
 
 func (s *service) insertLines(ctx context.Context, tx store.Tx, r *Run, all []line) (err error) {

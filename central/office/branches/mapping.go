@@ -46,9 +46,13 @@ func (w *worker) mapPackage(ctx context.Context) error {
 		return err
 	}
 	result, groups, closed := &w.run.Result, map[string]int64{}, map[string]bool{}
+	postpaid, held := map[string]bool{}, holdings{}
 	if err := each(ctx, w.pack, func(a pack.Account, _ *pack.RowError) error {
 		if result.count("accounts", 1); a.Group != "" && (len(groups) < maxGroups || groups[a.Group] > 0) {
 			groups[a.Group]++
+		}
+		if isPostpaid(&a) {
+			postpaid[strings.Clone(a.ID)] = true
 		}
 		if isClosed(&a, w.pack) {
 			closed[strings.Clone(a.ID)] = true
@@ -69,6 +73,9 @@ func (w *worker) mapPackage(ctx context.Context) error {
 		result.count("subscriptions", len(rows))
 		for i := range rows {
 			if p := plans.of(&rows[i]); p != nil {
+				account := strings.Clone(rows[i].Account)
+				held[account] = append(held[account], p)
+				p.Prepaid = p.Prepaid || p.NetPrice && !postpaid[account]
 				if p.Subscriptions++; common[p] == nil {
 					common[p] = &parity.Common{}
 				}
@@ -79,6 +86,7 @@ func (w *worker) mapPackage(ctx context.Context) error {
 	}); err != nil {
 		return err
 	}
+	held.noteAddOns()
 	for _, p := range plans.list {
 		p.Attributes, p.Shaped = common[p].String(), p.SpeedUnknown && common[p].Shaped()
 		if err := w.emit(ctx, line{list: planList, key: p.Key, value: p}); err != nil {

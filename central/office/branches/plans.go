@@ -1,24 +1,18 @@
 package branches
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"meridian/central/api"
 	"meridian/central/fault"
-	"meridian/central/office/branches/parallel"
-	"meridian/central/office/db"
 	"meridian/central/store"
 	"meridian/internal/branch/pack"
-	"meridian/internal/money"
-	"meridian/internal/sheet"
 	"meridian/internal/tariff"
 )
 
@@ -46,7 +40,10 @@ func readPlans(ctx context.Context, p *pack.Package) (*oldPlans, error) {
 			o.problems = append(o.problems, badRow(Warning, row.Origin, bad))
 		} else if repeated {
 			o.problems = append(o.problems, problem(Error, row.Origin, "an earlier plan has the same id", "give each plan its own id"))
+		} else if row.NetPrice && row.TaxRate == "" {
+			o.problems = append(o.problems, problem(Error, row.Origin, "the plan has a net price and no tax rate", "fill in tax_rate"))
 		} else {
+			row.Service = serviceOf(&row)
 			o.byID[row.ID] = row
 			o.of(&pack.Subscription{Plan: row.ID})
 		}
@@ -68,13 +65,19 @@ func (o *oldPlans) of(sub *pack.Subscription) *Plan {
 	}
 	p.Price, p.DownKbps, p.UpKbps = *cmp.Or(sub.Price, &base.Price), cmp.Or(sub.DownKbps, p.DownKbps), cmp.Or(sub.UpKbps, p.UpKbps)
 	p.SpeedUnknown = p.SpeedUnknown && (sub.DownKbps == 0 || sub.UpKbps == 0)
+	p.Arrears = p.Arrears || sub.Arrears
+	base.Arrears = p.Arrears
 	if o.variants[p] == nil {
 		v := &Plan{ID: p.ID, Name: cmp.Or(p.Name, p.ID), Price: p.Price.String(), Period: cmp.Or(p.Period, "1 month"), DownKbps: p.DownKbps, UpKbps: p.UpKbps,
 			IncludedMB: p.IncludedMB, PricePerMB: p.PricePerMB.String(), Sessions: p.Sessions,
-			SpeedUnknown: p.SpeedUnknown, Variant: p != base}
+			SpeedUnknown: p.SpeedUnknown, Variant: p != base, terms: p,
+			Service: p.Service, TaxRate: p.TaxRate, NetPrice: p.NetPrice, Arrears: p.Arrears}
 		parts := []any{sub.Plan, v.Price, v.Period, v.DownKbps, v.UpKbps, v.IncludedMB, v.PricePerMB}
 		if v.Sessions != 0 || v.SpeedUnknown { // other plans keep the keys of earlier releases
 			parts = append(parts, v.Sessions, v.SpeedUnknown)
+		}
+		if p.Service != "" || p.TaxRate != "" || p.AddOn || p.Arrears {
+			parts = append(parts, p.Service, p.TaxRate, p.AddOn, p.NetPrice, p.Arrears)
 		}
 		v.Key = slug(p.ID) + digest(parts...)[:10]
 		o.variants[p], o.list = v, append(o.list, v)
@@ -165,74 +168,4 @@ func (s *service) chosenPlans(ctx context.Context, c *call, keys []string) ([]Pl
 			fmt.Sprintf("name at most %d at a time", maxGrandfathered))
 	}
 	return plans, err
-}
-
-func (p *Plan) draft(prefix string, b *pack.Branch) (tariff.Offering, error) {
-	price, err := money.Parse(p.Price)
-	perMB, errMB := money.Parse(p.PricePerMB)
-	if err = errors.Join(err, errMB); err != nil {
-		return tariff.Offering{}, err
-	}
-	if p.losesSpeed() {
-		return tariff.Offering{}, errors.New("its speed is unknown, and would become unlimited")
-	}
-	o, err := parallel.Draft(prefix+p.Key,
-		pack.Plan{ID: p.ID, Name: p.Name, Price: price, Period: p.Period, DownKbps: p.DownKbps, UpKbps: p.UpKbps,
-			IncludedMB: p.IncludedMB, PricePerMB: perMB}, money.Currency(b.Currency), b.Zone)
-	o.Profile.SessionLimit = int(min(max(p.Sessions, 1), tariff.MaxSessions))
-	return o, err
-}
-
-// grandfather publishes old plans by the catalog's own rules. Free ones go apart, so that their approval delays no other.
-func (s *service) grandfather(ctx context.Context, c *call, in GrandfatherRequest) (out Decided, err error) {
-	if err := c.branch.ready(KindDryRun); err != nil {
-		return out, err
-	}
-	opened, err := s.open(ctx, c.tx, in.Branch, c.branch.Package)
-	if err != nil {
-		return out, err
-	}
-	plans, err := s.chosenPlans(ctx, c, in.Plans)
-	if err != nil {
-		return out, err
-	}
-	prefix, err := offeringPrefix(ctx, c.tx, in.Branch)
-	if err != nil {
-		return out, err
-	}
-	var files [2][][]byte // priced, free
-	for _, p := range plans {
-		o, err := p.draft(prefix, &opened.Branch)
-		if err != nil {
-			return out, fault.Bad("plans", p.Key, fmt.Sprintf("no offering can be drafted from plan %q: %v", p.Name, err), "map this plan to an offering first")
-		}
-		if _, err := s.Core.Catalog.Latest(ctx, c.tx, "offering", o.ID); fault.Is(err, fault.NotFound) {
-			free := min(len(o.Costless()), 1)
-			files[free] = append(files[free], sheet.Write(&o))
-			if err := s.adoptOffering(ctx, c, o.ID, p.Attributes); err != nil {
-				return out, err
-			}
-		} else if err != nil {
-			return out, err
-		}
-		if _, err := s.decide(ctx, c, KindMap, planList, "plans", []string{p.Key}, o.ID); err != nil {
-			return out, err
-		}
-	}
-	for _, documents := range files {
-		if len(documents) == 0 {
-			continue
-		}
-		_, proposal, err := s.API.PublishFile(ctx, c.tx, new(*c.Call), bytes.Join(documents, []byte("\n---\n")), "migration of branch "+in.Branch)
-		if err != nil {
-			return out, err
-		}
-		if proposal != "" {
-			out.Proposals = append(out.Proposals, proposal)
-		}
-	}
-	out.Count = len(plans)
-	c.After = map[string]any{"offerings": db.Column(plans,
-		func(p Plan) string { return prefix + p.Key }), "proposals": out.Proposals}
-	return out, nil
 }

@@ -6,6 +6,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/office/billing"
 	"meridian/central/office/branches/internal/letter"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
@@ -24,7 +25,8 @@ const tag = "Branches"
 type service struct {
 	*feature.Env
 	customers *customers.Service
-	letters   *letter.Sender // nil: waves send none
+	letters   *letter.Sender   // nil: waves send none
+	billing   *billing.Service // nil: dry runs compare no bills
 }
 
 func readOp(path, id, summary string, and ...access.Permission) api.Op {
@@ -82,6 +84,8 @@ func (s *service) register() {
 	api.Post(a, writeOp("/{id}/waivers", "waive-branch-findings", "Waive findings or access differences, or withdraw waivers"), onBranch(s, s.waiveAny))
 
 	api.Post(a, writeOp("/{id}/dry-runs", "dry-run-branch", "Reconcile a load without storing it"), s.starter(KindDryRun))
+	readtx.Get(env, readOp("/{id}/bills", "list-branch-bills",
+		"List each account's next three bills beside its last old one"), onBranch(s, s.listBills))
 	readtx.Get(env, readOp("/{id}/access", "get-branch-access", "Group the latest dry run's access differences by cause"), onBranch(s, s.getAccess))
 	readtx.Get(env, readOp("/{id}/differences", "list-branch-differences",
 		"List the logins that Meridian would answer otherwise"), onBranch(s, s.listDifferences))

@@ -326,6 +326,7 @@ func (w *worker) emit(ctx context.Context, lines ...line) error {
 func (r *Result) clone() Result {
 	out := *r
 	out.Counts, out.Totals, out.Notes = maps.Clone(r.Counts), slices.Clone(r.Totals), slices.Clone(r.Notes)
+	out.Bills = maps.Clone(r.Bills)
 	return out
 }
 

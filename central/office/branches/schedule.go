@@ -33,7 +33,7 @@ const (
 // schedule decides on a subscription's steps. A service that has expired or has not begun is barred, so staff can lift that.
 func (l *loader) schedule(u *unit, sub *oldSubscription, out *imports.MigratedSubscription, o *tariff.Offering) {
 	now := later(l.Now(), l.pack.Branch.ExtractedAt).In(l.pack.Location())
-	prepaidFee := fees(o) > 0 && !u.Postpaid && (!u.CreditUntil.IsZero() || !u.Unlimited && u.CreditLimit == 0)
+	prepaidFee := fees(o) > 0 && !isPostpaid(&u.Account)
 	if sub.Free && prepaidFee && sub.EndsAt.Equal(sub.PaidUntil) {
 		sub.EndsAt = time.Time{} // staff moved this date for each payment, and now the offering's fee does
 	}
@@ -57,6 +57,7 @@ func (l *loader) schedule(u *unit, sub *oldSubscription, out *imports.MigratedSu
 		}
 	case suspended && out.PaidUntil > now.Unix():
 		sub.Steps.Suspend, sub.Steps.SuspendUntil = true, out.PaidUntil
+	case out.FirstDay != 0:
 	case fees(o) > 0 && out.PaidUntil < time.Date(year, month, day+1, 0, 0, 0, 0, l.pack.Location()).Unix():
 		u.note(Warning, sub.Origin,
 			"no paid period runs beyond today, so a fee is due at the cut-over, and a prepaid service stops if it cannot be paid",

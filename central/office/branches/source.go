@@ -37,8 +37,10 @@ type oldEntry struct {
 type oldSubscription struct {
 	pack.Subscription
 	Key, Period        string
-	SpeedUnknown, Free bool // of its terms
-	HadAddress         bool // even if it loses it
+	SpeedUnknown, Free bool         // of its terms
+	Terms              pack.Plan    // with its own price and speed
+	Pays               money.Amount // for a period, with its discount and tax
+	HadAddress         bool         // even if it loses it
 	Steps              steps
 	Attributes         []string // of its own, in Meridian
 }
@@ -229,6 +231,7 @@ func (s *source) readSubscriptions(ctx context.Context, closed []bool, wanted ma
 			return s.report(ctx, sub.Account,
 				problem(Error, sub.Origin, "the subscription's account is not in the package",
 					"add the account, or close the subscription"))
+		case login == "":
 		case taken && !former[login]:
 			err = s.report(ctx, sub.Account, problem(Error, sub.Origin, "an earlier subscription has the same login",
 				"close or rename one of the two, or give the later one of an account a mac of its own"))
@@ -250,6 +253,7 @@ func (s *source) readSubscriptions(ctx context.Context, closed []bool, wanted ma
 		row := oldSubscription{Subscription: sub, HadAddress: fixed}
 		if p != nil {
 			row.Key, row.Period, row.SpeedUnknown, row.Free = p.Key, p.Period, p.SpeedUnknown, p.Price == money.Amount(0).String()
+			row.Terms, row.Pays = p.terms, sub.OldFee(p.terms, time.Time{}, s.pack.Branch.Currency)
 			row.DownKbps, row.UpKbps, row.Sessions = p.DownKbps, p.UpKbps, cmp.Or(sub.Sessions, plans.byID[sub.Plan].Sessions)
 		}
 		onPlan[i] = onPlan[i] || wanted[sub.Plan] || wanted[row.Key]

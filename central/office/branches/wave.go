@@ -153,6 +153,9 @@ type loader struct {
 	undecided  map[string]bool
 	apart      map[string][]*Duplicate // by old customer, the pairs that are different people
 	closedRows map[[2]string]closedRow
+	taxes      *taxes
+	backdates  bool // the region can charge the days before a cut-over
+	forecast   *billForecast
 }
 
 // mode is what a pass over the accounts does.
@@ -187,8 +190,10 @@ func (w *worker) load(ctx context.Context) (err error) {
 	if err := l.join(ctx, cmp.Or(w.run.Request.Wave, &WaveRequest{Rest: true})); err != nil {
 		return err
 	}
-	if err := w.read(ctx, l.readMapping); err != nil {
-		return err
+	for _, read := range []func(context.Context, store.Tx) error{l.readMapping, l.readBillingRules, l.readForecast} {
+		if err := w.read(ctx, read); err != nil {
+			return err
+		}
 	}
 	if err := l.refuseUnread(ctx); err != nil {
 		return err

@@ -29,6 +29,11 @@ func (s Subscription) OldPrice(p Plan, at time.Time, currency string) money.Amou
 	return money.Currency(currency).Round(max(price-discount, 0))
 }
 
+// OldFee is OldPrice with tax.
+func (s Subscription) OldFee(p Plan, at time.Time, currency string) money.Amount {
+	return p.WithTax(s.OldPrice(p, at, currency), currency)
+}
+
 func percentOf(a money.Amount, percent string) money.Amount {
 	rate, _ := money.Parse(cmp.Or(percent, "0"))                                                 // Normal has checked it
 	part, _ := money.MulDiv(int64(max(a, 0)), int64(rate), int64(100*money.Micro), money.HalfUp) // it is at most a

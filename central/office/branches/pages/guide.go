@@ -209,6 +209,8 @@ func (v *view) verdict(run branches.Run) web.Cell {
 		return web.Tag(web.OK, web.T(v, "Go"))
 	case run.Kind == branches.KindParallel:
 		return web.Tag(web.Bad, web.T(v, "No-go"))
+	case run.Result.Passed && run.Result.OtherBills > 0:
+		return web.Tag(web.Warn, web.T(v, "Some bills will differ"))
 	case run.Result.Passed:
 		return web.Tag(web.OK, web.T(v, "Reconciled"))
 	}

@@ -36,10 +36,19 @@ func (v *view) planColumns() []web.Column[branches.Plan] {
 			if p.Variant {
 				c.Note = web.T(v, "With a personal price or speed")
 			}
+			if p.AddOnOf != "" {
+				c.Note = web.Join(v, c.Note, web.T(v, "Add-on"))
+			}
 			return c
 		}},
 		{Title: web.T(v, "Price"), Numeric: true, Cell: func(p branches.Plan) web.Cell {
 			c := v.money(p.Price).WithNote(web.T(v, p.Period))
+			if p.NetPrice {
+				c.Note = web.Join(v, c.Note, web.T(v, "plus {rate}% tax", web.Decimal(v, p.TaxRate)))
+			}
+			if p.Arrears {
+				c.Note = web.Join(v, c.Note, web.T(v, "in arrears"))
+			}
 			if p.PricePerMB != "" && p.PricePerMB != "0.00" {
 				c.Note = web.Join(v, c.Note, web.T(v, "{price} per MB after {count} MB", web.Decimal(v, p.PricePerMB), web.Number(v, p.IncludedMB)))
 			}

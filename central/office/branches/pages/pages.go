@@ -47,6 +47,7 @@ func Register(c *console.Console) {
 	p.Get(one+"/check", read, on((*view).findings))
 	p.Form(one+"/waive", write, on((*view).waive))
 	p.Get(one+"/dry-run", read, on((*view).dryRun))
+	p.Get(one+billsPage, read, on((*view).dryRun))
 	p.Get(one+"/dry-run/problems", read, on((*view).dryRun))
 	p.Get(one+accessPage, read, on((*view).access))
 	p.Form(one+accessPage+"/waive", write, on((*view).waiveAccess))

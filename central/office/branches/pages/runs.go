@@ -91,6 +91,7 @@ func (v *view) runTabs(run branches.Run) templ.Component {
 		{Label: web.T(v, "Problems"), Href: page + "/problems", Count: int(counts["errors"] + counts["warnings"])},
 	}
 	if run.Kind == branches.KindDryRun {
+		tabs = append(tabs, web.NavLink{Label: web.T(v, "Next bills"), Href: v.page + billsPage, Count: int(run.Result.OtherBills)})
 		tabs = append(tabs, web.NavLink{Label: web.T(v, "Access"), Href: v.page + accessPage, Count: int(counts[branches.AccessCount])})
 	}
 	return web.Tabs(web.T(v, "Result"), tabs...)
@@ -100,6 +101,9 @@ func (v *view) runTabs(run branches.Run) templ.Component {
 func (v *view) reconciliation(run branches.Run, top templ.Component) error {
 	if run.State == "" || run.State == branches.Running {
 		return v.pending(run, top)
+	}
+	if strings.HasSuffix(v.HTTP.URL.Path, billsPage) {
+		return v.billList(run, top)
 	}
 	above := web.Group(v.changesNotice(run), result(v, run, v.totals(run)), v.runTabs(run))
 	if strings.HasSuffix(v.HTTP.URL.Path, "/problems") {

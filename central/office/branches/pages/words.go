@@ -15,6 +15,12 @@ func words() map[string]string {
 		"balances": web.Mark("Accounts in credit"), "debts": web.Mark("Accounts in debt"), "credit_notes": web.Mark("Credit notes"), "nas": "NAS",
 		"changes": web.Mark("Changes to moved accounts"), "reversed": web.Mark("Opening balances reversed"), "handed_back": web.Mark("Handed back"),
 
+		"other_price": web.Mark("The new plan has another price"), "other_tax": web.Mark("The new plan has another tax rate"),
+		"other_day": web.Mark("Another billing day"), "stopped": web.Mark("A service is stopped"),
+		"leaving": web.Mark("A service ends"), "discount_ends": web.Mark("A discount ends"),
+		"first_bill": web.Mark("No earlier bill"), "extras": web.Mark("Usage, one-time charges or a new service"),
+		"periods": web.Mark("Fees that are not monthly"),
+
 		"same": web.Mark("Same customer"), "different": web.Mark("Different customers"),
 		"document": web.Mark("Identity document"), "tax_id": web.Mark("Tax number"), "phone": web.Mark("Phone"), "email": web.Mark("E-mail"),
 		"name_address": web.Mark("Name and address"),

@@ -20,7 +20,7 @@ const (
 // billing day. It is not on sale.
 func Draft(id string, plan pack.Plan, currency money.Currency, zone string) (tariff.Offering, error) {
 	o := tariff.Offering{ID: id, Name: cmp.Or(plan.Name, plan.ID, id), Currency: currency, Zone: zone, Grandfathered: true,
-		Service: "internet", Overrun: tariff.Absorbed, Eligibility: tariff.Eligibility{Until: endOfSale},
+		Service: cmp.Or(plan.Service, "internet"), Overrun: tariff.Absorbed, Eligibility: tariff.Eligibility{Until: endOfSale},
 		Profile: tariff.Profile{DownBps: plan.DownKbps * 1000, UpBps: plan.UpKbps * 1000, SessionLimit: 1, InterimSeconds: 300}}
 	if min(plan.DownKbps, plan.UpKbps, plan.IncludedMB) < 0 || max(plan.DownKbps, plan.UpKbps, plan.IncludedMB) > 1<<40 {
 		return o, fmt.Errorf("plan %q has a speed or a volume that is out of range: correct it in the old system", o.Name)
@@ -31,6 +31,9 @@ func Draft(id string, plan pack.Plan, currency money.Currency, zone string) (tar
 	}
 	if plan.Price != 0 || plan.PricePerMB == 0 {
 		o.Recurring = []tariff.Recurring{{Name: "fee", Price: plan.Price, Every: every}}
+		if plan.Arrears {
+			o.Recurring[0].Due = tariff.Arrears
+		}
 	}
 	if plan.PricePerMB != 0 {
 		o.Usage = tariff.PerUnit(tariff.Bytes, plan.PricePerMB, megabyte)

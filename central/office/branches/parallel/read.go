@@ -133,9 +133,8 @@ func (r *run) readSubscriptions(ctx context.Context) (map[string]*subscription, 
 			s.offering = r.mapped[o.ID]
 		}
 		if plan, known := plans[row.Plan]; known {
-			if row.Price != nil {
-				plan.Price = *row.Price
-			}
+			plan.Price = row.OldFee(plan, time.Unix(r.from, 0), r.p.Branch.Currency)
+			plan.Arrears = plan.Arrears || row.Arrears
 			s.plan = r.draft(plan)
 		}
 		if s.closed && s.offering == nil { // its plan need not be mapped

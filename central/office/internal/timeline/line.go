@@ -43,11 +43,12 @@ func (l *Line) recoverContract() error {
 		}
 	}
 	state := plan.Recover(&from)
-	neverServed := state.Activated == 0 && l.CutOver != 0 && from.Paused != 0 && !l.lapsed
+	takenOver := l.CutOver != 0 && l.FirstDay == 0 // with a first day, it begins like a backdated start
+	neverServed := state.Activated == 0 && takenOver && from.Paused != 0 && !l.lapsed
 	if paidUntil := cmp.Or(l.PaidUntil, l.CutOver); neverServed && paidUntil <= l.now {
 		plan.TakeOverPaused(&state, paidUntil, l.now)
 	}
-	if state.Activated == 0 && l.CutOver != 0 { // its only fees were charged by another billing system
+	if state.Activated == 0 && takenOver { // its only fees were charged by another billing system
 		plan.Activate(&state, l.now)
 		plan.TakeOver(&state, l.PaidUntil)
 	}

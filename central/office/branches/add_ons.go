@@ -1,0 +1,74 @@
+package branches
+
+import (
+	"cmp"
+	"crypto/rand"
+	"slices"
+	"strings"
+
+	"meridian/central/imports"
+	"meridian/internal/branch/pack"
+	"meridian/internal/tariff"
+)
+
+// serviceOf returns a plan's kind of service as the catalog names it, or "" for internet.
+func serviceOf(p *pack.Plan) string {
+	switch name := p.Service; name {
+	case "iptv", "television":
+		return tariff.TVService
+	case "", "internet":
+		if p.AddOn && p.DownKbps == 0 { // such as a rented router, which must not open the network
+			return tariff.PartnerService
+		}
+		return ""
+	default:
+		return name
+	}
+}
+
+// holdings are the plans of each old account.
+type holdings map[string][]*Plan
+
+// noteAddOns tells each add-on the plans that it is held with.
+func (h holdings) noteAddOns() {
+	for _, plans := range h {
+		for _, addOn := range plans {
+			if !addOn.terms.AddOn {
+				continue
+			}
+			keys := strings.Fields(addOn.AddOnOf)
+			for _, p := range plans {
+				if !p.terms.AddOn {
+					keys = append(keys, p.Key)
+				}
+			}
+			slices.Sort(keys)
+			addOn.AddOnOf = strings.Join(slices.Compact(keys), " ")
+		}
+	}
+}
+
+// keepKind checks that a service stays of its kind. One that needs no login gets its id as one, with a random password.
+func (l *loader) keepKind(u *unit, sub *oldSubscription, out *imports.MigratedSubscription, o *tariff.Offering) {
+	old := tariff.Offering{Service: cmp.Or(sub.Terms.Service, "internet")}
+	if o.Access() && !old.Access() {
+		u.note(Error, sub.Origin, "the old plan is not network access, but its offering is",
+			"map the plan to an offering of the same kind, or grandfather it")
+	}
+	if sub.Login == "" && !sub.Terms.NeedsLogin() {
+		out.Login, out.Password, out.PasswordType = out.ID, rand.Text(), ""
+	}
+	if !sub.Terms.AddOn && len(o.Requires) == 0 {
+		return
+	}
+	held := slices.DeleteFunc(slices.Clone(o.Requires), func(id string) bool {
+		return !slices.ContainsFunc(u.subscriptions, func(other oldSubscription) bool {
+			return l.offeringOf[other.Key] != nil && l.offeringOf[other.Key].Is(id)
+		})
+	})
+	if len(held) == 0 {
+		u.note(Warning, sub.Origin, "the add-on requires none of the account's plans, so it does not pause or end with them", "")
+	} else if len(held) > 1 {
+		u.note(Warning, sub.Origin, "the add-on requires several of the account's plans, and pauses or ends with any of them", "")
+	}
+}
