@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"meridian/central/ledger"
 	"meridian/central/store"
@@ -213,16 +212,7 @@ func (s *Service) book(ctx context.Context, tx store.Tx, region, source string, 
 			continue
 		}
 		t := totals[rows[i].Key]
-		if strings.HasPrefix(t.income, journal.RevenueBundles) {
-			post(&parts, journal.RevenueRecurring, rows[i].Unit, t.amount)
-			post(&parts, t.income, rows[i].Unit, -t.amount)
-		}
-		for _, share := range t.shares {
-			after := rests[rows[i].Key] // whole hundreds leave no rest: the difference is that of the sums
-			part := share.Percent.Of(after) - share.Percent.Of(after-t.amount)
-			post(&j, t.income, rows[i].Unit, part)
-			post(&j, journal.Partner+share.Partner, rows[i].Unit, -part)
-		}
+		t.divide(&parts, &j, Sum{rows[i].Key, t.amount}, rests[rows[i].Key]) // whole hundreds leave no rest
 	}
 	var out []journal.Journal
 	for _, x := range []journal.Journal{parts, j} {

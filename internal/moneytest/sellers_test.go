@@ -82,7 +82,28 @@ func TestMoneyFollowsTheSeller(t *testing.T) {
 	resold.wantBooks("agency", "2028-02", "cash:54.00 debit-notes:-6.00 deferred-revenue:-27.00 manual-charges:-12.00 "+
 		"recurring:-36.00 revenue:27.00 tax-included:9.00 tax-payable:-9.00")
 	resold.rentsFrom("agency")
+	named("bundled").takesItsSharesTo("reseller")
 	s.verify()
+}
+
+// takesItsSharesTo sells a bundle of 40.00 without tax, with a bonus of 5.00. A partner gets 80 % of its television.
+func (c *customer) takesItsSharesTo(entity string) {
+	before := c.trialBalanceOf("?entity=old&from=2028-02-01")
+	c.site.post("/v1/entities", object{"id": entity, "name": entity, "regions": []string{}})
+	c.site.run("ctl", "tax", "set", "ZERO", "0%", "--from", "2028-02-01")
+	c.site.post("/v1/offerings", feePlan("bundle", `{name: fee, tax: ZERO, price: 40, every: day, parts: [
+  {name: internet, service: internet, percent: 75%},
+  {name: television, service: tv, percent: 25%, shares: [{partner: cinema, percent: 80%}]}]}`)+
+		"services: [tv]\nallowances: [{name: bonus, unit: money, amount: 5, priority: -1}]\n")
+	c.open("bundle")
+	c.do("/v1/accounts/"+c.id+"/billing-profile", object{"entity": entity}, nil)
+	after := c.trialBalanceOf("?entity=old&from=2028-02-01")
+	sold := c.trialBalanceOf("?entity=" + entity + "&from=2028-02-01")
+	for account, want := range map[string]string{"income/recurring": "0.00", "income/bundles/internet": "-30.00",
+		"income/bundles/tv": "-2.00", "liability/partner": "-8.00", "expense/allowance": "5.00"} {
+		c.want("the seller's "+account, sold[account], want)
+		c.want("the change of the region's "+account, after[account]-before[account], "0.00")
+	}
 }
 
 // rentsFrom wants an unpaid deposit among the receivables of the billing profile's entity.

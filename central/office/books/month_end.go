@@ -31,6 +31,7 @@ const (
 
 	sellerKind       = "month_end_entities"
 	sellerPayoutKind = "month_end_entities_payout" // reports show payouts apart from payments
+	sellerShareKind  = "month_end_entities_share"  // and partners' shares apart from charges
 )
 
 // nettedAccounts are the technical parts of customers' balances. A month-end entry clears them.

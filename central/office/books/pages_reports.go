@@ -83,7 +83,8 @@ func kindNames() map[string]string {
 		balancesKind: web.Mark("Month end: debts and prepayments"), taxKind: web.Mark("Month end: accrued tax"),
 		deferralKind: web.Mark("Month end: deferred revenue"), openingKind: web.Mark("Opening entry"),
 		sellerKind: web.Mark("Month end: legal entities"), sellerPayoutKind: web.Mark("Month end: legal entities, payouts"),
-		shareKind: web.Mark("Partner's share"), payoutKind: web.Mark("Payout to a partner"),
+		sellerShareKind: web.Mark("Month end: legal entities"),
+		shareKind:       web.Mark("Partner's share"), payoutKind: web.Mark("Payout to a partner"),
 	}
 }
 

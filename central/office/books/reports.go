@@ -120,7 +120,7 @@ func branchColumns(t total, withMonthEnd bool) (c columns) {
 		return c
 	case t.Account == taxIncluded:
 		c[1] = t.balance()
-	case t.Kind == shareKind:
+	case t.Kind == shareKind, t.Kind == sellerShareKind:
 		c[2] = t.balance()
 	default:
 		c[0] = t.balance().negated()

@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"meridian/central/office/db"
@@ -56,7 +57,7 @@ func (s *service) sellerLines(ctx context.Context, tx store.Tx, e *monthEnd) (ou
 	if err != nil {
 		return nil, err
 	}
-	v.totals = slices.DeleteFunc(v.totals, func(t total) bool { return t.Kind == sellerKind || t.Kind == sellerPayoutKind })
+	v.totals = slices.DeleteFunc(v.totals, func(t total) bool { return strings.HasPrefix(t.Kind, sellerKind) })
 	if _, err := db.Exec(ctx, tx, "lengthen the timeout", `SET LOCAL statement_timeout = '2h'`); err != nil {
 		return nil, err
 	}
@@ -66,7 +67,11 @@ func (s *service) sellerLines(ctx context.Context, tx store.Tx, e *monthEnd) (ou
 		return nil, err
 	}
 	entry := sellerEntry{end: e, books: v, lines: entries{}}
-	entry.moveSales(sales)
+	divisions, err := s.readDivisions(ctx, tx, day, entry.moveSales(sales))
+	if err != nil {
+		return nil, err
+	}
+	entry.moveSales(divisions)
 	entry.moveFigure(monthend.Owed, customerDebts, customerBalances)
 	entry.moveFigure(monthend.Deferred, deferredRevenue, deferralChange)
 	entry.moveFigure(monthend.Accrued, accruedTax, taxIncluded)
@@ -89,8 +94,8 @@ func (e sellerEntry) sellerOf(f figure) string {
 	return cmp.Or(f.Entity, e.books.directory.ForRegion(f.Region).ID)
 }
 
-// moveSales moves revenue, tax and cash, each with the customer's side of its journal.
-func (e sellerEntry) moveSales(sales []sale) {
+// moveSales moves revenue, tax and cash, each with the customer's side of its journal. It returns what it has moved.
+func (e sellerEntry) moveSales(sales []sale) (moved []sale) {
 	for _, x := range sales {
 		from := place{Currency: x.Currency, Region: x.Region, Entity: e.books.entityOf(x.Month, x.Region)}
 		to := place{Currency: x.Currency, Region: x.SellerRegion, Entity: x.Seller}
@@ -100,13 +105,12 @@ func (e sellerEntry) moveSales(sales []sale) {
 		if to.Entity == "" || to.Entity == from.Entity {
 			continue
 		}
-		kind := sellerKind
-		if x.Payout {
-			kind = sellerPayoutKind
-		}
+		kind := cmp.Or(x.Kind, sellerKind)
 		e.post(from, kind, customerBalances, x.Account, x.Amount)
 		e.post(to, kind, x.Account, customerBalances, x.Amount)
+		moved = append(moved, x)
 	}
+	return moved
 }
 
 // moveFigure replaces each entity's balance of an account by its own part of a figure.

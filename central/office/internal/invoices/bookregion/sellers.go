@@ -26,10 +26,19 @@ const (
 
 // Charges is a subquery with the daily charges and their regions. entity is NULL until a charge is invoiced.
 // It leaves out usage that two regions have shared on the day of a move, so each keeps the part that it has booked.
-const Charges = `(SELECT x.account, x.day, x.kind, x.currency, x.amount, ` + OfCharge + ` AS region, v.entity
+const Charges = `(SELECT x.account, x.day, x.kind, x.offering, x.component, x.currency, x.amount,
+		` + OfCharge + ` AS region, v.entity
 	FROM daily_charges AS x LEFT JOIN published.subscriptions AS s ON s.id = x.subscription` + WithStay + `
 	LEFT JOIN invoices AS v ON v.id = x.invoice
 	WHERE x.amount <> 0 AND (stay.left_at IS NULL OR x.last_at <= to_timestamp(stay.left_at::FLOAT8 * 0.000001)))`
+
+// Movements is a subquery with the daily movements, each with the region that its account had at the end of that day.
+func Movements() string {
+	const dayEnd = `(x.day - DATE '1969-12-31')::INT8 * 86400000000`
+	return `(SELECT x.account, x.day, x.kind, x.currency, x.amount, coalesce(stay.region, ` + Of(`x.account`) + `) AS region
+		FROM daily_movements AS x LEFT JOIN ` + stays + ` AS stay ON stay.account = x.account
+			AND ` + dayEnd + ` > stay.came_at AND ` + dayEnd + ` <= stay.left_at)`
+}
 
 // Documented is a subquery with the centre's journals that belong to a document, and that document's entity.
 const Documented = `(SELECT 'invoice-tax/' || region || '/' || id AS source, entity FROM invoices WHERE tax <> 0
