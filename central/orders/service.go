@@ -190,8 +190,8 @@ func (s *Service) place(ctx context.Context, tx store.Tx, in feedrow.Order, term
 	}
 	in.PlacedAt = s.instant()
 	o := Order{Order: in, Account: sub.Account, Region: sub.Home, Status: Open, Cause: terms.Cause}
-	if in.Action == feedrow.ActionBar && sub.Barred && sub.CutOver != 0 { // it may only repeat the bar of the import
-		o.Cause = cause.Takeover
+	if in.Action == feedrow.ActionBar && sub.Barred && sub.CutOver != 0 {
+		o.Cause = cause.Repeat
 	}
 	if err := s.Stores(tx).Insert(ctx, o); errors.Is(err, store.ErrExists) {
 		return Order{}, fault.New(fault.Exists, "id", in.ID, "the order already exists", "choose another id")

@@ -10,6 +10,9 @@ const (
 	Operator    Cause = "operator"
 	Takeover    Cause = "takeover"
 	Collections Cause = "collections"
+
+	// Repeat marks a bar of an imported service that is barred already. Such a bar changes nothing in the region.
+	Repeat Cause = "repeat"
 )
 
 // Rules is what an order asks of the customer.

@@ -95,9 +95,7 @@ func (s *service) barredBeforeStart(ctx context.Context, tx store.Tx, sub *timel
 	if err != nil {
 		return false, err
 	}
-	repeats := func(o orders.Order) bool {
-		return o.Action == feed.ActionBar && o.Cause == cause.Takeover
-	}
+	repeats := func(o orders.Order) bool { return o.Cause == cause.Repeat }
 	if bars = slices.DeleteFunc(bars, repeats); len(bars) == 0 { // its import has barred it
 		return sub.CutOver != 0, nil
 	}

@@ -121,7 +121,7 @@ func (s Service) readOrders(ctx context.Context, tx store.Tx, a *account) error 
 		case l == nil, o.Status == orders.Refused:
 		case o.Action == feed.ActionBar && o.Reason == WaveReason+a.Branch && o.NotBefore != 0:
 			l.endBar = o.NotBefore
-		case o.Action == feed.ActionBar && o.Cause == cause.Takeover: // it repeats the bar of the import
+		case o.Cause == cause.Repeat:
 		case o.Action == feed.ActionBar, o.Action == feed.ActionUnbar:
 			l.endBar, l.barOrdered, l.statusOrdered = 0, true, true
 		case o.Action == feed.ActionPause && o.To == feed.PauseHoliday:

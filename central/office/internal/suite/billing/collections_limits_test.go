@@ -74,6 +74,8 @@ func TestAnOldRegionChangesNoBarredServiceThatNeverBegan(t *testing.T) {
 	imported := f.Subscriber("Ida Import", "ida", "north", "").Subscription
 	f.Exec(`UPDATE subscriptions SET barred = true, cut_over = $2 WHERE id = $1`, imported, f.Now().Unix())
 	refused(barred(imported, f.Now()))
+	f.Post("/v1/orders", body{"subscription": imported, "action": "bar", "not_before": f.Now().Add(time.Hour)}, nil)
+	refused(barred(imported, f.Now().Add(time.Hour)))
 
 	rebuilt := barred(f.Subscriber("Eve Epoch", "eve", "north", "").Subscription, f.Now())
 	f.Exec(`UPDATE regions SET epoch = epoch + 1 WHERE name = 'north'`)
