@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -268,18 +269,30 @@ var correctedSince = regexp.MustCompile(strings.Join([]string{
 	`^/v1/notification-topics \.items had (22|23|30) items and has 32$`,
 	`^/v1/accounts/rita/credit \.limit_needed was "10.00" and is "13.00"$`, // it covers the scheduled plan
 
-	// A fee by days counts for 365/12 days a month, not 30.
-	`^/v1/dashboard/home \.panels\.recurring\.result\.items\[\d+\]\.(opening|closing|discounts|new) was `,
-
 	// A waiting order of a retirement becomes the operator's move.
 	`^/v1/sales-orders\S* \S*\.version was "1" and is "2"$`,
 }, "|"))
+
+var recurringRevenue = regexp.MustCompile(`^/v1/dashboard/home \.panels\.recurring\.result\.items\[\d+\]\.` +
+	`(?:opening|closing|discounts|new) was "(\d+)\.(\d\d)" and is "(\d+)\.(\d\d)"$`)
+
+// longerMonth reports whether a difference is explained by fees by days, which count for 365/12 days a month and not 30.
+func longerMonth(difference string) bool {
+	found := recurringRevenue.FindStringSubmatch(difference)
+	if found == nil {
+		return false
+	}
+	was, _ := strconv.Atoi(found[1] + found[2])
+	is, _ := strconv.Atoi(found[3] + found[4])
+	return was < is && is <= was*365/360+1
+}
 
 // requireKept requires the same responses from another build, apart from corrected results.
 func (s snapshot) requireKept(t *testing.T, api *officetest.Client) {
 	t.Helper()
 	eventually(t, patience, func() error { // regions reconnect first
 		found := slices.DeleteFunc(s.differences(api), correctedSince.MatchString)
+		found = slices.DeleteFunc(found, longerMonth)
 		if *before040 {
 			found = slices.DeleteFunc(found, corrected.MatchString)
 		}
