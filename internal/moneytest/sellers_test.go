@@ -90,7 +90,7 @@ func TestMoneyFollowsTheSeller(t *testing.T) {
 func (c *customer) takesItsSharesTo(entity string) {
 	before := c.trialBalanceOf("?entity=old&from=2028-02-01")
 	c.site.post("/v1/entities", object{"id": entity, "name": entity, "regions": []string{}})
-	c.site.run("ctl", "tax", "set", "ZERO", "0%", "--from", "2028-02-01")
+	c.site.run("ctl", "tax", "set", "--code", "ZERO", "--percent", "0%")
 	c.site.post("/v1/offerings", feePlan("bundle", `{name: fee, tax: ZERO, price: 40, every: day, parts: [
   {name: internet, service: internet, percent: 75%},
   {name: television, service: tv, percent: 25%, shares: [{partner: cinema, percent: 80%}]}]}`)+

@@ -110,7 +110,7 @@ func (c *customer) retireOldTables() {
 	plans := c.plansInUse()
 	catalog, err := os.ReadFile(oldTables + "buyer-plans.yaml")
 	c.site.must(err)
-	c.site.run("ctl", "tax", "set", "TV8", "8%")
+	c.site.run("ctl", "tax", "set", "--code", "TV8", "--percent", "8%")
 	c.post("/v1/offerings", string(catalog), nil)
 	c.post("/v1/mass-changes/settings", object{"approval_above": 200}, nil)
 	f := c.forecast(forecasts, object{"plans": plans, "targets": strings.Fields("home-100 home-300 home-600 biz-1000 tv")})

@@ -64,7 +64,7 @@ func (l *loader) placeSteps(ctx context.Context, tx store.Tx, u *unit) error {
 	}
 	for _, o := range u.barOrders() {
 		o.Reason = asBefore(l.branch.ID)
-		if _, err := l.Core.Orders.SellTx(ctx, tx, o, orders.Terms{}); err != nil {
+		if _, err := l.Core.Orders.SellTx(ctx, tx, o, orders.Terms{Cause: cause.Takeover}); err != nil {
 			return err
 		}
 	}
