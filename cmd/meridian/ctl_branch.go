@@ -25,7 +25,8 @@ func (c *ctl) branch() *cobra.Command {
 		"its result and names the next one. A step continues at the centre if its command is interrupted.\n" +
 		"\"meridian branch extract\" makes the package to upload. See docs/admin/migration.md."
 	cmd.AddCommand(
-		c.branchList("plans", "List the old plans and their offerings", "key id name price period down_kbps subscriptions offering"),
+		c.branchList("plans", "List the old plans and their offerings",
+			"key id name price period in_arrears down_kbps subscriptions offering"),
 		c.branchList("duplicates", "List the customers who may be duplicates", "key name other_name existing matched_by decision"),
 		c.branchOutcomes(), c.branchMapping(), c.branchShadow(), c.branchStatement(), c.branchRegion(), c.branchDelete(),
 		c.branchList("collisions", "List the logins and contract numbers that are already taken",
@@ -36,7 +37,8 @@ func (c *ctl) branch() *cobra.Command {
 		c.branchList("changes", "List the old system's open changes to accounts that have moved", "source kind message value until remedy", "only"),
 		c.branchList("bars", "List the bars that stand for a pause or an end", "source subscription message value remedy", "only"),
 		c.branchList("accounts", "Compare each account of a run with the old system", "source number class old new note", "class"),
-		c.branchList("bills", "List each account's next three bills beside its last old one", "source number last next cause", "cause"),
+		c.branchList("bills", "List each account's next three bills beside its last old one",
+			"source number last_day last_total next cause", "cause"),
 		c.branchList("problems", "List the rows that a run could not carry over", "severity row account message remedy", "severity"))
 	return cmd
 }

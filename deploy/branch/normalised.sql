@@ -6,6 +6,7 @@
 --
 -- The tables keep times as Unix seconds, where 0 is none, and addresses as integers. Both can be selected as they are.
 -- Their end dates fall on the last covered day, so the queries add one day.
+-- Before the dry run, add the own field "node" of services under Settings, Own fields.
 -- "Operator" marks a fact that the tables lack, and that the operator states.
 
 -- table: customers
