@@ -11,9 +11,17 @@ import (
 	"meridian/internal/journal"
 )
 
-// DivideTx returns the postings of bundles' parts and partners' shares that belong to some of the charges of one day.
+// Divide returns the postings of bundles' parts and partners' shares that belong to some of the charges of one day.
 // The charges name no version. If several versions were charged on that day, each counts in proportion to its sum.
-func (s *Service) DivideTx(
+func (s *Service) Divide(ctx context.Context, day int32, charges []Sum) (parts, shares journal.Journal, _ error) {
+	err := s.runner.View(ctx, "revenue.divide", func(ctx context.Context, tx store.Tx) (err error) {
+		parts, shares, err = s.divide(ctx, tx, day, charges)
+		return err
+	})
+	return parts, shares, err
+}
+
+func (s *Service) divide(
 	ctx context.Context, tx store.Tx, day int32, charges []Sum,
 ) (parts, shares journal.Journal, _ error) {
 	ofDay, err := s.between(ctx, tx, day, day+1)

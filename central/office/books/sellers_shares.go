@@ -29,7 +29,7 @@ func (s *service) readDivisions(ctx context.Context, tx store.Tx, through time.T
 	}
 	for at, charges := range days {
 		const secondsPerDay = 24 * 60 * 60
-		parts, shares, err := s.Core.Revenue.DivideTx(ctx, tx, int32(at.Day.Unix()/secondsPerDay), charges)
+		parts, shares, err := s.Core.Revenue.Divide(ctx, int32(at.Day.Unix()/secondsPerDay), charges)
 		if err != nil {
 			return nil, err
 		}
