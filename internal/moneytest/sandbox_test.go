@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -56,11 +57,24 @@ func newSandbox(t *testing.T, start time.Time) *sandbox {
 	host, _, _ := net.SplitHostPort(loopback.Free(t))
 	s := &sandbox{t: t, dir: filepath.Join(t.TempDir(), "billing"), host: host}
 	s.up("--sandbox", "--start", start.Format("2006-01-02 15:04"), "--zone", start.Location().String(), "--host", host, "--api", host)
-	t.Cleanup(func() { s.stop() })
+	t.Cleanup(func() {
+		s.stop()
+		s.logErrorsIfFailed()
+	})
 	token, err := os.ReadFile(filepath.Join(s.dir, "keys", "admin.token"))
 	s.must(err)
 	s.token = strings.TrimSpace(string(token))
 	return s
+}
+
+func (s *sandbox) logErrorsIfFailed() {
+	if !s.t.Failed() {
+		return
+	}
+	log, _ := os.ReadFile(filepath.Join(s.dir, "logs", "centre.log"))
+	for _, line := range regexp.MustCompile(`.*ERROR.*`).FindAllString(string(log), 5) {
+		s.t.Log(line)
+	}
 }
 
 func (s *sandbox) must(err error) {

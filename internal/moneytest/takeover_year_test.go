@@ -114,13 +114,16 @@ func (c *customer) retireOldTables() {
 	c.post("/v1/offerings", string(catalog), nil)
 	c.post("/v1/mass-changes/settings", object{"approval_above": 200}, nil)
 	f := c.forecast(forecasts, object{"plans": plans, "targets": strings.Fields("home-100 home-300 home-600 biz-1000 tv")})
-	c.t.Log(f.States, c.wave(f.ID, 0).Rows)
+	c.want("the forecast for 153 services, of which two have ended", f.States, "map[planned:151]")
+	c.want("the services that the wave skips", c.wave(f.ID, 0).Rows["skipped"], "0")
 	c.site.advance(object{"to": "2027-12-03"})
-	c.get(forecasts+"/"+f.ID, &f)
-	c.t.Log(f.States, f.Results, c.plansInUse())
 	for id, row := range c.forecastRows(f.ID) {
-		if row.State != "moved" {
-			c.t.Logf("%s %+v", id, row)
+		if row.State != "moved" && (row.State != "scheduled" || row.At.Format(time.DateOnly) < "2027-12-03") {
+			c.t.Errorf("service %s has not moved, and does not wait for the end of a paid year: %+v", id, row)
+		}
+		if row.InvoiceTo != "" {
+			c.want("the first new bill of "+id, row.Invoiced, row.Expected.String())
 		}
 	}
+	c.want("five new plans and the old yearly one", len(c.plansInUse()), "6")
 }
