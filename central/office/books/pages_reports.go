@@ -119,7 +119,11 @@ func journalPage(r *console.Request) error {
 				return dayCell(r, l.Day)
 			}},
 			{Title: web.T(r, "Operation"), Cell: func(l row) web.Cell {
-				return web.Link(operation(l), web.URL(journalPath, "from", l.Day, "through", l.Day, "source", l.Source))
+				link := web.Link(operation(l), web.URL(journalPath, "from", l.Day, "through", l.Day, "source", l.Source))
+				if strings.HasPrefix(l.Kind, sellerKind) { // its source ends with the legal entity
+					return link.WithNote(l.Source[strings.LastIndex(l.Source, "/")+1:])
+				}
+				return link
 			}},
 			{Title: web.T(r, "Ledger account"), Cell: func(l row) web.Cell {
 				_, owner, _ := strings.Cut(l.Account, ":")
