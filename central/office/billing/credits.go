@@ -204,41 +204,11 @@ func (t *taxTable) manualLine(j postpaid.Unbilled, payer *account, zone *time.Lo
 
 // limitPayout keeps back the tax that the next invoice will add to net prices, and then applies the invoices' limits.
 func (s *Service) limitPayout(ctx context.Context, tx store.Tx, id string, free money.Amount) (money.Amount, error) {
-	tax, err := s.unbilledTax(ctx, tx, id)
+	tax, err := s.UnbilledTax(ctx, tx, id)
 	if err != nil {
 		return 0, err
 	}
 	return s.invoices.Payable(ctx, tx, id, free-tax)
-}
-
-// unbilledTax is the tax that is still to be added to an account's charges.
-func (s *Service) unbilledTax(ctx context.Context, tx store.Tx, id string) (money.Amount, error) {
-	rules, err := loadTaxRules(ctx, tx)
-	if err != nil || len(rules.Net) == 0 {
-		return 0, err
-	}
-	a, err := loadAccount(ctx, tx, id)
-	if err != nil {
-		return 0, err
-	}
-	payer, err := loadPayer(ctx, tx, id)
-	if err != nil {
-		return 0, err
-	}
-	var b batch
-	if err := s.load(ctx, tx, &b, []projection.CutOff{{Account: id, Until: s.now().AddDate(1, 0, 0)}}); err != nil {
-		return 0, err
-	}
-	v := s.document(payer, b.settings, b.sellers)
-	maker := lineMaker{batch: &b, payer: payer, zone: time.UTC}
-	if v.Lines, err = maker.lines(s.inLanguage(ctx, v.Language), a); err == nil {
-		err = v.Round(b.carries)
-	}
-	var added money.Amount
-	for i := range v.Shares {
-		added += v.Shares[i].AddedTax
-	}
-	return max(added, 0), err
 }
 
 // RefundEffect is invoices.Service.RefundEffect. It divides a bundle's fee among its parts.

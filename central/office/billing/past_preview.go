@@ -47,46 +47,46 @@ func (s *Service) EndCredits(
 		out.Spent += o.Amount
 	}
 	if !at.IsZero() {
-		out.PastDays, out.ByInvoice, err = s.previewDifference(ctx, tx, sub, periods, at)
+		err = s.previewDifference(ctx, tx, sub, periods, at, &out)
 	}
 	return out, err
 }
 
-// previewDifference returns the credit of a backdated end, and how much each invoice is reduced with the end's refunds.
+// previewDifference sets the credit of a backdated end, and how much each invoice is reduced with the end's refunds.
 func (s *Service) previewDifference(
 	ctx context.Context, tx store.Tx, sub *accounts.Subscription, periods []*timeline.Period, at time.Time,
-) (total money.Amount, byInvoice map[string]money.Amount, _ error) {
+	out *charged.EndCredits,
+) error {
 	if slices.ContainsFunc(periods, func(p *timeline.Period) bool { return p.Disputed && p.Until.After(at) }) {
-		return 0, nil, fault.New(fault.Conflict, "date", "", web.Mark("a fee for this time is invoiced, but the region's records lack it"),
+		return fault.New(fault.Conflict, "date", "", web.Mark("a fee for this time is invoiced, but the region's records lack it"),
 			web.Mark("terminate the service today, and issue a credit note for the past days"))
 	}
 	found, err := differenceTo(ctx, tx, sub, periods, at)
 	if err != nil {
-		return 0, nil, err
+		return err
 	}
 	for _, x := range found.extras {
 		if x.Invoice == "" {
-			total += x.Amount
+			out.Unbilled += x.Amount
 		}
 	}
 	for _, o := range found.fees {
 		if p := o.Period; pastCredits([]timeline.Overcharge{o})[""] != nil {
-			total += min(o.Amount, max(p.Paid-p.Reduced(timeline.Refunded)-p.Reduced(timeline.Credited), 0))
+			out.Unbilled += min(o.Amount, max(p.Paid-p.Reduced(timeline.Refunded)-p.Reduced(timeline.Credited), 0))
 		}
 	}
 	refunds := pastCredits(pendingRefunds(periods))
-	byInvoice = map[string]money.Amount{}
-	err = s.eachPastCredit(ctx, tx, found.credits(), refunds, func(v *invoices.Invoice, credits lineCredits) error {
+	out.PastDays, out.ByInvoice = out.Unbilled, map[string]money.Amount{}
+	return s.eachPastCredit(ctx, tx, found.credits(), refunds, func(v *invoices.Invoice, credits lineCredits) error {
 		for _, c := range credits {
-			total += c.amount
-			byInvoice[v.ID] += c.amount
+			out.PastDays += c.amount
+			out.ByInvoice[v.ID] += c.amount
 		}
 		for n := range refunds[v.ID] {
-			byInvoice[v.ID] += refunds[v.ID].withTax(v, n)
+			out.ByInvoice[v.ID] += refunds[v.ID].withTax(v, n)
 		}
 		return nil
 	})
-	return total, byInvoice, err
 }
 
 func pendingRefunds(periods []*timeline.Period) (refunds []timeline.Overcharge) {

@@ -76,7 +76,7 @@ func unlessZero(a money.Amount) string {
 }
 
 // Preview is what a termination would do. Its refund and debt assume that all equipment comes back intact, and leave
-// out usage that has not reached the centre and tax on net prices that are not invoiced yet.
+// out usage that has not reached the centre.
 type Preview struct {
 	Customer string           `json:"customer"`
 	Services []PreviewService `json:"services" nullable:"false"`
@@ -145,13 +145,14 @@ func (s *Service) quote(
 	}
 	var change money.Amount
 	var credits []charged.EndCredits
+	var toTax []untaxed
 	for i := range subs {
 		var quote care.Preview
 		target := web.URL(web.Path("/v1/subscriptions", subs[i].ID, "order-preview"), "action", string(feed.ActionTerminate), "at", when)
 		if _, err := s.env.API.Do(ctx, c.User, api.Local{Method: http.MethodGet, Target: target, From: c.From}, &quote); err != nil {
 			return Preview{}, err
 		}
-		total, err := s.totalOf(ctx, &subs[i], &quote)
+		total, lines, err := s.totalOf(ctx, &subs[i], &quote)
 		if err != nil {
 			return Preview{}, err
 		}
@@ -170,6 +171,8 @@ func (s *Service) quote(
 		}
 		credits = append(credits, credit)
 		feesUntil, _ := money.Parse(quote.FeesUntil) // absent if there are none
+		fees := untaxed{offering: subs[i].Offering, amount: feesUntil - credit.Unbilled - credit.Outages}
+		toTax = append(append(toTax, lines...), fees)
 		change, quoted.Exact = change-total-feesUntil-fee.Amount, quoted.Exact && quote.Exact
 		quoted.Services = append(quoted.Services,
 			PreviewService{subs[i].ID, subs[i].Login, quote.Plan.Name, (-total).String(), quote.FeesUntil, unlessZero(fee.Amount), fee.FreeFrom,
@@ -180,29 +183,45 @@ func (s *Service) quote(
 		if err != nil {
 			return Preview{}, err
 		}
-		return s.withAccount(ctx, tx, quoted, subs[0].Account, credited)
+		tax, err := s.taxToAdd(ctx, tx, subs[0].Account, at, toTax)
+		if err != nil {
+			return Preview{}, err
+		}
+		return s.withAccount(ctx, tx, quoted, subs[0].Account, credited, tax)
 	})
 }
 
-// totalOf is a quote's charges less its refunds, as far as these will reach the balance.
-func (s *Service) totalOf(ctx context.Context, sub *accounts.Subscription, quote *care.Preview) (money.Amount, error) {
-	return store.Read(ctx, s.env.DB, "termination.refunds", func(ctx context.Context, tx store.Tx) (money.Amount, error) {
-		total, _ := money.Parse(quote.Total) // absent for a user who gets no amounts of this preview either
+// totalOf is a quote's charges less its refunds, as far as these will reach the balance. It also returns the lines that no
+// invoice has taxed.
+func (s *Service) totalOf(
+	ctx context.Context, sub *accounts.Subscription, quote *care.Preview,
+) (total money.Amount, lines []untaxed, _ error) {
+	err := s.env.DB.View(ctx, "termination.refunds", func(ctx context.Context, tx store.Tx) error {
+		lines = nil
+		total, _ = money.Parse(quote.Total) // absent for a user who gets no amounts of this preview either
 		for i := range quote.Lines {
-			if amount, _ := money.Parse(quote.Lines[i].Amount); amount < 0 {
-				effect, err := s.billing.RefundEffect(ctx, tx, sub.Account, sub.ID, quote.Lines[i].Component, -amount)
+			line := untaxed{offering: sub.Offering, component: quote.Lines[i].Component}
+			if line.amount, _ = money.Parse(quote.Lines[i].Amount); line.amount < 0 {
+				effect, err := s.billing.RefundEffect(ctx, tx, sub.Account, sub.ID, line.component, -line.amount)
 				if err != nil {
-					return 0, err
+					return err
 				}
-				total -= amount + effect
+				if effect != -line.amount { // its invoice has decided the tax
+					total -= line.amount + effect
+					continue
+				}
 			}
+			lines = append(lines, line)
 		}
-		return total, nil
+		return nil
 	})
+	return total, lines, err
 }
 
 // withAccount adds to a preview what becomes of the account, whose balance the services' end changes by change.
-func (s *Service) withAccount(ctx context.Context, tx store.Tx, p Preview, account string, change money.Amount) (Preview, error) {
+func (s *Service) withAccount(
+	ctx context.Context, tx store.Tx, p Preview, account string, change money.Amount, tax addedTax,
+) (Preview, error) {
 	ids := db.Column(p.Services, func(x PreviewService) string { return x.Subscription })
 	standing, err := billing.StandingWithout(ctx, tx, account, ids)
 	if err != nil {
@@ -212,10 +231,11 @@ func (s *Service) withAccount(ctx context.Context, tx store.Tx, p Preview, accou
 	if err != nil {
 		return p, err
 	}
-	f, err := s.fundsOf(ctx, tx, account, change+equipment.Deposits(rented))
+	f, err := s.fundsOf(ctx, tx, account, change+equipment.Deposits(rented)-(tax.atEnd-tax.now))
 	if err != nil {
 		return p, err
 	}
+	f.change -= tax.now // what is payable leaves it out already
 	row, err := db.Row[struct {
 		Customer     string
 		Card, Served bool

@@ -105,7 +105,7 @@ func View(r *console.Request, p *Preview) templ.Component {
 	notice := notFinal(r)
 	if p.Final {
 		notice = web.Notice(web.Info, "",
-			web.T(r, "The account gets a final invoice. The last usage, added tax and damaged equipment can still change these amounts."))
+			web.T(r, "The account gets a final invoice. The amounts include tax. The last usage and damaged equipment can still change them."))
 	}
 	if !p.At.IsZero() {
 		notice = web.Group(notice, web.Notice(web.Info, "", web.T(r, "This is an estimate for that date, without further payments.")))

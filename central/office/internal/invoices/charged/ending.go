@@ -14,6 +14,7 @@ type Extra struct {
 type EndCredits struct {
 	PastDays  money.Amount            // for the time after an earlier last day
 	ByInvoice map[string]money.Amount // the same with the end's refunds
+	Unbilled  money.Amount            // the part of PastDays that is of charges without an invoice, so lacks added tax
 	Outages   money.Amount            // compensation that waits for an invoice
 	Spent     money.Amount            // an add-on's refund that has paid for its plan; it is only credited against a debt
 }
