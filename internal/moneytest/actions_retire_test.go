@@ -110,7 +110,7 @@ func retirePlan(t *turn) string {
 	if !s.renewsOnAFirst() {
 		return ""
 	}
-	p := pick(t, t.plans(), func(p *plan) bool { return p != s.plan && len(p.versions) == 1 })
+	p := pick(t, t.plans(), func(p *plan) bool { return s.canTakeLater(p) && len(p.versions) == 1 })
 	terms := object{"plans": []string{s.plan.id()}, "targets": []string{p.id()}, "notice_days": 1,
 		"day": (t.today + 1).String()}
 	f := t.forecast(forecasts, terms)

@@ -173,7 +173,10 @@ func changePlan(t *turn) string {
 	if !t.served() || t.service.plan.requires != nil || t.service.waiting != nil {
 		return ""
 	}
-	p := pick(t, t.plans(), func(p *plan) bool { return p != t.service.plan })
+	p := pick(t, t.plans(), t.service.canTake)
+	if p == nil {
+		return ""
+	}
 	t.order(object{"action": "change_offering", "offering": p.id()})
 	t.service.change(p, nil)
 	return "change to " + p.name
@@ -186,7 +189,7 @@ func changeLater(t *turn) string {
 	if !t.changeable() || s.pause != nil || !s.renewsOnAFirst() || len(s.kept()) == 0 {
 		return ""
 	}
-	p := pick(t, t.plans(), func(p *plan) bool { return p != s.plan && len(p.versions) == 1 && s.runsOnUntil(p) > t.now })
+	p := pick(t, t.plans(), func(p *plan) bool { return s.canTakeLater(p) && len(p.versions) == 1 && s.runsOnUntil(p) > t.now })
 	if p == nil || len(s.plan.versions) > 1 {
 		return ""
 	}
@@ -215,7 +218,10 @@ func signContract(t *turn) string {
 		return ""
 	}
 	var made struct{ Order string }
-	p := pick(t, t.plans(), func(p *plan) bool { return p != t.service.plan })
+	p := pick(t, t.plans(), t.service.canTake)
+	if p == nil {
+		return ""
+	}
 	months, sum := 1+t.dice.IntN(6), t.upTo(9000*t.coin)
 	t.post("/v1/service-changes", t.atOnce(object{"process": "plan_change", "offering": p.id(), "all_steps": true}), &made)
 	t.sign(made.Order, months, sum.String())

@@ -113,7 +113,10 @@ func buyBundle(t *turn) string {
 	if !t.changeable() {
 		return ""
 	}
-	p := pick(t, t.world.bundles[t.code], func(p *plan) bool { return p != t.service.plan })
+	p := pick(t, t.world.bundles[t.code], t.service.canTake)
+	if p == nil {
+		return ""
+	}
 	t.post("/v1/service-changes", t.atOnce(object{"process": "plan_change", "offering": p.id()}), nil)
 	t.service.change(p, nil)
 	return "buy the bundle " + p.name

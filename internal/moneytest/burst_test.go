@@ -73,7 +73,7 @@ func useLeasedLine(t *turn) string {
 	case !t.changeable():
 		return ""
 	case !slices.Contains(plans, s.plan):
-		p := plans[t.dice.IntN(len(plans))]
+		p := pick(t, plans, s.canTake)
 		t.order(object{"action": "change_offering", "offering": p.id()})
 		s.change(p, nil)
 		return "change to " + p.name

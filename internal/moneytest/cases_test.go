@@ -179,6 +179,21 @@ func taxCases() []workedCase {
 			c.bill()
 			c.wantMoney("0.00", "0.00")
 		}},
+		{name: "net price, leaving before the invoice", offering: "net", unbilled: true, today: func(c *customer) {
+			c.leaveOwing("now", "3.84") // one day of 3.23, and its tax
+		}},
+		{name: "net price in arrears, leaving", offering: "net-arrears", unbilled: true, today: func(c *customer) {
+			c.leaveOwing("now", "119.00")
+		}},
+		{name: "net price, a dearer plan with tax", offering: "net-kept", today: func(c *customer) {
+			const why = "between a net price and a price with tax"
+			c.wantRefused("/v1/orders", object{"subscription": c.id, "action": "change_offering", "offering": "gross"}, why)
+			c.wantRefused("/v1/service-changes/preview",
+				object{"subscription": c.id, "process": "plan_change", "offering": "gross", "date": "now"}, why)
+			c.changeService(object{"process": "plan_change", "offering": "gross"})
+			c.want("the changes that wait", c.openOrders(c.id), "1")
+			c.wantMoney("-59.50", "0.00")
+		}},
 		{name: "a fee in arrears, the rate falls on its due day", offering: "arrears", unbilled: true, later: func(c *customer) {
 			c.bill()
 			invoice := c.newest("invoice")
@@ -196,12 +211,13 @@ func setUpCases(s *sandbox) {
 	for id, fee := range map[string]string{
 		"gross": "price: 119.00, tax: STD, " + advance, "small": "price: 10.00, tax: STD, " + advance,
 		"net": "price: 100.00, tax: STD, " + advance, "net-falling": "price: 100.00, tax: FALLING, " + advance,
+		"net-arrears": "price: 100.00, tax: STD, day: 27, due: arrears", "net-kept": "price: 50.00, tax: STD, day: 27",
 		"arrears": "price: 119.00, tax: LATER, day: 28, due: arrears",
 	} {
 		s.post("/v1/offerings", fmt.Sprintf("id: %s\nname: %[1]s\ncurrency: EUR\nservice: internet\noverrun: owed\n"+
 			"profile: {session_limit: 1, interim: 60s}\nrecurring: [{name: fee, every: month, anchor: calendar, %s}]\n", id, fee))
 	}
-	for _, id := range []string{"net", "net-falling"} {
+	for _, id := range []string{"net", "net-falling", "net-arrears", "net-kept"} {
 		s.post("/v1/billing/tax/net-prices", object{"offering": id, "net": true})
 	}
 	s.post("/v1/collections/calendar", object{"weekend": []string{}, "holidays": []string{}, "from_hour": 0, "until_hour": 24})

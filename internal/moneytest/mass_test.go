@@ -99,7 +99,10 @@ func massChangePlan(t *turn) string {
 	if !t.changeable() {
 		return ""
 	}
-	p := pick(t, t.plans(), func(p *plan) bool { return p != t.service.plan })
+	p := pick(t, t.plans(), t.service.canTake)
+	if p == nil {
+		return ""
+	}
 	m := t.mass(object{"action": "change_plan", "offering": p.id(), "force": true}, "subscriptions", t.service.id)
 	if strings.Contains(fmt.Sprint(m.Notes), "would stop in paid days") {
 		var most amount

@@ -51,6 +51,19 @@ func (s *service) runsOnUntil(p *plan) instant {
 	return until
 }
 
+// canTake leaves out the plans of the other tax basis while a change may carry value over, because that is refused.
+func (s *service) canTake(p *plan) bool {
+	carries := len(s.kept()) > 0 || slices.ContainsFunc(s.fees, func(f *runningFee) bool {
+		return f.refund != nil && f.refund.terms.cancel == none || s.accrues(f) && f.proration == none
+	})
+	return s.canTakeLater(p) && (p.net == s.plan.net || !carries)
+}
+
+// canTakeLater is canTake at the end of the period, when only value from earlier changes can be left.
+func (s *service) canTakeLater(p *plan) bool {
+	return p != s.plan && (p.net == s.plan.net || s.carried+s.withheld == 0 && s.countedOn == 0)
+}
+
 // changeTime is now, or the end of a period that is in its last 30 minutes.
 func (s *service) changeTime() instant {
 	for _, f := range s.fees {

@@ -100,7 +100,7 @@ func redeemCode(t *turn) string {
 	}
 	x := pick(t, promotions(), func(x *promotion) bool { return !x.onlyNew || s == nil })
 	p := pick(t, slices.Concat(t.plans(), t.world.bundles[t.code]), func(p *plan) bool {
-		return p.promotable() && (s == nil || p != s.plan)
+		return p.promotable() && (s == nil || s.canTake(p))
 	})
 	var request object
 	path, refused := "/v1/subscriptions", x.onlyNew && t.sales > 0

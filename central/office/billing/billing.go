@@ -46,6 +46,7 @@ func Register(env *feature.Env, documents *invoices.Service) *Service {
 	documents.OnOpen(s.issueGoodwill)
 	env.Core.Payments.LimitPayout = s.limitPayout
 	env.Core.Changes.Subscribe(s.checkNetSales)
+	env.Core.Changes.Subscribe(s.checkCarriedByOrders)
 	env.Core.Changes.Subscribe(s.checkCreditChanges)
 	env.Core.Changes.Subscribe(s.watchTerminations)
 	loop.Start(env, loop.Loop{Name: "start scheduled billing runs", Every: time.Second,

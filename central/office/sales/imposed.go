@@ -66,6 +66,9 @@ func (f *Flows) Move(ctx context.Context, tx store.Tx, in moves.Request) (out mo
 			return out, err
 		}
 	}
+	if err := s.checkCarriedTax(ctx, tx, o, out.At.Add(-time.Second)); err != nil {
+		return out, err
+	}
 	if len(o.move.Given) > 0 {
 		if err := s.planner.Discounts.CheckRegion(ctx, sub.Home); err != nil {
 			return out, err

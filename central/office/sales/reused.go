@@ -19,6 +19,9 @@ func (s *service) instant(ctx context.Context, tx store.Tx, o *record, date stri
 	if o.Process != PlanChange || o.Offering == "" {
 		return at, nil
 	}
+	if at, err = s.onOneTaxBasis(ctx, tx, o, date, at); err != nil {
+		return at, err
+	}
 	reuse, err := timeline.ReusedByOrder(ctx, tx, s.Env, o.Subscription, o.Offering, at)
 	switch {
 	case reuse.Until.IsZero():
@@ -28,4 +31,27 @@ func (s *service) instant(ctx context.Context, tx store.Tx, o *record, date stri
 	}
 	return at, fault.New(fault.Conflict, "date", date, "the running fee is credited in full, so it cannot pay for another plan",
 		"change the plan at the end of the period")
+}
+
+// onOneTaxBasis does the same for a change that would carry unused days between a net price and a price with tax.
+func (s *service) onOneTaxBasis(ctx context.Context, tx store.Tx, o *record, date string, at time.Time) (time.Time, error) {
+	refusal := s.checkCarriedTax(ctx, tx, o, at)
+	if !fault.Is(refusal, fault.Conflict) || date != "" || s.DataKey.Err() != nil {
+		return at, refusal
+	}
+	end, err := s.requestedInstant(ctx, tx, o, PeriodEnd)
+	if fault.Is(err, fault.Invalid) { // no period is running
+		return at, refusal
+	}
+	if err != nil {
+		return at, err
+	}
+	return end, s.checkCarriedTax(ctx, tx, o, end)
+}
+
+func (s *service) checkCarriedTax(ctx context.Context, tx store.Tx, o *record, at time.Time) error {
+	if s.Billing == nil {
+		return nil
+	}
+	return s.Billing.CheckCarriedTax(ctx, tx, o.Subscription, o.Offering, at)
 }
