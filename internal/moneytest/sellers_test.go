@@ -101,8 +101,8 @@ func (c *customer) takesItsSharesTo(entity string) {
 	sold := c.trialBalanceOf("?entity=" + entity + "&from=2028-02-01")
 	for account, want := range map[string]string{"income/recurring": "0.00", "income/bundles/internet": "-30.00",
 		"income/bundles/tv": "-2.00", "liability/partner": "-8.00", "expense/allowance": "5.00"} {
-		c.want("the seller's "+account, sold[account], want)
-		c.want("the change of the region's "+account, after[account]-before[account], "0.00")
+		c.want("the seller's "+account, sold["EUR "+account], want)
+		c.want("the change of the region's "+account, after["EUR "+account]-before["EUR "+account], "0.00")
 	}
 }
 
