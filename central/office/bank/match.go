@@ -30,7 +30,9 @@ type directory struct {
 
 	names      map[string]string // of customers, by account
 	oldDebts   oldDebts
-	rolledBack []string // accounts that a roll-back has taken out of use
+	rolledBack []string            // accounts that a roll-back has taken out of use
+	contracts  map[string][]string // the accounts of customers, by the digits of their sales contracts
+	takingOver bool                // old numbers may exist that have not moved yet
 }
 
 func lookUp(ctx context.Context, tx store.Tx, all []mentions, payerHashes []string) (*directory, error) {
@@ -94,6 +96,12 @@ func lookUp(ctx context.Context, tx store.Tx, all []mentions, payerHashes []stri
 		if number := strconv.FormatInt(a.Number, 10); a.Number != 0 {
 			d.accounts[number] = append(d.accounts[number], a.ID)
 		}
+	}
+	if err := d.addContracts(ctx, tx, all); err != nil {
+		return nil, err
+	}
+	if err := d.addTakeovers(ctx, tx); err != nil {
+		return nil, err
 	}
 	return d, d.addRolledBack(ctx, tx)
 }

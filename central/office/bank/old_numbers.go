@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"meridian/central/office/customers/normal"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/payref"
 	"meridian/central/office/invoices"
@@ -35,6 +36,17 @@ func (q quote) accounts() []string {
 	return distinct(db.Column(q.Numbers, func(n payref.Number) string { return n.Account }))
 }
 
+// labelOf returns the kind of number that the end of a text announces, or "".
+func labelOf(before string) string {
+	switch {
+	case accountLabel.MatchString(before), contractLabel.MatchString(before):
+		return payref.Contract
+	case invoiceLabel.MatchString(before), shortInvoiceLabel.MatchString(before):
+		return payref.Invoice
+	}
+	return ""
+}
+
 // quotesIn lists the old numbers in a text. A label such as "invoice" says which kind a plain number is, and a short
 // plain number needs one.
 func quotesIn(text string, index payref.Index) (out []quote) {
@@ -42,13 +54,8 @@ func quotesIn(text string, index payref.Index) (out []quote) {
 	label, end := "", 0
 	for _, q := range index.Quotes(text) {
 		before := q.Before[max(len(q.Before)-labelBytes, 0):]
-		switch {
-		case accountLabel.MatchString(before), contractLabel.MatchString(before):
-			label = payref.Contract
-		case invoiceLabel.MatchString(before), shortInvoiceLabel.MatchString(before):
-			label = payref.Invoice
-		case !listSeparator.MatchString(q.Before[end:]): // a label applies to a whole list
-			label = ""
+		if own := labelOf(before); own != "" || !listSeparator.MatchString(q.Before[end:]) { // a label applies to a whole list
+			label = own
 		}
 		end = len(q.Before) + len(q.Typed)
 		lettered := !q.Partial && slices.ContainsFunc(q.Numbers, func(n payref.Number) bool { return hasLetter(n.Number) })
@@ -128,10 +135,13 @@ func (d *directory) quotesOf(m *mentions, from *payer) []quote {
 	})
 }
 
-// rivals lists the accounts that have a quoted number in Meridian itself, as their own or as an invoice's.
+// rivals lists the accounts that have a quoted number in Meridian itself, as their own, an invoice's or a contract's.
 func (d *directory) rivals(q quote, named []*invoices.Invoice) (ids []string) {
 	for _, n := range q.Numbers {
 		ids = append(ids, d.accountsOf(n.Number)...)
+		if strings.HasSuffix(normal.Code(contractNumber(n.Digits)), normal.Code(n.Number)) {
+			ids = append(ids, d.contracts[n.Digits]...)
+		}
 		for _, v := range slices.Concat(d.invoices[n.Number], named) {
 			if payref.Digits(v.Number) == n.Digits {
 				ids = append(ids, v.Account)
@@ -144,13 +154,17 @@ func (d *directory) rivals(q quote, named []*invoices.Invoice) (ids []string) {
 // matchOld corrects a decision by the old numbers in the text.
 func (d *directory) matchOld(l *line, m *mentions, from *payer) {
 	quotes := slices.DeleteFunc(d.quotesOf(m, from), func(q quote) bool { return q.Partial })
+	named := d.invoicesOf(m, l.Amount)
+	owners := d.confirmedOwners(quotes, named, from)
+	if l.Reason == ByPayer && len(owners) == 0 && d.mayPayForAnother(m, from) {
+		l.set(Unidentified, Ambiguous)
+		return
+	}
 	if len(quotes) == 0 {
 		return
 	}
-	named := d.invoicesOf(m, l.Amount)
 	accounts, reason := distinct(db.Column(l.Bookings, func(b booking) string { return b.Account })), l.Reason
 	if reason != ByInvoice && reason != ByAccount {
-		owners := d.confirmedOwners(quotes, named, from)
 		others := d.accountsOf(slices.Concat(m.accounts, m.bare)...)
 		others = append(others, db.Column(named, func(v *invoices.Invoice) string { return v.Account })...)
 		if len(owners) > 0 && len(distinct(append(others, owners...))) == len(owners) && !slices.Equal(owners, accounts) {
@@ -168,6 +182,10 @@ func (d *directory) matchOld(l *line, m *mentions, from *payer) {
 		return
 	}
 	if named = append(named, d.oldInvoices(quotes, accounts)...); len(named) > 0 {
+		if l.Reason == ByPayer && d.paysUnknownToo(l.Amount, named, m) {
+			l.set(Unidentified, Ambiguous)
+			return
+		}
 		l.Bookings = spread(l.Amount, named, len(accounts) > 1)
 		reason = ByInvoice
 	} else {

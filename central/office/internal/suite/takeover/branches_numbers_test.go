@@ -42,7 +42,7 @@ func oldInvoiceNumbers(f *branch) {
 	f.take(time.Now(), owing("n1", "Paweł Wójcik", "1/U/2023", "1/03/2026", "1/04/2026"),
 		owing("n11", "Jörg Müller", "11/U/2023", "11/04/2026", "11/05/2026"),
 		owing("n101", "Lis-Bud Sp. z o.o.", "101/U/2024", "FV/101/08/2026", "FV/101/09/2026", "FV/101/10/2026"),
-		owing("n7", "Ewa Kot", "7/U/2024", "77/04/2026", own.Number))
+		owing("n8", "Jan Bór", "C-2020-000008"), owing("n7", "Ewa Kot", "7/U/2024", "77/04/2026", own.Number))
 	made := f.accounts(f.run("/waves", everyone))
 	other := &branch{f.World, "numbers2", branches.Path + "/numbers2"}
 	f.Post(branches.Path, branches.NewBranch{ID: other.id, Name: other.id, Region: "north"}, nil)
@@ -77,9 +77,32 @@ func oldInvoiceNumbers(f *branch) {
 	acceptSuggestions(f, "[A Friend: Jörg Müller 11/05/2026 [amount number] Ewa Kot: Ewa Kot 77/04/2026 [amount name number]]")
 	f.Want("11/04/2026 "+own.Number, open("n11"), open("n7"))
 
+	knownPayersOfOthers(f, native.Customer)
+
 	other.run("/waves/1/roll-back", `{"reason":"test"}`)
 	f.transferFrom("", "8.00", "Olga Sowa", "FV 77/04/2026", waits)
 	f.transferFrom("", "9.00", "Ewa Kot", "7/U/2024", "credited/contract")
+}
+
+func knownPayersOfOthers(f *branch, nativeCustomer string) {
+	const unclear = "unidentified/ambiguous"
+	f.transferFrom("XX00TEST0000000007", "0.10", "Ewa Kot", "account "+f.query(`SELECT a.number::TEXT FROM accounts AS a
+		JOIN customers AS c ON c.id = a.customer WHERE c.name = 'Ewa Kot'`), "credited/account")
+	for i, c := range [][2]string{
+		{"FV 77/04/2026", unclear},  // two branches have it
+		{"za 101/08/2026", unclear}, // another's, without its letters
+		{"FV 5/04/2026", unclear},   // it has not moved
+		{"internet 500/04/2026", unclear},
+		{"internet 100/20 za 04/2026", "credited/payer"},
+	} {
+		f.transferFrom("XX00TEST0000000007", fmt.Sprint("0.2", i), "Ewa Kot", c[0], c[1])
+	}
+	f.transferFrom("XX00TEST0000000008", "0.11", "Paweł Wójcik", "FV 1/03/2026", "credited/invoice")
+	f.transferFrom("XX00TEST0000000008", "119.89", "Paweł Wójcik", "FV 1/03/2026 i FV 5/04/2026", unclear)
+	f.transferFrom("", "0.30", "Jan Bór", "C-2020-000008", "credited/contract")
+	f.Exec(`INSERT INTO contracts (id, number, sales_order, customer, region, language, issued_at)
+		VALUES ('k8', 'C-2020-000008', '', $1, 'north', 'en', now())`, nativeCustomer)
+	f.transferFrom("", "0.31", "Jan Bór", "C-2020-000008", "unidentified/no_match")
 }
 
 // acceptSuggestions accepts them all in the console, and then one of them again.
