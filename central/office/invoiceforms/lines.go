@@ -107,12 +107,26 @@ func (w wording) services(lines []*invoices.Line, p pricing) (rows []row) {
 	return rows
 }
 
-// service names a line's plan and login.
+// loginOrAddress identifies a line's service. The buyer's address says nothing about the service of a subsidiary.
+func (w wording) loginOrAddress(l *invoices.Line) string {
+	if l.Login != "" || l.Subscription == "" {
+		return oneLine(l.Login)
+	}
+	for i := range w.v.Shares {
+		if share := &w.v.Shares[i]; share.Account == l.Account && share.Name != "" {
+			return ""
+		}
+	}
+	return oneLine(joined(", ", w.v.Buyer.Site.Street, w.v.Buyer.Site.City))
+}
+
+// service names a line's plan, and its login or address.
 func (w wording) service(l *invoices.Line) string {
-	if l.Service == "" || l.Login == "" {
+	which := w.loginOrAddress(l)
+	if l.Service == "" || which == "" {
 		return oneLine(l.Service)
 	}
-	return web.Join(w, oneLine(l.Service), oneLine(l.Login))
+	return web.Join(w, oneLine(l.Service), which)
 }
 
 func (w wording) description(l *invoices.Line) string {

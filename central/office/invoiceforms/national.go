@@ -117,8 +117,8 @@ func (w wording) nationalLines(corrected *invoices.Invoice) (out []layout.Line) 
 		if l.Description != "" {
 			line.Text = joined(": ", l.Service, l.Description)
 		}
-		if l.Login != "" {
-			line.Text = joined(", ", line.Text, web.Isolate(w, l.Login))
+		if which := w.loginOrAddress(l); which != "" {
+			line.Text = joined(", ", line.Text, web.Isolate(w, which))
 		}
 		if line.Text = joined(", ", branches[l.Account], line.Text); l.Quantity != 1 || l.Unit != invoices.UnitPiece {
 			line.Extent = joined(", ", line.Extent, web.Isolate(w, w.quantity(l)))

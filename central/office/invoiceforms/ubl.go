@@ -268,7 +268,7 @@ func (u *ublMapping) lines() (out []ublLine) {
 // line prices the whole quantity at once, because tiers and allowances leave no single unit price.
 func (u *ublMapping) line(l *invoices.Line) ublLine {
 	out := ublLine{Net: u.signed(l.Net), Period: periodOf(l.From, l.To),
-		Item: ublItem{joined(", ", oneLine(l.Service), oneLine(l.Login)), web.Plain(u.description(l)), u.category(l.TaxCategory, l.TaxRate)}}
+		Item: ublItem{joined(", ", oneLine(l.Service), u.loginOrAddress(l)), web.Plain(u.description(l)), u.category(l.TaxCategory, l.TaxRate)}}
 	price := u.sign * l.Net
 	if discount := u.netDiscount(l, u.sign); discount > 0 {
 		const discountCode = "95" // UNTDID 5189

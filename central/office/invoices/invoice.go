@@ -142,6 +142,7 @@ type Buyer struct {
 
 	TaxBranchCode string            `json:"tax_branch_code,omitempty"`
 	Legal         customers.Address `json:"legal,omitzero"` // the registered address, if the one above is another
+	Site          customers.Address `json:"site,omitzero"`  // where the services are, if that is one place
 }
 
 // PostalKey sorts buyers in postal order.

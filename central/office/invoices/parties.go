@@ -127,6 +127,7 @@ func (s *Service) address(v *Invoice, sellers entities.Directory, r *customers.R
 
 func buyerOf(r *customers.Record) Buyer {
 	b := Buyer{Name: r.Name, Company: r.Kind == "company", TaxNumber: r.TaxNumber, TaxBranchCode: r.TaxBranchCode}
+	b.Site = siteOf(r.Addresses)
 	if len(r.Emails) > 0 {
 		b.Email = r.Emails[0]
 	}
@@ -143,6 +144,22 @@ func buyerOf(r *customers.Record) Buyer {
 		}
 	}
 	return b
+}
+
+// siteOf returns the service address, or else the home address. Of several, none is known to be a given service's.
+func siteOf(all []customers.Address) customers.Address {
+	byKind := map[string][]customers.Address{}
+	for _, a := range all {
+		byKind[a.Kind] = append(byKind[a.Kind], a)
+	}
+	sites := byKind["service"]
+	if len(sites) == 0 {
+		sites = byKind["home"]
+	}
+	if len(sites) != 1 {
+		return customers.Address{}
+	}
+	return sites[0]
 }
 
 // sealBuyer returns nil for a buyer who has only a name, so that an installation without a data key can issue.
