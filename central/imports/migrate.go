@@ -47,7 +47,7 @@ type Refusal struct {
 
 func (m *Migration) row(a *MigratedAccount, sub *MigratedSubscription) Row {
 	return Row{Name: a.Customer.Name, Kind: string(a.Customer.Kind), CustomerID: a.Customer.ID, Region: m.Region, Currency: string(m.Currency),
-		Login: sub.Login, Offering: sub.Offering, IPAddress: sub.Address}
+		Login: sub.Login, Offering: sub.Offering, IPAddress: sub.Address, Channel: sub.Channel}
 }
 
 // PrepareMigrationTx checks a batch and builds the records of its good accounts. It only reads.
@@ -101,7 +101,7 @@ func (b *batch) checkMigrated(ctx context.Context, m *Migration, i int) (out []R
 	}
 	customer, known := b.customers[in.Customer.ID]
 	if !known {
-		customer.Kind = in.Customer.Kind
+		customer.Kind, customer.Segment = in.Customer.Kind, in.Customer.Segment
 	}
 	held := &account{Account: accounts.Account{Currency: m.Currency}}
 	for k := range in.Subscriptions {
@@ -126,7 +126,8 @@ func (b *batch) checkMigrated(ctx context.Context, m *Migration, i int) (out []R
 }
 
 func (b *batch) acceptMigrated(m *Migration, in *MigratedAccount) error {
-	a := b.openAccount(0, &Row{AccountID: in.ID, CustomerID: in.Customer.ID, Name: in.Customer.Name, Kind: string(in.Customer.Kind)}, m.Currency)
+	a := b.openAccount(0, &Row{AccountID: in.ID, CustomerID: in.Customer.ID, Name: in.Customer.Name, Kind: string(in.Customer.Kind),
+		Segment: in.Customer.Segment}, m.Currency)
 	a.opening, a.source, a.due, a.book = in.Balance, in.Source, in.Due, in.Balance != 0
 	b.changed = append(b.changed, a)
 	for _, request := range in.Subscriptions {

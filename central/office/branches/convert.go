@@ -113,7 +113,7 @@ func (l *loader) convert(u *unit) {
 	u.target.Credit = l.credit(u)
 	u.limitOpenInvoices()
 	u.profile = l.keepProfile(u)
-	u.target.Due = dueDates(-u.Balance, u.entries, u.termDays(), l.Now(), l.pack.Location())
+	u.target.Due = dueDates(-u.Balance, u.entries, u.termDays(), u.DueDate, l.Now(), l.pack.Location())
 }
 
 func (l *loader) convertCustomer(u *unit) {
@@ -127,6 +127,7 @@ func (l *loader) convertCustomer(u *unit) {
 	}
 	id := l.customerID(c.ID)
 	u.target.Customer = accounts.NewCustomer{ID: id, Kind: accounts.Individual, Name: cmp.Or(oneLine(c.Name, maxText), oneLine(c.ID, maxText), id)}
+	u.target.Customer.Segment = c.Segment
 	if c.Company {
 		u.target.Customer.Kind = accounts.Company
 	}
@@ -143,7 +144,10 @@ func (l *loader) convertCustomer(u *unit) {
 func (l *loader) convertSubscription(u *unit, i int) (out imports.MigratedSubscription) {
 	sub := &u.subscriptions[i]
 	out.NewSubscription = accounts.NewSubscription{ID: fmt.Sprintf("%s-%d", l.id("s", u.position), i+1), Login: sub.Login, Password: sub.Password,
-		PasswordType: strings.ToLower(sub.PasswordType), Address: sub.Address}
+		PasswordType: strings.ToLower(sub.PasswordType), Address: sub.Address, Channel: sub.Channel}
+	if len(u.people) > 0 {
+		out.Birthday = u.people[0].Birthday
+	}
 	since := sub.Since
 	if since.IsZero() && len(u.people) > 0 {
 		since = u.people[0].Since

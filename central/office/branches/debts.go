@@ -13,9 +13,10 @@ import (
 //
 //   - An unpaid invoice keeps its due date. Without one, it has the account's term from its date.
 //   - Charges after the last invoice were not due yet, and get the account's term from now.
-//   - The rest is divided by the months of its charges. Each part has been due since its oldest unpaid charge, and the
+//   - The rest is due on the date that the account states, if any.
+//   - Else it is divided by the months of its charges. Each part has been due since its oldest unpaid charge, and the
 //     oldest part takes what is older than the history. Without charges the rest has no date.
-func dueDates(debt money.Amount, entries []oldEntry, termDays int, now time.Time, zone *time.Location) (parts []imports.DebtPart) {
+func dueDates(debt money.Amount, entries []oldEntry, termDays int, stated, now time.Time, zone *time.Location) (parts []imports.DebtPart) {
 	if debt <= 0 {
 		return nil
 	}
@@ -44,6 +45,9 @@ func dueDates(debt money.Amount, entries []oldEntry, termDays int, now time.Time
 		}
 	}
 	add(unbilled, term(now), "")
+	if !stated.IsZero() {
+		add(rest, stated, "")
+	}
 	parts = append(parts, byMonth(rest, debt-rest, entries, zone)...)
 	slices.SortStableFunc(parts, func(a, b imports.DebtPart) int { return a.Due.Compare(b.Due) })
 	return parts

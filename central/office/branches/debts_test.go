@@ -35,7 +35,7 @@ func TestDueDates(t *testing.T) {
 		{"running charges", 200, []oldEntry{fee(2), bill(2, 100, day(2, 20)), fee(3)}, "02-20 100.00 February; 03-24 100.00"},
 	} {
 		var got []string
-		for _, p := range dueDates(test.debt*money.Micro, test.entries, 14, day(3, 10), time.UTC) {
+		for _, p := range dueDates(test.debt*money.Micro, test.entries, 14, time.Time{}, day(3, 10), time.UTC) {
 			got = append(got, strings.TrimSpace(fmt.Sprint(p.Due.Format("01-02"), " ", p.Amount, " ", p.Invoice)))
 		}
 		if text := strings.Join(got, "; "); text != test.want {

@@ -227,13 +227,17 @@ func (c *checker) readOthers(ctx context.Context) error {
 			}
 		}),
 		each(ctx, c, func(row pack.Problem) {
-			if row.Carried {
+			switch {
+			case row.ChangesBill:
+				c.add(FeeNotKept, fmt.Sprintln(row.Account, row.What, row.Amount), one(row.Account, row.Origin, row.Amount),
+					"The bill of account %q would change because of %s: %s.", row.Account, cmp.Or(row.Source, "a row"), row.What)
+			case row.Carried:
 				e := changed[row.What].and(row.Account, row.Origin, row.Amount)
 				if row.Source != "" && e.count <= MaxRows {
 					e.rows[e.count-1] += " (" + row.Source + ")"
 				}
 				changed[row.What] = e
-			} else {
+			default:
 				c.bad(one(row.Account, row.Origin, row.Amount), "The extract left out %s: %s.", cmp.Or(row.Source, "a row"), row.What)
 			}
 		}))

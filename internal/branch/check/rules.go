@@ -33,6 +33,7 @@ const (
 	ChangedRow         = "changed-row"
 	UnknownSpeed       = "unknown-speed"
 	UnreadColumn       = "unread-column"
+	FeeNotKept         = "fee-not-kept"
 )
 
 const (
@@ -71,6 +72,7 @@ func Rules() []Rule {
 		{ForeignBankAccount, Critical, "Payment to another bank account", "paid elsewhere"},
 		{AdjustmentCluster, Critical, "Adjustments clustered on one employee", "credited by the employee"},
 		{UnreadColumn, Critical, "Column that is not read", "not known"},
+		{FeeNotKept, Critical, "Fee that is lost or changed", "the row's amount"},
 		{PaymentToUnknown, Warning, "Payment to an unknown account", "paid"},
 		{PaymentToClosed, Warning, "Payment to a closed account", "paid"},
 		{BilledNeverOnline, Warning, "Billed but never online", "monthly revenue at risk"},

@@ -53,11 +53,26 @@ func readABillS(x *extraction) {
 		r.reject("the scheduled change of %s to %.40q on %s-%s-%s must be made again", r.text("type"), r.text("action"), r.raw("y"), r.raw("m"), r.raw("d"))
 		r.ok(a.user(r).account, 0)
 	}
-	for _, table := range []string{"docs_invoices", "abon_user_list", "iptv_main", "voip_main"} {
-		for range x.optional(table, "uid") {
-			x.leaveOut(pack.Origin{Source: table}, "", 0, "the table has rows, and this module is not read")
-			break
+	for range x.optional("docs_invoices", "uid") {
+		x.leaveOut(pack.Origin{Source: "docs_invoices"}, "", 0, "the table has rows, and this module is not read")
+		break
+	}
+	a.listOtherServices("iptv_main", "tarif_plans", "tp_id", "month_fee")
+	a.listOtherServices("voip_main", "tarif_plans", "tp_id", "month_fee")
+	a.listOtherServices("abon_user_list", "abon_tariffs", "id", "price")
+}
+
+// listOtherServices names each service of a module that is not read, unless it is disabled or has ended.
+func (a *abills) listOtherServices(table, plans, planKey, priceColumn string) {
+	names, prices := a.names(plans, planKey, "name"), a.names(plans, planKey, priceColumn)
+	for r := range a.optional(table, "uid | tp_id disable expire") {
+		u, plan, end := a.user(r), r.raw("tp_id"), r.time("expire")
+		if u.deleted || r.raw("disable") == "1" || !end.IsZero() && !end.After(a.At) {
+			continue
 		}
+		price, _ := a.amount(prices[plan]) // it only ranks the finding
+		a.leaveOutFee(r.origin(), u.account, price,
+			"the service %q is of a module that is not read: sell it again after the cut-over", cmp.Or(names[plan], plan))
 	}
 }
 

@@ -324,6 +324,8 @@ func (a *abills) paidUntil(v *abillsService) (until time.Time) {
 	return a.nextFee(v, today)
 }
 
+// setPrice follows reduction_operation in libexec/periodic. That clears a reduction on its reduction_date, before the
+// day's fees, and never clears a negative one.
 func (a *abills) setPrice(s *abillsService, personal money.Amount) {
 	u, p := s.user, s.plan
 	price := p.Price
@@ -333,7 +335,7 @@ func (a *abills) setPrice(s *abillsService, personal money.Amount) {
 		price = personal + 30*p.dayFee
 	}
 	s.fee = price
-	switch ends := !u.discountUntil.IsZero(); {
+	switch ends := u.discount > 0 && !u.discountUntil.IsZero(); {
 	case !p.discountable || u.discount == 0 || ends && u.discountUntil.Before(a.At):
 	case ends && u.discount >= 100*unit:
 		s.FreeUntil = u.discountUntil
@@ -344,9 +346,6 @@ func (a *abills) setPrice(s *abillsService, personal money.Amount) {
 	default:
 		price = a.times(price, 100*unit-u.discount, 100*unit)
 		s.fee = price
-		if ends {
-			a.changed(s.Origin, s.Account, "the surcharge is carried over without its end on %s", u.discountUntil.Format(time.DateOnly))
-		}
 	}
 	if price != p.Price {
 		s.Price = &price

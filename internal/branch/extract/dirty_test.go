@@ -17,6 +17,7 @@ type dirtyCase struct {
 	system, script string
 	facts          map[string]string // by login and fact
 	problems       []string          // parts of "source amount carried text", one for each row of problems.csv
+	lostFees       string            // the accounts and amounts of the findings fee-not-kept
 	more           func(*testing.T, *mariadbtest.Server, extract.Options, *pack.Package)
 }
 
@@ -39,6 +40,9 @@ func (c dirtyCase) run(t *testing.T, server *mariadbtest.Server) {
 		slices.ContainsFunc(c.problems, func(want string) bool { return !strings.Contains(text, want) }) {
 		t.Errorf("problems:\n%swant %q", text, c.problems)
 	}
+	if got := lostFees(t, p); got != c.lostFees {
+		t.Errorf("fees that are not kept: %q, want %q", got, c.lostFees)
+	}
 	for _, f := range findings(t, p) {
 		if f.Rule == check.BalanceMismatch {
 			t.Error(f.Message)
@@ -47,6 +51,29 @@ func (c dirtyCase) run(t *testing.T, server *mariadbtest.Server) {
 	if c.more != nil {
 		c.more(t, server, o, p)
 	}
+}
+
+func lostFees(t *testing.T, p *pack.Package) string {
+	var list []string
+	for _, f := range findings(t, p) {
+		if f.Rule == check.FeeNotKept {
+			list = append(list, fmt.Sprint(f.Accounts, f.Amount))
+		}
+	}
+	return strings.Join(list, ", ")
+}
+
+func nuxBillWithTax(t *testing.T, server *mariadbtest.Server, o extract.Options, _ *pack.Package) {
+	server.Exec(t, "phpnuxbill", `CREATE TABLE tbl_appconfig (id int, setting text, value text);
+		INSERT INTO tbl_appconfig VALUES (1, 'enable_tax', 'yes'), (2, 'tax_rate', 'custom'), (3, 'custom_tax_rate', '11');
+		ALTER TABLE tbl_customers ADD IF NOT EXISTS auto_renewal int; UPDATE tbl_customers SET auto_renewal = (id = 1)`)
+	p, _ := run(t, o)
+	f := facts(t, p, "u000001") // 12.00 with 11%, and 5.00 to which no tax is added
+	if got := fmt.Sprintln(f["price"], f["tax"], lostFees(t, p)); got != "18.32/1 month 11 [1] 150.00, [1] 1.32\n" {
+		t.Errorf("with tax: %s", got)
+	}
+	server.Exec(t, "phpnuxbill", `UPDATE tbl_appconfig SET value = 'some' WHERE id = 3`)
+	refused(t, o, "tax_rate in tbl_appconfig")
 }
 
 func dirtyCases() []dirtyCase {
@@ -107,6 +134,9 @@ func dirtyCases() []dirtyCase {
 		script: `INSERT INTO companies VALUES (1, 'Mill Ltd', 900, 20); INSERT INTO bills VALUES (900, -7.123456, 0), (901, 5, 3), (902, 6, 0);
 			INSERT INTO fees VALUES (1, 1, 900, '2027-04-01', 10, 2.876544, 1, '');
 			ALTER TABLE companies ADD bank_account text DEFAULT 'XX01'; UPDATE users SET reduction_date = '2027-07-01' WHERE uid = 3;
+			INSERT INTO tarif_plans VALUES (90, 190, 'Iptv', 'Films', 4, 0, 0, 0);
+			CREATE TABLE iptv_main AS SELECT 1 uid, 90 tp_id, 0 disable UNION SELECT 3, 90, 1;
+			UPDATE users SET reduction = -10, reduction_date = '2027-01-01' WHERE uid = 6;
 			UPDATE users SET company_id = 1 WHERE uid < 3;
 			UPDATE users SET ext_bill_id = 901, reduction = 12.5, credit = 50, credit_date = '2027-01-01', registration = '2019-02-00' WHERE uid = 3;
 			UPDATE users_pi SET fio = CAST('Пётр' AS BINARY) WHERE uid = 3; UPDATE users_pi SET fio = LEFT(CAST('Светлана' AS BINARY), 11) WHERE uid = 4;
@@ -115,10 +145,12 @@ func dirtyCases() []dirtyCase {
 			DELETE FROM payments WHERE uid IN (6, 32) AND date < '2027-02-01'; DELETE FROM fees WHERE uid IN (6, 32) AND date < '2027-02-01';
 			UPDATE tarif_plans SET month_fee = 0, day_fee = 0.6 WHERE tp_id = 2;`,
 		facts: map[string]string{"u000001 balance": "-7.123456", "u000002 name": "Mill Ltd", "u000002 credit": "20.00", "u000003 price": "30.00/1 month",
-			"u000003 discount": "12.5% 0.00 until 2027-07-01", "u000001 payers": "XX01",
+			"u000003 discount": "12.5% 0.00 until 2027-07-01", "u000001 payers": "XX01", "u000006 price": "33.00/1 month",
 			"u000003 credit": "0.00", "u000003 name": "Пётр", "own name": "Светл", "own password": "пароль", "own status": "paused",
 			"u000005 price": "0.60/1 day", "u000005 paid": "2027-04-01 22:00:00"},
-		problems: []string{"bills:901 5.00 false a bonus", "bills:902 6.00 false", "2019-02-00", "payments:501 18.00 false"},
+		problems: []string{"bills:901 5.00 false a bonus", "bills:902 6.00 false", "2019-02-00", "payments:501 18.00 false",
+			"of the module Iptv", `iptv_main:1 4.00 false the service "Films"`},
+		lostFees: "[900] 4.00",
 		more: func(t *testing.T, server *mariadbtest.Server, o extract.Options, p *pack.Package) {
 			server.Exec(t, "abills",
 				"RENAME TABLE internet_main TO dv_main, internet_log TO dv_log, internet_online TO dv_calls; "+
@@ -144,13 +176,15 @@ func dirtyCases() []dirtyCase {
 			WHERE account_id = 3; DELETE FROM payment_transactions WHERE account_id = 3;
 			INSERT INTO discount_transactions_all VALUES (1, 3, 0, -19.5, 19.5, UNIX_TIMESTAMP('2027-04-20'),
 			3); UPDATE accounts SET balance = -19.5, is_blocked = 16 WHERE id = 3;
+			INSERT INTO periodic_services_data VALUES (900, 5, 0); INSERT INTO service_links VALUES (900, 5, 900, 0, 0);
 			CREATE TABLE periodic_service_links AS SELECT 6 id, 0.5 cost_coef;
 			CREATE TABLE invoices AS SELECT seq id, 3 account_id, 1800000000 invoice_date FROM seq_1_to_3;
 			CREATE TABLE invoice_entry AS SELECT id, id invoice_id, 10 sum_cost, 2 tax_amount FROM invoices;`,
 		facts: map[string]string{"first price": "12.00/1 month", "u000010 price": "0.00/1 month", "u000010 ip": "192.168.1.1",
 			"u000006 price": "30.00/1 month", "u000006 discount": "% 15.00 until -", "u000006 tax": "20",
 			"u000003 paid": "2027-04-20 22:00:00", "u000003 status": "blocked"},
-		problems: []string{"other.gone", "99.00 was only promised", `"first" pays`, "block code 16"},
+		problems: []string{"other.gone", "99.00 was only promised", `"first" pays`, "block code 16", "has no login"},
+		lostFees: "[5] 6.00",
 		more: func(t *testing.T, _ *mariadbtest.Server, o extract.Options, p *pack.Package) {
 			if in := all[pack.Invoice](t, p); len(in) != 2 || in[0].Open != 12e6 || in[1].Open != 7.5e6 {
 				t.Errorf("invoices: %+v", in)
@@ -174,6 +208,8 @@ func dirtyCases() []dirtyCase {
 			"web-u000002 history": "2027-04-01 10:00:00 +0000 UTC 18.50 cash anna\n" +
 				"2027-04-02 10:00:00 +0000 UTC -4.00 transfer \n2027-04-01 10:00:00 +0000 UTC 18.50 fee\n"},
 		problems: []string{"150.00 false 3 instalments", "tbl_voucher:1 30.00 false"},
+		lostFees: "[1] 150.00",
+		more:     nuxBillWithTax,
 	}, {
 		system: "mikrotik",
 		script: `add comment="\C8\E2\E0\ED \"12\"" name=a password="a\

@@ -69,6 +69,7 @@ type extraction struct {
 	from    time.Time
 	db      *database
 	queries map[string]query // by table
+	unclear []string         // columns of files; see unclearKind
 	out     io.Writer
 	w       *pack.Writer
 	err     error
@@ -205,10 +206,23 @@ func (x *extraction) note(format string, args ...any) {
 
 func write[T pack.Row](x *extraction, row T) { x.fail(pack.Add(x.w, row)) }
 
+func (x *extraction) problem(p pack.Problem) {
+	if p.Carried {
+		x.summary.Changed++
+	} else {
+		x.summary.LeftOut++
+	}
+	write(x, p)
+}
+
+// leaveOutFee lists a fee that the old system would charge, and Meridian would not. It holds the account back.
+func (x *extraction) leaveOutFee(at pack.Origin, account string, amount money.Amount, format string, args ...any) {
+	x.problem(pack.Problem{Origin: at, Account: account, Amount: amount, ChangesBill: true, What: fmt.Sprintf(format, args...)})
+}
+
 // leaveOut lists a row that is not in the package.
 func (x *extraction) leaveOut(at pack.Origin, account string, amount money.Amount, format string, args ...any) {
-	x.summary.LeftOut++
-	write(x, pack.Problem{Origin: at, Account: account, Amount: amount, What: fmt.Sprintf(format, args...)})
+	x.problem(pack.Problem{Origin: at, Account: account, Amount: amount, What: fmt.Sprintf(format, args...)})
 }
 
 // changed lists a row that is in the package, but not as it was.
@@ -218,8 +232,7 @@ func (x *extraction) changed(at pack.Origin, account, format string, args ...any
 
 // doubt is changed for a row with an amount. The check makes one finding of all rows with the same text.
 func (x *extraction) doubt(at pack.Origin, account string, amount money.Amount, format string, args ...any) {
-	x.summary.Changed++
-	write(x, pack.Problem{Origin: at, Account: account, Amount: amount, Carried: true, What: fmt.Sprintf(format, args...)})
+	x.problem(pack.Problem{Origin: at, Account: account, Amount: amount, Carried: true, What: fmt.Sprintf(format, args...)})
 }
 
 func (x *extraction) addAccount(a pack.Account) {

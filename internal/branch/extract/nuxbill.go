@@ -20,10 +20,12 @@ type nuxBill struct {
 	byUsername map[string]string
 	fields     map[string]*map[string]string // own fields, by customer
 	noBalance  bool                          // the site renews nobody from the balance
+	taxPercent money.Amount                  // that a sale adds to a plan's price
 }
 
 type nuxPlan struct {
 	pack.Plan
+	tax          money.Amount // in Price
 	sessions     int64
 	reply        []oldreply.Pair
 	postpaid     bool
@@ -42,16 +44,7 @@ func readNuxBill(x *extraction) {
 	x.begin(pack.Branch{})
 	n := &nuxBill{extraction: x, plans: map[string]nuxPlan{}, byUsername: map[string]string{},
 		fields: map[string]*map[string]string{}}
-	for r := range x.optional("tbl_appconfig", "id setting value") {
-		switch on := r.raw("value") == "yes"; r.raw("setting") {
-		case "enable_balance":
-			n.noBalance = !on
-		case "enable_tax":
-			if on {
-				x.changed(r.origin(), "", "the site adds tax to some sales, and the package has its prices without it")
-			}
-		}
-	}
+	n.readSettings()
 	n.readPlans()
 	n.readCustomers()
 	n.readMoney()
@@ -64,6 +57,33 @@ func readNuxBill(x *extraction) {
 		r.reject("router %q was managed through its API: turn on its RADIUS client, and register it as a NAS", r.text("name"))
 	}
 	readRADIUSNetwork(x, func(pack.Session, int64) {})
+}
+
+func (n *nuxBill) readSettings() {
+	settings := map[string]string{}
+	for r := range n.optional("tbl_appconfig", "id setting value") {
+		settings[r.raw("setting")] = r.raw("value")
+	}
+	if value, has := settings["enable_balance"]; has {
+		n.noBalance = value != "yes"
+	}
+	if settings["enable_tax"] != "yes" {
+		return
+	}
+	rate := settings["tax_rate"]
+	if rate == "custom" {
+		rate = settings["custom_tax_rate"]
+	}
+	percent, ok := n.amount(rate)
+	if !ok || percent < 0 || percent > 100*unit {
+		n.fail(fmt.Errorf("tax_rate in tbl_appconfig is %.40q: set a percentage in phpNuxBill's settings", rate))
+	}
+	n.taxPercent = percent
+}
+
+// renewsItself reports whether cron.php renews a customer's plan from the balance. Unlike a sale, that adds no tax.
+func (n *nuxBill) renewsItself(customer *row) bool {
+	return !n.noBalance && customer.raw("auto_renewal") != "0"
 }
 
 func (n *nuxBill) readPlans() {
@@ -97,6 +117,11 @@ func (n *nuxBill) readPlans() {
 		if pool := r.text("pool"); pool != "" && p.kind != "Hotspot" {
 			p.reply = append(p.reply, oldreply.Pair{Name: "Framed-Pool", Value: pool})
 		}
+		if p.kind != "Balance" {
+			p.tax = n.price(p.Price, n.taxPercent) - p.Price
+			p.Price += p.tax
+			p.TaxRate = taxRate(n.taxPercent)
+		}
 		n.plans[p.ID] = p
 		if p.kind == "Balance" || !r.ok("", 0) { // a Balance plan is an amount to top up by
 			continue
@@ -123,7 +148,7 @@ func (n *nuxBill) readRecharges() map[string]nuxRecharge {
 			kept, other = other, kept
 		}
 		if current[id] = kept; other.on {
-			n.leaveOut(other.Origin, id, n.plans[other.plan].Price, "customer %s has another running plan, and a login can have only one", id)
+			n.leaveOutFee(other.Origin, id, n.plans[other.plan].Price, "customer %s has another running plan, and a login can have only one", id)
 		}
 	}
 	return current
@@ -147,7 +172,7 @@ func (n *nuxBill) readExtras() map[string]money.Amount {
 		case name == "Invoice":
 			n.leaveOut(r.origin(), id, amount, "the next postpaid bill is not in the balance: charge it after the cut-over")
 		case instalments:
-			n.leaveOut(r.origin(), id, n.times(amount, money.Amount(left), 1), "%d instalments of %q are still to be charged", left, name)
+			n.leaveOutFee(r.origin(), id, n.times(amount, money.Amount(left), 1), "%d instalments of %q are still to be charged", left, name)
 		default:
 			extras[id] += amount
 		}
@@ -195,6 +220,10 @@ func (n *nuxBill) readCustomers() {
 		if extras[id] != 0 {
 			s.Price = new(plan.Price + extras[id])
 		}
+		if plan.tax != 0 && n.renewsItself(r) {
+			n.problem(pack.Problem{Origin: c.Origin, Account: id, Amount: plan.tax, Carried: true, ChangesBill: true,
+				What: "the price has the tax of a sale, which automatic renewals did not add: announce it, or set the subscription's price"})
+		}
 		answer := n.judge(r, &s, recharge, balance)
 		n.subscription(s, answer)
 	}
@@ -230,7 +259,7 @@ func (n *nuxBill) setCredentials(r *row, s *pack.Subscription, p nuxPlan) {
 // judge sets a subscription's status, and returns the old answer. cron.php renews a plan only at the moment of its expiry.
 func (n *nuxBill) judge(r *row, s *pack.Subscription, recharge nuxRecharge, balance money.Amount) pack.Access {
 	plan, status := n.plans[s.Plan], cmp.Or(r.text("status"), "Active")
-	price, manual := *cmp.Or(s.Price, &plan.Price), r.raw("auto_renewal") == "0" || n.noBalance
+	price, manual := *cmp.Or(s.Price, &plan.Price), !n.renewsItself(r)
 	if !slices.Contains([]string{"Active", "Banned", "Disabled", "Inactive", "Limited", "Suspended"}, status) {
 		n.changed(s.Origin, s.Account, "the status %.40q is unknown, and was read as blocked", status)
 	}

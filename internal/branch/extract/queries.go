@@ -42,13 +42,8 @@ func readQueries(x *extraction) {
 		}
 	})
 	copyQuery[pack.BankAccount](r)
-	runQuery(r, func(p pack.Problem) {
-		if p.Carried {
-			x.doubt(p.Origin, p.Account, p.Amount, "%s", p.What)
-		} else {
-			x.leaveOut(p.Origin, p.Account, p.Amount, "%s", p.What)
-		}
-	})
+	runQuery(r, x.problem)
+	x.explainUnclear()
 	for name, t := range x.db.tables {
 		if x.queriesName(name) {
 			x.noteEngine(t)

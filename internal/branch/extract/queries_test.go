@@ -44,6 +44,7 @@ func TestQueries(t *testing.T) {
 	scratch := scratchServer(t)
 	t.Run("example", func(t *testing.T) { workedExample(t, scratch("")) })
 	t.Run("template", func(t *testing.T) { templateOverFiles(t, scratch) })
+	t.Run("thousands", func(t *testing.T) { thousandsInFiles(t, scratch) })
 	t.Run("postgresql", func(t *testing.T) {
 		o := options("", scratch("SET TIME ZONE UTC;"+fmt.Sprintf(clientsTable, "timestamp", "timestamptz")))
 		queriesOverDatabase(t, o)
@@ -88,6 +89,8 @@ func queriesOverDatabase(t *testing.T, o extract.Options) {
 		{"id AS customer,", "", `accounts in line 4: the column "customer" is missing`},
 		{", balance", "", `"balance" is missing`},
 		{", balance", ", 'much' AS balance", `(id "1"): balance: "much" is not an amount`},
+		{", balance", ", '1.234' AS balance", "a thousands separator"},
+		{"NULL AS price", "'1.000' AS down_kbps", "a thousands separator"},
 		{"0 AS free", "20270501 AS free", "is neither a date"},
 		{"7,50", "750", "is not a percentage"},
 		{"-- a comment", "COMMIT", "the query for customers"},
@@ -135,6 +138,29 @@ func templateOverFiles(t *testing.T, scratch func(string) string) {
 	os.WriteFile(filepath.Join(o.Source, "tariffs.tsv"), []byte("id\tprice\n1\t2\t3\n"), 0o600)
 	o.Scratch = scratch("")
 	refused(t, o, "tariffs.tsv:2")
+}
+
+func thousandsInFiles(t *testing.T, scratch func(string) string) {
+	o := options("", t.TempDir())
+	for _, c := range []struct{ other, selected, sum, refusal string }{
+		{"5", "saldo", "", "a thousands separator"},
+		{"5,50", "saldo", "", "a thousands separator"},
+		{"5", "-saldo", "", "clients.saldo is text"},
+		{"5", "replace(saldo, '.', '')", "1239.00", ""},
+		{"5", "saldo::numeric", "6.234", ""},
+		{"5.50", "-saldo", "-6.734", ""},
+	} {
+		os.WriteFile(filepath.Join(o.Source, "clients.csv"), []byte("id;saldo\n1;1.234\n2;"+c.other+"\n"), 0o600)
+		o.Scratch = scratch("")
+		o.Queries = "-- table: customers\nSELECT id FROM clients\n" +
+			"-- table: subscriptions\nSELECT id, id AS account FROM clients\n" +
+			"-- table: accounts\nSELECT id, id AS customer, " + c.selected + " AS balance FROM clients"
+		if c.refusal != "" {
+			refused(t, o, c.refusal)
+		} else if _, summary := run(t, o); summary.Balance != c.sum {
+			t.Errorf("%+v: got %s", c, summary.Balance)
+		}
+	}
 }
 
 func workedExample(t *testing.T, scratch string) {

@@ -2,6 +2,7 @@ package extract
 
 import (
 	"errors"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -33,6 +34,19 @@ func (c resultCell) plain() string {
 	return strings.TrimSpace(c.text)
 }
 
+var textKind = regexp.MustCompile(`TEXT|CHAR|BLOB|BINARY`)
+
+// checkNumber refuses a text such as 1.234 for a field that is a number.
+func (c resultCell) checkNumber(field any) error {
+	switch field.(type) {
+	case *int64, *money.Amount:
+		if unclearNumber.MatchString(c.plain()) && textKind.MatchString(c.kind) {
+			return errors.New("is text whose point may be a decimal mark or a thousands separator")
+		}
+	}
+	return nil
+}
+
 // fill sets a field that pack.Bind has returned. Its error continues a sentence that the value begins.
 func (r *queryReader) fill(field any, c resultCell) (err error) {
 	if secret, isText := field.(*string); isText && pack.IsSecret(c.column) {
@@ -42,6 +56,9 @@ func (r *queryReader) fill(field any, c resultCell) (err error) {
 	text := c.plain()
 	if text == "" {
 		return nil
+	}
+	if err := c.checkNumber(field); err != nil {
+		return err
 	}
 	switch v := field.(type) {
 	case pack.OwnField:

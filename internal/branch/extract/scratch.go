@@ -1,7 +1,6 @@
 package extract
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -82,6 +81,11 @@ func (x *extraction) loadFile(ctx context.Context, conn *pgx.Conn, files *pack.P
 	return files.Explore(ctx, file, &pack.Mapping{Encoding: x.Encoding}, func(headers []string, r *tabular.Reader) error {
 		t := scratchTable{name: pgx.Identifier{scratchName(file)}, headers: headers, kinds: make([]string, len(headers))}
 		err := t.load(ctx, conn, r)
+		for i, kind := range t.kinds {
+			if column := sqlName(headers[i]); kind == unclearKind && x.queriesName(column) {
+				x.unclear = append(x.unclear, scratchName(file)+"."+column)
+			}
+		}
 		for _, warning := range r.Warnings() {
 			x.note("%s", warning.Error())
 		}
@@ -112,7 +116,11 @@ func (t *scratchTable) load(ctx context.Context, conn *pgx.Conn, r *tabular.Read
 	var changes []string
 	after := "ANALYZE " + name
 	for i, column := range quoted {
-		changes = append(changes, fmt.Sprintf("ALTER %s TYPE %s USING %[1]s::%[2]s", column, cmp.Or(t.kinds[i], "text")))
+		kind := t.kinds[i]
+		if kind == "" || kind == unclearKind {
+			kind = "text"
+		}
+		changes = append(changes, fmt.Sprintf("ALTER %s TYPE %s USING %[1]s::%[2]s", column, kind))
 		if strings.HasSuffix(columns[i], "id") {
 			after += "; CREATE INDEX ON " + name + " (" + column + ")"
 		}
@@ -155,8 +163,31 @@ func (t *scratchTable) next(r *tabular.Reader) ([]any, error) {
 // plainNumber has no leading zero or plus, which a phone number or a password would lose.
 var plainNumber = regexp.MustCompile(`^-?(0|[1-9]\d{0,17})(\.\d{1,30})?$`)
 
+// unclearNumber is one such as 1.234, whose point may be a decimal mark or a thousands separator.
+var unclearNumber = regexp.MustCompile(`^[-+]?[1-9]\d{0,2}\.\d{3}$`)
+
+const (
+	// unclearKind stays text, unless another cell of the column shows that the point is a decimal mark.
+	unclearKind   = "unclear"
+	unclearRemedy = "cast it to decimal(20,6), after replace(COLUMN, '.', '') if the point separates thousands"
+)
+
+// explainUnclear names the columns of unclear numbers, since SQL's own errors say only that they are text.
+func (x *extraction) explainUnclear() {
+	for _, column := range x.unclear {
+		text := fmt.Sprintf("%s is text, since a number such as 1.234 can be read in two ways: %s", column, unclearRemedy)
+		x.note("The column %s.", text)
+		if x.err != nil {
+			x.err = fmt.Errorf("%w; the column %s", x.err, text)
+		}
+	}
+}
+
 func kindOf(cell string) string {
 	if plainNumber.MatchString(cell) {
+		if unclearNumber.MatchString(cell) {
+			return unclearKind
+		}
 		if strings.Contains(cell, ".") {
 			return "numeric"
 		}
@@ -175,6 +206,10 @@ func widerKind(a, b string) string {
 	switch narrow, wide := min(a, b), max(a, b); {
 	case narrow == "", narrow == wide, narrow == "bigint" && wide == "numeric", narrow == "date" && wide == "timestamp":
 		return wide
+	case narrow == "bigint" && wide == unclearKind:
+		return unclearKind
+	case narrow == "numeric" && wide == unclearKind:
+		return "numeric"
 	}
 	return "text"
 }

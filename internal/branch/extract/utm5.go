@@ -233,7 +233,11 @@ func (u *utm5) writeBundle(b *utmBundle, written map[string]bool) {
 	terms, known := u.terms[b.account]
 	price := u.price(b.cost, terms.taxPercent)
 	if !known || len(b.logins) == 0 {
-		if terms.status != "closed" {
+		switch {
+		case terms.status == "closed":
+		case known && price != 0:
+			u.leaveOutFee(b.Origin, b.account, price, "the service %q has no login: sell it again after the cut-over", b.name)
+		default:
 			u.leaveOut(b.Origin, b.account, price, "%q has no login or no account", b.name)
 		}
 		return

@@ -4,8 +4,10 @@ import (
 	"errors"
 	"strconv"
 	"strings"
+	"time"
 
 	"meridian/internal/money"
+	"meridian/internal/tabular"
 )
 
 func isPercent(column string) bool { return column == "discount_percent" || column == "tax_rate" }
@@ -26,8 +28,45 @@ func Normal(column, cell string) (string, error) {
 			return "", errors.New("is not a whole number of days")
 		}
 		return strconv.FormatInt(int64(days/money.Micro), 10), nil
+	case column == "birthday":
+		return monthAndDay(cell)
 	case column == "service":
 		return strings.ToLower(cell), nil
 	}
 	return cell, nil
+}
+
+// monthAndDay drops the year of a birthday, which Meridian does not store.
+func monthAndDay(cell string) (string, error) {
+	const layout = "01-02"
+	day := cell[:min(len(cell), len(time.DateOnly))]
+	if day == "" || day == "0000-00-00" {
+		return "", nil
+	}
+	for _, form := range []string{layout, time.DateOnly} {
+		if born, err := time.Parse(form, day); err == nil {
+			return born.Format(layout), nil
+		}
+	}
+	return "", errors.New("is neither a date such as 1990-12-31, nor a month and day such as 12-31")
+}
+
+// readBirthday also reads a date in the file's own form.
+func readBirthday(row *tabular.Row, header string) (string, error) {
+	text, ok := unhex(row.Text(header), false)
+	if day, err := monthAndDay(text); ok && err == nil {
+		return day, nil
+	}
+	born, err := row.Date(header)
+	return born.Format(time.DateOnly), err
+}
+
+// checkCurrency refuses an account whose amounts are not in the branch's currency.
+func (p *Package) checkCurrency(row any) *RowError {
+	a, isAccount := row.(*Account)
+	if !isAccount || a.Currency == "" || tabular.IsCurrency(a.Currency, p.Branch.Currency) {
+		return nil
+	}
+	return &RowError{Column: "currency", What: "is not the branch's currency, " + p.Branch.Currency,
+		Remedy: "take the accounts of each currency over as a branch of their own"}
 }

@@ -58,6 +58,7 @@ func Rows[T Row](ctx context.Context, p *Package) iter.Seq2[T, error] {
 		}
 		s.emit = func(line int, bad *RowError) bool {
 			origin.File, origin.Line = file.name, line
+			bad = cmp.Or(bad, p.checkCurrency(&row))
 			read := row
 			if row = zero; bad == nil {
 				return yield(read, nil)
@@ -285,12 +286,15 @@ func (s *scan) parseEdited(field any, row *tabular.Row, c column, header string)
 	switch v := field.(type) {
 	case *string:
 		text := row.Text(header)
-		if c.secret {
+		switch {
+		case c.secret:
 			text = row.Raw(header)
 			_, err = row.Code(header)
-		} else if slices.Contains(identifiers, c.name) {
+		case slices.Contains(identifiers, c.name):
 			text, err = row.Code(header)
-		} else if isPercent(c.name) {
+		case c.name == "birthday":
+			text, err = readBirthday(row, header)
+		case isPercent(c.name):
 			text = row.Percent(header)
 		}
 		text, ok := unhex(text, c.secret)

@@ -48,6 +48,9 @@ type Customer struct {
 	Note     string    `csv:"note"`
 	Since    time.Time `csv:"since"`
 
+	Segment  string `csv:"segment" json:",omitempty"`
+	Birthday string `csv:"birthday" json:",omitempty"` // month and day: 12-31
+
 	Fields *map[string]string `csv:"-" json:",omitempty"` // the operator's own, from the columns fields.KEY
 
 	status string // in a mapped table: it applies to the customer's services
@@ -72,6 +75,9 @@ type Account struct {
 	BillingDay    int64  `csv:"billing_day" json:",omitempty"`    // of the month; 0 is the day on which its fees fall due
 	DaysToPay     string `csv:"days_to_pay" json:",omitempty"`    // a whole number; empty is the term of its last invoice
 	PayerAccounts string `csv:"payer_accounts" json:",omitempty"` // bank accounts that pay for it, separated by commas
+
+	Currency string    `csv:"currency" json:",omitempty"` // if given, it must be the branch's
+	DueDate  time.Time `csv:"due_date" json:",omitzero"`  // of debt that is on no open invoice
 }
 
 // Plan is a row of plans.csv.
@@ -131,6 +137,8 @@ type Subscription struct {
 	ExitFee         money.Amount `csv:"exit_fee" json:",omitempty"`        // with tax
 	ExitFeeDeclines bool         `csv:"exit_fee_declines" json:",omitempty"`
 	PausedUntil     time.Time    `csv:"paused_until" json:",omitzero"` // zero is until staff resume it
+
+	Channel string `csv:"channel" json:",omitempty"` // of the sale, for offerings that require one
 
 	IMSI   string `csv:"imsi" json:",omitempty"`
 	MSISDN string `csv:"msisdn" json:",omitempty"`
@@ -234,6 +242,8 @@ type Problem struct {
 	Account string       `csv:"account"`
 	Amount  money.Amount `csv:"amount"`
 	Carried bool         `csv:"carried_over"` // the row is in the package all the same
+
+	ChangesBill bool `csv:"changes_bill"` // the account waits until staff waive the finding
 }
 
 // Row is any of the row types.

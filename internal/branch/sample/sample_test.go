@@ -39,7 +39,7 @@ func TestFindingsAreThePlantedDefectsOnAnyDate(t *testing.T) {
 			o := sample.Options{Subscribers: 60, Months: months, Zone: "Europe/Berlin", Seed: uint64(months)}
 			o.At, _ = time.Parse(time.DateTime, at)
 			defects, findings := checked(t, o)
-			if len(defects) != len(check.Rules())-4 || len(findings) != len(defects) {
+			if len(defects) != len(check.Rules())-5 || len(findings) != len(defects) {
 				t.Fatalf("%s, %d months: planted %v, found %+v", at, months, defects, findings)
 			}
 			for _, d := range defects {

@@ -51,7 +51,6 @@ func TestAMappingWithoutAVersionKeepsItsMeaning(t *testing.T) {
 }
 
 func TestTheHeadersOfTheSubscriberImportAreKnown(t *testing.T) {
-	notInAPackage := []string{"due_date", "currency", "segment", "channel", "birthday"}
 	renamed := strings.NewReplacer("offering", "plan", "region", "group", "kind", "company", "account_id", "number",
 		"customer_id", "id", "subscription_id", "id")
 	for _, c := range tabular.SubscriberColumns() {
@@ -65,11 +64,20 @@ func TestTheHeadersOfTheSubscriberImportAreKnown(t *testing.T) {
 		for _, header := range append(c.Aliases, c.Name) {
 			p, _ := zipOf(file, strings.ToUpper(header)+",other\n1,2\n")
 			got := run(t, p, pack.Mapping{}).Mapping.Files[0].Columns[0].Field
-			if got != renamed.Replace(c.Name) && !slices.Contains(notInAPackage, c.Name) {
+			if got != renamed.Replace(c.Name) {
 				t.Errorf("%s was taken for %q", header, got)
 			}
 		}
 	}
+}
+
+func TestTheValuesOfTheSubscriberImportAreRead(t *testing.T) {
+	p, _ := zipOf("clients.csv", "Login;Segment;Channel;Date of birth;Currency;Due date\n"+
+		"ann;student;web;31.12.1990;;2026-11-15\nbob;;;02-29;JPY;\ncy;;;soon;;\ndi;;;;;\n")
+	settle(t, p, nil)
+	wantRows(t, p, func(c pack.Customer) []any { return []any{c.Segment, c.Birthday} }, "student 12-31", "02-29", "Date of birth", "[ ]")
+	wantRows(t, p, func(a pack.Account) []any { return []any{a.DueDate} }, "2026-11-14 23:00", "not the branch's currency", "0001", "0001")
+	wantRows(t, p, func(s pack.Subscription) []any { return []any{s.Channel} }, "[web]", "[]", "[]", "[]")
 }
 
 func TestContractsInTheCheckAndTheStatement(t *testing.T) {

@@ -28,6 +28,7 @@ func TestMigration(t *testing.T) {
 		{"erasure", erasure}, {"speeds", unknownSpeedAndLastDay}, {"refusals", refusals},
 		{"contracts", oldContractNumbers}, {"statement", oneStatementInBothSystems},
 		{"numbers", oldInvoiceNumbers}, {"payers", importedPayers}, {"taxes", taxNumbersWithPrefixes},
+		{"columns", columnsOfTheImport}, {"fees", lostFees},
 		// From here on north has a ledger but does not respond, so each wave and roll-back waits for it.
 		{"back", rollBack}, {"again", afterARollBack},
 		{"expiry", func(f *branch) {
