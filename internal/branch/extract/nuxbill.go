@@ -170,7 +170,7 @@ func (n *nuxBill) readExtras() map[string]money.Amount {
 			n.leaveOut(r.origin(), id, 0, "the field %q is not an amount", name)
 		case amount == 0 || instalments && left == 0:
 		case name == "Invoice":
-			n.leaveOut(r.origin(), id, amount, "the next postpaid bill is not in the balance: charge it after the cut-over")
+			n.leaveOutFee(r.origin(), id, amount, "the next postpaid bill is not in the balance")
 		case instalments:
 			n.leaveOutFee(r.origin(), id, n.times(amount, money.Amount(left), 1), "%d instalments of %q are still to be charged", left, name)
 		default:
