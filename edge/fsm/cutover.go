@@ -29,6 +29,25 @@ func (s *State) pauseMigrated(sub *Subscription, o *version, now int64) {
 	}
 }
 
+// restoreMigrated begins, in a new epoch, the contract of a paused subscription that only its old system has charged.
+// No fee in the ledger states its billing day.
+func (s *State) restoreMigrated(sub *Subscription, e *feed.Service, now int64) {
+	neverCharged := sub.cutOver != 0 && sub.Contract.Activated == 0 && len(e.Charged) == 0 && e.Subscription.FirstDay == 0
+	if s.Level < command.LevelStopped || !neverCharged || len(e.Pauses) == 0 || sub.Terminated {
+		return
+	}
+	o := s.inForce(sub, now)
+	if o == nil {
+		return
+	}
+	sub.PaidUntil = e.Subscription.PaidUntil
+	if sub.PaidUntil > now {
+		s.activate(sub, s.fees(o), now)
+		return
+	}
+	s.pauseMigrated(sub, o, now)
+}
+
 // beforeCutOver reports whether a session's first record reaches back before the cut-over.
 func (s *State) beforeCutOver(sess *Session) bool {
 	if sess.Offering != "" {

@@ -76,18 +76,38 @@ func TestAMigratedSubscriptionKeepsItsState(t *testing.T) {
 	r.want("a later row does not block it again", r.login("s").Code, command.OK)
 
 	r, row = migratedRegion(t, command.Level, o, future, false)
-	r.reopen()
-	r.version = map[string]uint64{}
-	r.feed(feed.KindOffering, feed.OfferingKey(o.ID, 1), o)
-	r.feed(feed.KindEpoch, "north", &feed.Epoch{Region: "north", Epoch: 2, Services: 1, At: r.now})
-	r.feed(feed.KindLease, "a/cash", &feed.Lease{Bucket: "a/cash", Account: "a", Unit: "EUR", Epoch: 2, Granted: 100 * eur})
-	r.feed(feed.KindService, "sub", &feed.Service{Subscription: *row, Offering: o.ID, Version: 1, Epoch: 2, At: r.now})
-	r.tick(60)
+	r.reopenMigrated(o, row)
 	r.want("in a new epoch", r.available(), money.Amount(100*eur))
 	r.want("paid until", r.s.subscriptions.get("sub").Contract.Parts[0].Next, row.PaidUntil)
 
 	r, _ = migratedRegion(t, command.LevelCutOver-1, o, future, true)
 	r.want("below the level", r.available(), money.Amount(64*eur))
+}
+
+func (r *region) reopenMigrated(o *tariff.Offering, row *feed.Subscription, pauses ...feed.Pause) {
+	r.reopen()
+	r.version = map[string]uint64{}
+	r.feed(feed.KindOffering, feed.OfferingKey(o.ID, 1), o)
+	r.feed(feed.KindEpoch, "north", &feed.Epoch{Region: "north", Epoch: 2, Services: 1, At: r.now})
+	r.feed(feed.KindLease, "a/cash", &feed.Lease{Bucket: "a/cash", Account: "a", Unit: "EUR", Epoch: 2, Granted: 100 * eur})
+	r.feed(feed.KindService, "sub", &feed.Service{Subscription: *row, Offering: o.ID, Version: 1, Epoch: 2, At: r.now, Pauses: pauses})
+	r.tick(60)
+}
+
+func TestAMigratedPauseKeepsItsBillingDayInANewEpoch(t *testing.T) {
+	for _, paidUntil := range []string{"2026-11-20T00:00:00Z", "2027-01-20T00:00:00Z"} {
+		t.Run(paidUntil, func(t *testing.T) {
+			o := migratedPlan(tariff.Recurring{})
+			r, row := migratedRegion(t, command.Level, o, paidUntil, true)
+			r.reopenMigrated(o, row, feed.Pause{Order: "pause", Cause: feed.PauseHoliday, Since: t0})
+			r.until("2027-02-10T09:00:00Z")
+			r.order("resume", feed.Order{Action: feed.ActionResume, Epoch: 2})
+			r.until("2027-02-19T23:00:00Z")
+			r.want("ten days until the billing day", r.available(), money.Amount(90*eur))
+			r.until("2027-02-20T02:00:00Z")
+			r.want("the next period", r.available(), money.Amount(59*eur))
+		})
+	}
 }
 
 func TestARunningSessionIsChargedFromItsFirstRequestAfterTheCutOver(t *testing.T) {

@@ -138,6 +138,7 @@ func (s *State) applyService(e *feed.Service) {
 		s.dropFirstDay(sub)
 	}
 	s.goOn(sub, e, now)
+	s.restoreMigrated(sub, e, now)
 	s.restorePauses(sub, e.Pauses)
 	s.countOn(sub, e.Counted, now)
 	s.services++
