@@ -2,6 +2,8 @@ package collections
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"strings"
 
 	"meridian/central/office/db"
@@ -49,7 +51,7 @@ func (v *debt) hasImportedStep() bool { return len(v.suspendedElsewhere()) > 0 }
 // importedSuspensions returns those whose debts are still owed. They need no policy.
 func (d *debtor) importedSuspensions() map[string]restriction {
 	out := map[string]restriction{}
-	if d.Promised || d.onHold || d.held() == HeldByMinimum {
+	if d.reprieve() != "" {
 		return out
 	}
 	for _, v := range d.debts {
@@ -60,4 +62,47 @@ func (d *debtor) importedSuspensions() map[string]restriction {
 		}
 	}
 	return out
+}
+
+// importedDebtors lists the next accounts that still owe a debt for which another billing system suspended them.
+func importedDebtors(ctx context.Context, tx store.Tx, after string) ([]string, error) {
+	return db.Values[string](ctx, tx, "list imported debtors", `SELECT DISTINCT s.account
+		FROM collection_steps AS s JOIN published.invoices AS i ON i.id = s.invoice
+		WHERE s.account > $1 AND s.step LIKE $2 AND i.open > 0 ORDER BY s.account LIMIT $3`, after, importedStep+"%", batch)
+}
+
+// reprieve returns why the account may not be suspended now, or "". For an import, a missing policy is no reason.
+func (d *debtor) reprieve() string {
+	switch {
+	case d.policy != nil || !d.imported:
+		return d.held()
+	case d.Promised:
+		return HeldByPromise
+	case d.onHold:
+		return HeldByStaff
+	}
+	return ""
+}
+
+// changesNothing reports whether a step would only restrict services that an imported suspension has stopped.
+func (d *debtor) changesNothing(action Action, debts ...*debt) bool {
+	if action != SlowDown && action != Suspend {
+		return false
+	}
+	suspended := d.importedSuspensions()
+	served := func(id string) bool { return d.live[id] && suspended[id].none() }
+	hasServed := func(v *debt) bool { return slices.ContainsFunc(v.services, served) }
+	return len(suspended) > 0 && !slices.ContainsFunc(debts, hasServed)
+}
+
+// nextNoticed is next without the steps that change nothing. A run still takes those, because they time the later ones.
+func (d *debtor) nextNoticed(v *debt, m moment) (upcoming, bool) {
+	u, ok := d.next(v, m)
+	if !ok || !d.changesNothing(d.policy.Steps[u.step].Action, v) {
+		return u, ok
+	}
+	taken := *v
+	taken.done = maps.Clone(v.done)
+	taken.done[d.policy.key(u.step)] = invoices.Day(u.at)
+	return d.nextNoticed(&taken, m)
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"meridian/central/office/calendar"
@@ -75,10 +76,15 @@ func dueAccounts(ctx context.Context, tx store.Tx, today time.Time, after string
 func candidates(ctx context.Context, tx store.Tx, r rules, after string) ([]string, error) {
 	ids, err := db.Values[string](ctx, tx, "list restricted accounts",
 		`SELECT DISTINCT account FROM collection_restrictions WHERE account > $1 ORDER BY account LIMIT $2`, after, batch)
-	if err != nil || len(r.policies) == 0 {
-		return ids, err
+	if err != nil {
+		return nil, err
 	}
-	due, err := dueAccounts(ctx, tx, r.today(), after, nil)
+	var due []string
+	if len(r.policies) == 0 {
+		due, err = importedDebtors(ctx, tx, after)
+	} else {
+		due, err = dueAccounts(ctx, tx, r.today(), after, nil)
+	}
 	ids = slices.Compact(slices.Sorted(slices.Values(append(ids, due...))))
 	return ids[:min(len(ids), batch)], err
 }
@@ -206,6 +212,9 @@ func (l *loader) readSteps(ctx context.Context, tx store.Tx) error {
 		if s.Invoice == "" {
 			l.debtors[s.Account].problem = s.Detail
 		}
+		if strings.HasPrefix(s.Step, importedStep) {
+			l.debtors[s.Account].imported = true
+		}
 		if v := l.debts[s.Invoice]; v != nil {
 			v.done[s.Step] = invoices.Day(s.At.In(l.zone))
 		}
@@ -258,7 +267,7 @@ func (l *loader) readServices(ctx context.Context, tx store.Tx) error {
 		d.restrictions[r.Subscription], payers[r.Subscription], ids = r, append(payers[r.Subscription], d), append(ids, r.Subscription)
 	}
 	for _, v := range l.debts {
-		for _, id := range v.services {
+		for _, id := range slices.Concat(v.services, v.suspendedElsewhere()) {
 			payers[id], ids = append(payers[id], l.debtors[v.Account]), append(ids, id)
 		}
 	}

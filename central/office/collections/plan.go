@@ -1,6 +1,7 @@
 package collections
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -71,6 +72,7 @@ type debtor struct {
 
 	policy       *CollectionPolicy // nil without an active one
 	onHold       bool
+	imported     bool    // it came from another billing system with a suspension
 	debts        []*debt // by due date
 	restrictions map[string]restriction
 	live         map[string]bool // subscriptions that are not terminated
@@ -112,9 +114,6 @@ func (d *debtor) held() string {
 func (d *debtor) mayBeCutOff(today time.Time) bool {
 	if d.policy == nil {
 		return false
-	}
-	if slices.ContainsFunc(d.debts, (*debt).hasImportedStep) {
-		return true
 	}
 	for i, s := range d.policy.Steps {
 		reached := func(v *debt) bool {
@@ -163,7 +162,7 @@ func (d *debtor) next(v *debt, m moment) (upcoming, bool) {
 // first returns the account's earliest next step.
 func (d *debtor) first(m moment) (best upcoming, found bool) {
 	for _, v := range d.debts {
-		if u, ok := d.next(v, m); ok && (!found || u.at.Before(best.at) || u.at.Equal(best.at) && u.step < best.step) {
+		if u, ok := d.nextNoticed(v, m); ok && (!found || u.at.Before(best.at) || u.at.Equal(best.at) && u.step < best.step) {
 			best, found = u, true
 		}
 	}
@@ -228,7 +227,7 @@ type act struct {
 func (d *debtor) plan(m moment) []act {
 	out := d.lift()
 	if d.held() != "" {
-		return out
+		return append(out, d.restrictAgain(m)...) // an imported suspension needs no policy
 	}
 	for i := range d.policy.Steps {
 		a := act{action: d.policy.Steps[i].Action, key: d.policy.key(i)}
@@ -242,7 +241,12 @@ func (d *debtor) plan(m moment) []act {
 			out = append(out, d.conclude(a, m))
 		}
 	}
-	if m.calendar.Open(m.clock) { // after a hold or a chargeback
+	return append(out, d.restrictAgain(m)...)
+}
+
+// restrictAgain brings restrictions back after a hold, a promise or a chargeback.
+func (d *debtor) restrictAgain(m moment) (out []act) {
+	if m.calendar.Open(m.clock) {
 		for _, action := range []Action{SlowDown, Suspend} {
 			a := act{action: action}
 			if d.restrict(&a); len(a.services) > 0 {
@@ -313,7 +317,7 @@ func (d *debtor) lift() []act {
 		if want.SpeedKbps == 0 {
 			kept.SpeedKbps, lifted.SpeedKbps = 0, r.SpeedKbps
 		}
-		if held := d.held(); want.Pause == "" && (!r.AwaitsPayment || !d.live[id] || held != "" && held != HeldByMinimum) {
+		if held := d.reprieve(); want.Pause == "" && (!r.AwaitsPayment || !d.live[id] || held != "" && held != HeldByMinimum) {
 			kept.Pause, kept.AwaitsPayment, lifted.Pause = "", false, r.Pause
 		}
 		if !want.Terminating {
@@ -343,7 +347,7 @@ func (d *debtor) newlyOverdue(m moment) (out []*debt) {
 
 // cause says why restrictions are lifted.
 func (d *debtor) cause() string {
-	switch held := d.held(); {
+	switch held := cmp.Or(d.reprieve(), d.held()); {
 	case held == "" && slices.ContainsFunc(d.debts, func(v *debt) bool { return v.owed() == 0 }):
 		return HeldByDispute
 	case held == "" || held == HeldByMinimum || len(d.debts) == 0:
