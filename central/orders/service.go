@@ -168,7 +168,7 @@ func (s *Service) place(ctx context.Context, tx store.Tx, in feedrow.Order, term
 		return Order{}, err
 	}
 	if in.Action == feedrow.ActionChange {
-		if err := s.checkOffering(ctx, tx, in.Offering, &sub, terms.Channel); err != nil {
+		if err := s.checkOffering(ctx, tx, in.Offering, &sub, terms); err != nil {
 			return Order{}, err
 		}
 		if in.To, err = s.promote(ctx, tx, &in, &sub, terms); err != nil {
@@ -215,7 +215,7 @@ func (s *Service) place(ctx context.Context, tx store.Tx, in feedrow.Order, term
 
 // checkOffering tells why a subscription may not change to an offering: what is asked
 // when it is sold anew.
-func (s *Service) checkOffering(ctx context.Context, tx store.Tx, offering string, sub *accounts.Subscription, channel string) error {
+func (s *Service) checkOffering(ctx context.Context, tx store.Tx, offering string, sub *accounts.Subscription, terms Terms) error {
 	account := sub.Account
 	o, err := s.Catalog.Latest(ctx, tx, "offering", offering)
 	if err != nil {
@@ -229,10 +229,11 @@ func (s *Service) checkOffering(ctx context.Context, tx store.Tx, offering strin
 		return fault.Bad("offering", offering, fmt.Sprintf("the offering is priced in %s, but the account is in %s", o.Currency, found[0].Currency),
 			"choose an offering in the account's currency")
 	}
-	b, err := accounts.BuyerTx(ctx, tx, s.Accounts(tx), s.Catalog, account, sub.Home, channel, sub.ID)
+	b, err := accounts.BuyerTx(ctx, tx, s.Accounts(tx), s.Catalog, account, sub.Home, terms.Channel, sub.ID)
 	if err != nil {
 		return err
 	}
+	b.TakenOver = terms.Cause == cause.Takeover
 	var c fault.Collector
 	accounts.Eligible(&c, "offering", &o, b, s.Now().Unix())
 	return c.Err()

@@ -16,7 +16,11 @@ var laterExtract = []struct{ login, first, second, balance string }{
 	{"late", "p,,,,,", "p,closed,2028-10-01,,,", "0.00"},
 	{"oneday", "p,,,,,", "p,closed,2028-10-02,,,", "-1.00"},
 	{"notice", "p,,,,,", "p,,2028-10-20,,,", "-31.00"},
-	{"dearer", "p,,,,,2028-11-01", "q,,,,,2028-11-01", "-30.00"}, // 30 days at 1.00 more
+	{"dearer", "p,,,,,2028-11-01", "q,,,,,2028-11-01", "-30.00"},  // 30 days at 1.00 more
+	{"kept", "p,,,,,2028-11-01", "r,,,,,2028-11-01", "-63.00"},    // a grandfathered plan begins a whole period; 30 days count
+	{"cheaper", "r,,,,,2028-10-03", "s,,,,,2028-10-03", "-10.00"}, // the imported days run on
+	{"waits", "r,,,,,", "s,,,,,", "-93.00"},
+	{"dropped", "p,,,,,", "p,,2028-10-25,,,", "-31.00"},
 	{"half", "p,,,,,", "p,,,50,2029-01-01,", "-31.00"},
 	{"blocked", "p,,,,,", "p,blocked,,,,", "-31.00"},
 	{"frozen", "p,blocked,,,,", "p,paused,,,,", "0.00"},
@@ -27,7 +31,7 @@ var laterExtract = []struct{ login, first, second, balance string }{
 func (s *sandbox) uploadLater(at string, second bool, replace ...string) {
 	tables := map[string]string{
 		"branch":        "name,currency,time_zone,extracted_at\nold,EUR," + zone + "," + at + "\n",
-		"plans":         "id,price,down_kbps,up_kbps\np,31,20000,5000\nq,62,20000,5000\n",
+		"plans":         "id,price,down_kbps,up_kbps\np,31,20000,5000\nq,62,20000,5000\nr,93,20000,5000\ns,10,20000,5000\n",
 		"customers":     "id,name,email\n",
 		"accounts":      "id,customer,balance,postpaid,credit_limit\n",
 		"subscriptions": "id,account,login,password,plan,status,ends_at,discount_percent,discount_until,paid_until\n",
@@ -44,7 +48,7 @@ func (s *sandbox) uploadLater(at string, second bool, replace ...string) {
 		tables["accounts"] += fmt.Sprintf("%s,%[1]s,0,yes,500\n", c.login)
 		tables["subscriptions"] += fmt.Sprintf("%s,%[1]s,%[1]s,secret,%s\n", c.login, row)
 	}
-	for _, step := range []string{"upload old " + s.writePackage(tables), "map old --plan p=p --plan q=q", "check old", "dry-run old"} {
+	for _, step := range []string{"upload old " + s.writePackage(tables), "map old --plan p=p --plan q=q --grandfather", "check old", "dry-run old"} {
 		s.run(strings.Fields("ctl branch " + step)...)
 	}
 }
@@ -95,13 +99,20 @@ func TestChangesOfALaterExtractAreApplied(t *testing.T) {
 	s.post("/v1/orders", object{"subscription": of("barred").ID, "action": "bar", "reason": "as in the old system of branch old",
 		"not_before": time.Date(2028, time.September, 30, 23, 59, 59, 0, place)}) // as release 0.4.0 ended a service
 	s.advance(object{"by": "2days"})
-	want("the letters", []int{len(s.mail("1 Oct 2028: 31.00 EUR with tax")), len(s.mail("1 Nov 2028: 31.00 EUR")),
-		len(s.mail("No fee is scheduled"))}, "[7 1 2]")
+	letters := fmt.Sprint(s.mail(""))
+	want("the letters", []int{strings.Count(letters, "1 Oct 2028: 31.00 EUR with tax"), strings.Count(letters, "1 Nov 2028: 31.00 EUR"),
+		strings.Count(letters, "No fee is scheduled")}, "[8 2 2]")
 
 	s.uploadLater("2028-10-02 02:00:00", true)
-	want("the changes", open("changes"), "[back blocked dearer frozen half late notice oneday]")
-	// Leavers get 31, 30 and 12 back, and two fees are halved. The dearer plan and the restart cost 30 each.
-	want("the preview", apply("catch_up").Totals, "[{-44.00}]")
+	want("the changes", open("changes"), "[back blocked cheaper dearer dropped frozen half kept late notice oneday waits]")
+	// Leavers get 31, 30, 12 and 7 back, and two fees are halved. The dearer plan and the restart cost 30 each.
+	// The dearer grandfathered plan costs 63. A cheaper one costs nothing until the paid period ends.
+	applied := apply("catch_up")
+	want("the preview", applied.Totals, "[{12.00}]")
+	for _, n := range applied.Notes {
+		isEnd := strings.Contains(n.Note, "notice") || strings.Contains(n.Note, "has ended")
+		want("the days left to staff in "+n.Note, strings.HasSuffix(n.Note, ": 2028-09-30 – 2028-10-02"), fmt.Sprint(!isEnd))
+	}
 	want("the bars", open("bars"), "[barred]")
 	apply("convert_bars")
 	want("what is left", append(open("changes"), open("bars")...), "[]")
@@ -109,10 +120,22 @@ func TestChangesOfALaterExtractAreApplied(t *testing.T) {
 	s.uploadLater("2028-10-02 03:00:00", true, "2028-10-20", "")
 	want("the withdrawn notice", open("changes"), "[notice]")
 	apply("catch_up")
-	var scheduled struct{ Items []object }
-	c.get("/v1/sales-orders?state=open", &scheduled)
-	want("the scheduled orders", len(scheduled.Items), "0")
+	var scheduled struct{ Items []struct{ ID string } }
+	c.get("/v1/sales-orders?state=open&process=plan_change", &scheduled)
+	want("the scheduled plan changes", len(scheduled.Items), "1")
+	for _, o := range scheduled.Items {
+		var preview struct{ Cost object }
+		c.get("/v1/sales-orders/"+o.ID+"/preview?date=period_end", &preview)
+		want("the next fee on the order's page", preview.Cost["next_fee"], "10.00")
+	}
 	s.advance(object{"by": "1day"})
+	c.get("/v1/sales-orders?state=open", &scheduled)
+	want("the scheduled orders", len(scheduled.Items), "2")
+	for _, o := range scheduled.Items {
+		s.post("/v1/service-changes/"+o.ID+"/cancel", object{})
+	}
+	want("the changes whose orders are gone", open("changes"), "[dropped waits]")
+	want("they are left to staff", c.mass(object{"action": "catch_up", "branch": "old"}, "").Rows, "map[skipped:2]")
 	for _, x := range laterExtract {
 		want("the balance of "+x.login, c.balance(of(x.login).Account), x.balance)
 	}

@@ -30,6 +30,9 @@ func (l *loader) readBillingRules(ctx context.Context, tx store.Tx) (err error) 
 	if l.taxes, err = l.readTaxes(ctx, tx, l.branch.Region); err != nil {
 		return err
 	}
+	if l.discounts, err = regionlevel.Reached(ctx, tx, l.Env, l.branch.Region, discountLevel); err != nil {
+		return err
+	}
 	l.backdates, err = regionlevel.Reached(ctx, tx, l.Env, l.branch.Region, regionlevel.FirstDay)
 	return err
 }

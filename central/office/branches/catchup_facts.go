@@ -131,12 +131,10 @@ func (l *loader) serviceFacts(u *unit, sub *oldSubscription) []changes.Fact {
 	if sub.Free && sub.EndsAt.Equal(sub.PaidUntil) { // an expiry that each payment moves is no notice
 		end = l.lastDay(u.ClosedAt)
 	}
-	o := l.offeringOf[sub.Key]
-	offSale := o != nil && o.Eligibility.Until != 0 && o.Eligibility.Until <= l.Now().Unix()
 	hashed := sub.Password == "" || !strings.EqualFold(cmp.Or(sub.PasswordType, "clear"), "clear")
 	return []changes.Fact{
 		{Kind: changes.End, Now: end},
-		{Kind: changes.Plan, Now: changes.Value{Text: l.mappedPlan(sub)}, PlanKey: sub.Key, Closed: offSale},
+		{Kind: changes.Plan, Now: changes.Value{Text: l.mappedPlan(sub)}, PlanKey: sub.Key},
 		{Kind: changes.Status, Now: status},
 		{Kind: changes.Discount, Now: discount},
 		{Kind: changes.Term, Now: changes.Value{Until: changes.Day(sub.TermUntil, at)}},

@@ -37,15 +37,27 @@ func (l *loader) scheduleDiscount(u *unit, sub *oldSubscription, paidUntil int64
 	case d.Amount < 0 || !inRange(d.Amount):
 		u.note(Error, sub.Origin, "discount_amount is negative or too large", "write what is taken off each period, such as 5.00")
 	case d.Percent == 0 && d.Amount == 0, fees(o) == 0, d.Until <= d.From && !d.Imported:
-	case l.level != 0 && l.level < discountLevel:
-		u.note(Error, sub.Origin, "the region's version has no personal discounts", "upgrade the region")
 	case !fitDiscount(&d, o):
 		u.note(Error, sub.Origin, "the discount cannot be divided among the offering's fees",
 			"give only discount_percent, or map the plan to an offering with one fee")
 	case d.Percent > 0 || d.Amount > 0:
 		d.From = min(d.From, d.Until-1)
 		sub.Steps.Discounts = []contract.Discount{d}
+		l.checkDiscountLevel(u, sub)
 	}
+}
+
+// checkDiscountLevel keeps a discount from a region that may ignore it. At a dry run, the region may not exist yet.
+func (l *loader) checkDiscountLevel(u *unit, sub *oldSubscription) {
+	if l.discounts || l.level >= discountLevel {
+		return
+	}
+	severity := Warning
+	if l.run.Kind == KindWave {
+		severity = Error
+	}
+	u.note(severity, sub.Origin, "the region has not confirmed a version with personal discounts",
+		"upgrade the region, and connect it before the wave")
 }
 
 // fitDiscount makes a discount either a percentage or an amount, and reports whether it can. An old system rounds the

@@ -10,6 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/buckets"
 	"meridian/central/fault"
+	"meridian/central/internal/cause"
 	"meridian/central/office/care"
 	"meridian/central/office/db"
 	"meridian/central/office/postpaid"
@@ -78,6 +79,7 @@ func (s *service) sell(ctx context.Context, tx store.Tx, o *record, in OfferRequ
 	if err != nil {
 		return err
 	}
+	buyer.TakenOver = o.Cause == cause.Takeover
 	faults.Need(facts.InForce, "offering", in.Offering, "the plan is not on sale yet", "choose another plan")
 	faults.Need(facts.Currency == offering.Currency, "offering", in.Offering, "the plan and the account have different currencies", "choose another plan")
 	accounts.Eligible(&faults, "offering", &offering, buyer, s.Now().Unix())

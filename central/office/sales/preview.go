@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"meridian/central/api"
+	"meridian/central/internal/cause"
 	"meridian/central/office/care"
 	"meridian/central/office/care/status"
 	"meridian/central/office/equipment"
@@ -14,6 +15,7 @@ import (
 	"meridian/central/office/internal/minterm"
 	"meridian/central/office/termination"
 	"meridian/central/store"
+	"meridian/internal/feed"
 	"meridian/internal/money"
 	"meridian/internal/web"
 )
@@ -98,6 +100,14 @@ func (s *service) quote(ctx context.Context, c *api.Call, d draft) (Preview, err
 	if d.Process == Termination {
 		p, err := s.Termination.QuoteFor(ctx, c, []string{d.Subscription}, cmp.Or(d.past, d.at), d.Cause)
 		out.Termination = &p
+		return out, err
+	}
+	if d.Cause == cause.Takeover { // the route below refuses a grandfathered plan, which is not on sale
+		cost, err := store.Read(ctx, s.DB, "sales.estimate", func(ctx context.Context, tx store.Tx) (care.OrderPreview, error) {
+			asked := feed.QuoteRequest{Subscription: d.Subscription, Action: feed.ActionChange, Offering: d.Offering}
+			return care.EstimateOrder(ctx, tx, s.Env, asked, d.at)
+		})
+		out.Cost, out.ChargedAgain = &cost.Preview, cost.ChargedAgain
 		return out, err
 	}
 	target := web.URL(web.Path("/v1/subscriptions", d.Subscription, "order-preview"), "offering", d.Offering, "channel", d.channel(), "at", at,

@@ -37,7 +37,19 @@ type Task struct {
 	ByHand  string // what staff do instead, if the task cannot be applied
 	Warning string // the task is applied only if the terms accept warnings
 	Cancel  string // a scheduled sales order to cancel before the steps
+	MadeIn  string // the days in which the old system made the change, if the steps do not reach back to them
 	Steps   []MassTerms
+}
+
+// NotBackdated is the part of a row's note that comes before Task.MadeIn.
+var NotBackdated = web.Mark("a mass change does not backdate it, so adjust the balance by hand from its day in the old system, which is in this period")
+
+// Lateness tells staff which days the task leaves to them, if any.
+func (t *Task) Lateness() string {
+	if t.MadeIn == "" {
+		return ""
+	}
+	return NotBackdated + ": " + t.MadeIn
 }
 
 // Branches supplies the tasks of CatchUp and ConvertBars.
@@ -48,7 +60,7 @@ type Branches interface {
 	Tasks(ctx context.Context, tx store.Tx, terms *MassTerms, after string) ([]Task, string, error)
 	// TasksOf returns an account's tasks as they are now.
 	TasksOf(ctx context.Context, tx store.Tx, terms *MassTerms, account string) ([]Task, error)
-	// Mark notes that a task was applied or withdrawn. command is the order that its region may still refuse.
+	// Mark notes that a task was applied or withdrawn. command is the command or sales order that may still fail.
 	Mark(ctx context.Context, tx store.Tx, branch, account, key, command string, applied bool) error
 }
 
@@ -106,6 +118,7 @@ func (w *worker) doTask(ctx context.Context, tx store.Tx, r *row) error {
 	if task.ByHand != "" {
 		return refuse(task.ByHand)
 	}
+	r.Note = "" // of the preview
 	if task.Warning != "" {
 		if err := w.warn(r, task.Warning); err != nil {
 			return err
@@ -125,11 +138,14 @@ func (w *worker) doTask(ctx context.Context, tx store.Tx, r *row) error {
 		total += r.Amount
 	}
 	r.Amount, r.Note = total, cmp.Or(r.Note, task.What)
+	if late := task.Lateness(); late != "" {
+		r.Note += ": " + late
+	}
 	if w.State == Previewing {
 		r.Command, r.SalesOrder = "", "" // they are rolled back
 		return nil
 	}
-	return w.branches.Mark(ctx, tx, w.Terms.Branch, r.Account, r.Unit, r.Command, true)
+	return w.branches.Mark(ctx, tx, w.Terms.Branch, r.Account, r.Unit, cmp.Or(r.SalesOrder, r.Command), true)
 }
 
 // with returns a worker for one step of a task.

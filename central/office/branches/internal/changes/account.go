@@ -131,6 +131,30 @@ func (s Service) readOrders(ctx context.Context, tx store.Tx, a *account) error 
 	return nil
 }
 
+// dropped is the status of a sales order that has failed or was cancelled.
+const dropped = "dropped"
+
+// readSalesOrders adds the status of the sales orders that were to apply changes, and have not taken effect.
+func (a *account) readSalesOrders(ctx context.Context, tx store.Tx, r *record) error {
+	ids := db.Column(r.Entries, func(e entry) string { return e.Command })
+	if cmp.Or(ids...) == "" {
+		return nil
+	}
+	placed, err := new(sales.Flows).Orders(ctx, tx, ids)
+	if err != nil {
+		return err
+	}
+	for i := range placed {
+		switch o := &placed[i]; {
+		case o.State == sales.Cancelled, o.Reversible() && o.ScheduledAt == nil:
+			a.commands[o.ID] = dropped
+		case o.State == sales.Waiting, o.Reversible():
+			a.commands[o.ID] = orders.Open
+		}
+	}
+	return nil
+}
+
 // readValues reads Meridian's side of each fact.
 func (s Service) readValues(ctx context.Context, tx store.Tx, a *account) error {
 	a.set("", DaysToPay, Value{Text: a.DaysToPay})

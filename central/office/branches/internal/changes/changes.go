@@ -71,7 +71,7 @@ type Fact struct {
 	Now     Value  `json:",omitzero"`
 
 	PlanKey string `json:",omitempty"` // of Plan: mapping the same key to another offering is no change
-	Closed  bool   `json:",omitempty"` // of End: the service or its account is closed; of Plan: its sale has ended
+	Closed  bool   `json:",omitempty"` // of End: the service or its account is closed
 	Missing bool   `json:",omitempty"` // of End: the extract lacks the service
 	Undated bool   `json:"-"`          // of End: the day is only that of the extract
 	Hashed  bool   `json:"-"`          // of Password: it cannot be compared with Meridian's

@@ -43,8 +43,8 @@ func (s Service) Compare(ctx context.Context, tx store.Tx, branch string, at tim
 			}
 		}
 		if !at.Before(r.AsOf) {
+			r.update(x.Facts, Day(r.AsOf, at), Day(at, at))
 			r.AsOf, r.Zone = at, at.Location().String()
-			r.update(x.Facts)
 		}
 		items, err := s.settle(ctx, tx, r)
 		if err != nil {
@@ -56,7 +56,8 @@ func (s Service) Compare(ctx context.Context, tx store.Tx, branch string, at tim
 }
 
 // update takes the facts of a later extract. A fact that it does not mention keeps its value.
-func (r *record) update(facts []Fact) {
+// after and found are the days of the extract before and of this one.
+func (r *record) update(facts []Fact, after, found string) {
 	same := func(a, b *Fact) bool { return a.Kind == b.Kind && a.Service == b.Service }
 	r.Entries = slices.DeleteFunc(r.Entries, func(e entry) bool {
 		gone := !slices.ContainsFunc(facts, func(f Fact) bool { return same(&f, &e.Fact) })
@@ -65,16 +66,16 @@ func (r *record) update(facts []Fact) {
 	for _, f := range facts {
 		switch i := slices.IndexFunc(r.Entries, func(e entry) bool { return same(&f, &e.Fact) }); {
 		case i >= 0:
-			r.Entries[i].update(f)
+			r.Entries[i].update(f, after, found)
 		case f.Hashed, f.Kind == DaysToPay && f.Now.Text == "":
 			r.Entries = append(r.Entries, entry{Fact: f})
 		default:
-			r.Entries = append(r.Entries, entry{Fact: f, Was: &Value{Text: unknown}})
+			r.Entries = append(r.Entries, entry{Fact: f, Was: &Value{Text: unknown}, Found: found})
 		}
 	}
 }
 
-func (e *entry) update(f Fact) {
+func (e *entry) update(f Fact, after, found string) {
 	endedEarlier := f.Undated && e.Now.Text != "" && e.Now.Text < f.Now.Text
 	samePlan := f.Kind == Plan && f.PlanKey == e.PlanKey && e.Was == nil
 	notStated := f.Kind == DaysToPay && f.Now.Text == ""
@@ -83,9 +84,9 @@ func (e *entry) update(f Fact) {
 	}
 	if f.Now != e.Now {
 		if e.Was == nil || e.Applied {
-			e.Was = new(e.Now)
+			e.Was, e.After = new(e.Now), after
 		}
-		e.Seen, e.Applied, e.Command = nil, false, ""
+		e.Seen, e.Applied, e.Command, e.Found = nil, false, "", found
 	}
 	e.Fact = f
 }
@@ -102,12 +103,15 @@ func (s Service) settle(ctx context.Context, tx store.Tx, r *record) (open []Ite
 	if err := s.readValues(ctx, tx, a); err != nil {
 		return nil, err
 	}
+	if err := a.readSalesOrders(ctx, tx, r); err != nil {
+		return nil, err
+	}
 	for i := range r.Entries {
 		e := &r.Entries[i]
 		if e.Was == nil || e.Applied && a.commands[e.Command] == orders.Open {
 			continue
 		}
-		e.Applied = e.Applied && a.commands[e.Command] != orders.Refused
+		e.Applied = e.Applied && a.commands[e.Command] != orders.Refused && a.commands[e.Command] != dropped
 		here := a.value(e.Service, e.Kind)
 		if e.Seen == nil {
 			e.Seen = &here

@@ -24,7 +24,9 @@ type entry struct {
 	Was     *Value `json:",omitempty"` // in the last extract with which Meridian agreed
 	Seen    *Value `json:",omitempty"` // in Meridian, when the change was found
 	Applied bool   `json:",omitempty"`
-	Command string `json:",omitempty"` // that applies it
+	Command string `json:",omitempty"` // the command or sales order that applies it
+	After   string `json:",omitempty"` // the day of the last extract without the change, if one is recorded
+	Found   string `json:",omitempty"` // the day of the first extract with it
 }
 
 func (e *entry) key(account string) string {

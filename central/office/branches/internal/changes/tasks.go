@@ -19,7 +19,7 @@ type Item struct {
 // View returns the item as lists show it.
 func (x Item) View() MovedChange {
 	out := MovedChange{Kind: x.Kind, Source: x.Source, Customer: x.Customer, Account: x.Account, Subscription: x.Subscription,
-		Message: x.What, ByHand: x.ByHand != "", Remedy: cmp.Or(x.ByHand, x.Warning, web.Mark("apply it as a mass change"))}
+		Message: x.What, ByHand: x.ByHand != "", Remedy: cmp.Or(x.ByHand, x.Warning, x.Lateness(), web.Mark("apply it as a mass change"))}
 	if !personal(x.Kind) {
 		out.Value, out.Until = x.Now.Text, x.Now.Until
 	}
@@ -69,12 +69,17 @@ func (a *account) item(r *record, e *entry) Item {
 		a.planChange(&x, r)
 	case Discount:
 		x.planDiscount(here, a.running[e.Service].Held().Grandfathered)
-		if r.find(e.Service, Plan).Was != nil {
-			x.ByHand = planAndDiscount
+		if r.find(e.Service, Plan).Was != nil { // a discount belongs to one plan
+			x.ByHand = web.Mark("apply the plan change first, and then give the discount on the customer's page")
 		}
+	}
+	if e.Kind == Plan || e.Kind == Status || e.Kind == Discount {
+		x.MadeIn = cmp.Or(e.After, a.day(a.running[e.Service].CutOver)) + " – " + e.Found
 	}
 	switch {
 	case e.Kind == NewService, e.Kind == End && x.Subscription == "":
+	case a.commands[e.Command] == dropped:
+		x.ByHand = web.Mark("its order has failed or was cancelled, so check that order, and correct the system that is wrong")
 	case e.Was.Text == unknown:
 		x.ByHand = web.Mark("no earlier extract is recorded, so check which system is right, and correct the other")
 	case !personal(e.Kind) && x.ByHand == "" && here != e.Was.on(a.today):
@@ -83,23 +88,19 @@ func (a *account) item(r *record, e *entry) Item {
 	return x
 }
 
-// planAndDiscount is needed because a discount belongs to one plan.
-var planAndDiscount = web.Mark("change the plan on the customer's page, and then give the discount")
-
 func (x *Item) add(step mass.MassTerms) { x.Steps = append(x.Steps, step) }
 
 func (a *account) planChange(x *Item, r *record) {
 	switch {
 	case x.Now.Text == x.PlanKey:
 		x.ByHand = web.Mark("map the new plan, and repeat the dry run")
-	case x.Closed:
-		x.ByHand = web.Mark("the new plan is not on sale, so map it to one that is, and repeat the dry run")
-	case r.find(x.Service, Discount).Now.on(a.today).Text != "", a.value(x.Service, Discount).Text != "":
-		x.ByHand = planAndDiscount
 	case r.find(x.Service, End).Now.Text != "": // a scheduled plan change would keep the termination out
-		x.ByHand = web.Mark("the service also ends, so change the plan on the customer's page")
+		x.ByHand = web.Mark("the service also ends, so adjust the balance by hand for its days on the new plan")
 	default:
 		x.add(mass.MassTerms{Action: "change_plan", Offering: x.Now.Text})
+	}
+	if r.find(x.Service, Discount).Now.on(a.today).Text != "" || a.value(x.Service, Discount).Text != "" {
+		x.Warning = web.Mark("the discount ends with the old plan, so include rows with a warning, and then give it again and credit what it has missed")
 	}
 }
 

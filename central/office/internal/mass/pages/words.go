@@ -2,6 +2,7 @@ package pages
 
 import (
 	"context"
+	"strings"
 
 	"meridian/central/internal/cause"
 	"meridian/central/office/internal/mass"
@@ -51,6 +52,9 @@ func rowStates() []string {
 func noteText(ctx context.Context, note string) string {
 	if note == "" {
 		return ""
+	}
+	if what, days, late := strings.Cut(note, ": "+mass.NotBackdated+": "); late {
+		return noteText(ctx, what) + " " + web.Sentence(web.T(ctx, mass.NotBackdated)+": "+web.LTR(ctx, days))
 	}
 	return web.Sentence(web.T(ctx, note))
 }
