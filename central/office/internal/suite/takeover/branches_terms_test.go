@@ -43,5 +43,6 @@ func TestADryRunChecksTheContract(t *testing.T) {
 	for column := range bad {
 		t.Errorf("no error names the bad %s", column)
 	}
-	f.Equal("access differences", f.differences(), "")
+	// The package cannot read 101 %, so it lacks that row and its login.
+	f.Equal("access differences", f.differences(), "discount_percent missing [rules]")
 }
