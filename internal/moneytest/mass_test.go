@@ -76,6 +76,11 @@ func massDiscount(t *turn) string {
 		}
 	}
 	percent, last := 1+t.dice.Int64N(60), t.today+day(20+t.dice.IntN(90))
+	if s.waiting != nil && s.waiting.imposed { // a discount beyond a retirement would cancel it
+		if last = min(last, s.waiting.at.day()); last <= t.today+1 {
+			return ""
+		}
+	}
 	request := object{"action": "discount", "percent": fmt.Sprint(percent), "when": (t.today + 1).String(),
 		"until": last.String()}
 	m := t.mass(request, "subscriptions", s.id)

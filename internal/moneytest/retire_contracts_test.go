@@ -38,13 +38,13 @@ func (c *customer) addTV(offering string) {
 func boughtCustomers(s *sandbox) map[string]*customer {
 	people := map[string]*customer{}
 	for plan, ids := range map[string]string{
-		"fibre": "viewer waits spared buys away paused leaves tight free half", "fast": "fast", "bound": "bound cut",
+		"fibre": "viewer waits spared buys away paused leaves tight free half stuck before after", "fast": "fast", "bound": "bound cut",
 		"late": "late", "mid": "mid", "year": "year",
 	} {
 		maps.Copy(people, s.subscribers(plan, ids))
 	}
 	people["prepaid"] = s.prepaidWith("prepaid", "dsl", "100.00")
-	for id := range strings.FieldsSeq("viewer spared away leaves") {
+	for id := range strings.FieldsSeq("viewer spared away leaves stuck") {
 		people[id].addTV("box")
 	}
 	people["waits"].addTV("box15")
@@ -102,7 +102,12 @@ func TestARetirementKeepsToEachContract(t *testing.T) {
 	for id, target := range map[string]string{"fast": "giga", "bound": "home", "half": "home"} {
 		c.post(route+"/overrule", object{"subscription": id, "target": target}, nil)
 	}
-	c.want("the wave", c.wave(f.ID, 0).Rows, "map[scheduled:13]")
+	discount := object{"percent": "50", "until": "2028-01-31", "reason": "the forecast does not know it"}
+	s.post("/v1/subscriptions/before/discounts", discount)
+	c.want("the wave", c.wave(f.ID, 0).Rows, "map[scheduled:16 skipped:1]")
+	s.post("/v1/subscriptions/after/discounts", discount)
+	s.post("/v1/orders", object{"subscription": "stuck-tv", "action": "change_offering", "offering": "tv",
+		"not_before": "2027-12-31T23:50:00+01:00", "if_version": 999}) // the region refuses it after the plan's move is due
 	people["buys"].addTV("box")
 	s.wantMail("bound", "37.20 EUR instead of 47.60 EUR", "download speed falls to 100", "without a fee")
 	s.wantMail("fast", "73.78 EUR instead of 36.89 EUR", "discount of 36.89 EUR")
@@ -113,10 +118,12 @@ func TestARetirementKeepsToEachContract(t *testing.T) {
 	c.want("notices of a lower speed", len(s.listedMail("speed falls")), "2")
 
 	s.advance(object{"to": "2028-02-02"})
-	s.wantMail("buys", "keeps the plan")
+	for _, id := range []string{"buys", "stuck", "after"} {
+		s.wantMail(id, "keeps the plan")
+	}
 	for id, want := range map[string]string{
 		"viewer": "home", "viewer-tv": "tv", "waits": "home", "waits-tv": "tv", "buys": "fibre", "buys-tv": "box",
-		"paused": "home", "year": "year",
+		"paused": "home", "year": "year", "stuck": "fibre", "stuck-tv": "box", "before": "fibre", "after": "fibre",
 	} {
 		var sub struct {
 			Offering   string
@@ -128,7 +135,9 @@ func TestARetirementKeepsToEachContract(t *testing.T) {
 	for id, want := range map[string]string{ // five days of December with tax, then January and February
 		"viewer": "-152.40", // 5.95 + 36.89 + 37.20, and 5.40 + 2 * 33.48
 		"late":   "-80.04",
-		"paused": "0.00", // the first day of a pause is free
+		"half":   "-61.60", // 5.95 + 18.45 + 37.20, as announced
+		"after":  "-61.29", // 5.95 + 18.45 + 36.89
+		"paused": "0.00",   // the first day of a pause is free
 	} {
 		c.want("the balance of "+id, c.balance(id), want)
 	}

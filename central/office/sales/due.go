@@ -18,9 +18,9 @@ import (
 // ahead is how early the plan changes of a crowded hour go to their regions, which then wait for the time.
 const ahead = 3 * time.Hour
 
-// crowded selects plan changes until $1, except as many as can be sent on time.
+// crowded selects plan changes until $1, except as many as can be sent on time, and those that wait for add-ons.
 const crowded = `SELECT id FROM (SELECT id FROM sales_orders WHERE state = 'open' AND scheduled_at <= $1
-	AND process = 'plan_change' ORDER BY scheduled_at LIMIT 500 OFFSET 1000) AS due`
+	AND process = 'plan_change' AND (move::JSONB ->> 'waits') IS NULL ORDER BY scheduled_at LIMIT 500 OFFSET 1000) AS due`
 
 func (s *service) sendAhead(ctx context.Context) error {
 	return s.sendUntil(ctx, crowded, s.Now().Add(ahead))

@@ -227,8 +227,12 @@ func (s *service) sendMove(ctx context.Context, tx store.Tx, o *record, due time
 		o.expires = planned.At.Unix()
 	}
 	if o.move.KeepsAddOns() {
-		if err := s.sendAddOnsFirst(ctx, tx, o, due); err != nil {
+		waits, err := s.sendAddOnsFirst(ctx, tx, o, due)
+		if err != nil {
 			return err
+		}
+		if waits {
+			return nil
 		}
 	}
 	return s.send(ctx, tx, o)

@@ -16,15 +16,15 @@ import (
 )
 
 // sendAddOnsFirst lets a move follow the orders of the add-ons that still require its old plan. Otherwise the region
-// would end those add-ons.
-func (s *service) sendAddOnsFirst(ctx context.Context, tx store.Tx, o *record, due time.Time) error {
+// would end those add-ons. The region may refuse an add-on's plan change, so the move is postponed until it has answered.
+func (s *service) sendAddOnsFirst(ctx context.Context, tx store.Tx, o *record, due time.Time) (waits bool, _ error) {
 	account, err := addons.Read(ctx, tx, s.Env, o.Account)
 	if err != nil {
-		return err
+		return false, err
 	}
 	target, err := bundles.InForce(ctx, tx, s.Env, o.Offering)
 	if err != nil {
-		return err
+		return false, err
 	}
 	if due.Before(s.Now()) {
 		due = s.Now()
@@ -36,23 +36,38 @@ func (s *service) sendAddOnsFirst(ctx context.Context, tx store.Tx, o *record, d
 			continue // it depends on another add-on
 		}
 		if err := s.sendDueOf(ctx, tx, id, due); err != nil {
-			return err
+			return false, err
 		}
 		open, err := s.DB.Orders(tx).OpenOf(ctx, []string{id})
 		if err != nil {
-			return err
+			return false, err
 		}
 		first := slices.IndexFunc(open, func(x orders.Order) bool {
 			return x.Action == feed.ActionChange || x.Action == feed.ActionTerminate
 		})
 		if first < 0 {
-			return conflict(moves.AddOnsEnd, "preview the change again")
+			return false, conflict(moves.AddOnsEnd, "preview the change again")
 		}
-		if at := open[first].NotBefore; at != 0 {
+		switch at := open[first].NotBefore; {
+		case open[first].Action == feed.ActionChange:
+			s.awaitAnswer(o, time.Unix(at, 0))
+			waits = true
+		case at != 0:
 			o.notBefore = max(o.notBefore, at+1)
 		}
 	}
-	return nil
+	return waits, nil
+}
+
+// awaitAnswer schedules a move for the time when its region should have answered an order.
+func (s *service) awaitAnswer(o *record, at time.Time) {
+	if at.Before(s.Now()) {
+		at = s.Now()
+	}
+	if s.Sandbox == nil { // a sandbox's clock stands still until the region has answered
+		at = at.Add(time.Minute)
+	}
+	o.ScheduledAt, o.move.Waits = new(at.UTC().Truncate(time.Second)), true
 }
 
 // sendDueOf sends the orders of a service that are scheduled up to an instant.

@@ -35,6 +35,7 @@ type Move struct {
 	InTerm    bool                `json:"in_term,omitempty"`  // a minimum term does not prevent it
 	Versions  map[string]uint32   `json:"versions,omitempty"` // the newest of both plans
 	Discounts []contract.Discount `json:"discounts,omitempty"`
+	Loses     []contract.Discount `json:"loses,omitzero"`     // see moves.Move
 	AddOns    map[string]string   `json:"add_ons,omitempty"`  // the new plans of its add-ons, which move first
 	FairUse   int64               `json:"fair_use,omitempty"` // the lower speed that its usage will cause, in bit/s
 	Renews    string              `json:"renews,omitempty"`   // the first renewal, if that is on another day of the month
@@ -142,7 +143,7 @@ func (w *worker) imposeMove(ctx context.Context, tx store.Tx, r *row, m *planned
 	taper := slices.DeleteFunc(slices.Clone(m.Move.Discounts), func(d contract.Discount) bool { return d.SetUp }) // of an older forecast
 	move := moves.Move{
 		Subscription: r.Subscription, Target: r.Target, Reason: w.Terms.Reason, At: m.Move.At, AtRenewal: true,
-		Notice: true, Rise: m.NewBill - m.OldBill, Taper: taper, Throttled: m.Move.FairUse != 0,
+		Notice: true, Rise: m.NewBill - m.OldBill, Taper: taper, Throttled: m.Move.FairUse != 0, Loses: m.Move.Loses,
 	}
 	if w.State == Previewing { // later the add-ons' moves must be scheduled
 		move.Along = m.Move.AddOns

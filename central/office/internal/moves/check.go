@@ -49,6 +49,9 @@ func (p *Planner) Check(ctx context.Context, tx store.Tx, x *Subject, m *Move) (
 	if err := a.checkAddOns(m, out.Effects); err != nil {
 		return out, err
 	}
+	if err := a.checkDiscounts(m); err != nil {
+		return out, err
+	}
 	if err := p.checkAnnounced(ctx, tx, x, m, a.Target()); err != nil {
 		return out, err
 	}

@@ -41,3 +41,28 @@ func (p *Planner) giveDiscounts(ctx context.Context, tx store.Tx, x *Subject, m 
 	}
 	return p.Discounts.Replace(ctx, tx, &x.Subscription, m.Reason, old, m.Given)
 }
+
+// LostDiscounts lists the personal discounts that the move ends early. The list is never nil.
+func (a *Arrival) LostDiscounts() []contract.Discount {
+	lost := []contract.Discount{}
+	for _, d := range a.line.Discounts {
+		if d.Offering == a.held().ID && !d.SetUp && d.Until > a.at.Unix() {
+			lost = append(lost, d)
+		}
+	}
+	return lost
+}
+
+// checkDiscounts refuses a move that would end a discount which its forecast did not know. Until the notice is sent,
+// it also refuses one whose discount has ended, because the notice would state a wrong bill.
+func (a *Arrival) checkDiscounts(m *Move) error {
+	if m.Loses == nil {
+		return nil
+	}
+	lost := a.LostDiscounts()
+	unknown := func(d contract.Discount) bool { return !slices.Contains(m.Loses, d) }
+	if slices.ContainsFunc(lost, unknown) || m.AnnouncedAt.IsZero() && len(lost) != len(m.Loses) {
+		return refuse("the personal discount has changed since the forecast")
+	}
+	return nil
+}

@@ -8,7 +8,6 @@ import (
 
 	"meridian/central/office/internal/moves/speeds"
 	"meridian/internal/addon"
-	"meridian/internal/contract"
 	"meridian/internal/tariff"
 )
 
@@ -62,9 +61,7 @@ func (a *Arrival) Effects() (e Effects) {
 	if speeds.Falls(from.Profile.UpBps, to.Profile.UpBps) {
 		e.Up = to.Profile.UpBps
 	}
-	e.Discount = slices.ContainsFunc(a.line.Discounts, func(d contract.Discount) bool {
-		return d.Offering == from.ID && !d.SetUp && d.Until > a.at.Unix()
-	})
+	e.Discount = len(a.LostDiscounts()) > 0
 	for _, d := range addon.Ending(a.account, addon.Replace(a.account, a.line.ID, to)) {
 		i := slices.IndexFunc(a.account, func(s addon.Service) bool { return s.ID == d.ID })
 		e.AddOns = append(e.AddOns, a.account[i].Offering.Name)

@@ -43,6 +43,10 @@ type Move struct {
 	Told       bool `json:"told,omitempty"`         // the customer has got EventAltered
 	Throttled  bool `json:"throttled,omitempty"`    // by the forecast, a fair-use limit lowers the speed
 	AddOnsStay bool `json:"add_ons_stay,omitempty"` // it ended no add-on when it was placed
+	Waits      bool `json:"waits,omitempty"`        // it has been postponed until the region answers the order of an add-on
+
+	// Loses has the discounts on the old plan that the notice takes into account. It is nil if they are not recorded.
+	Loses []contract.Discount `json:"loses,omitzero"`
 
 	// Along has the new plans of the add-ons that will move first, by subscription. Only a preview may rely on it.
 	Along map[string]string `json:"-"`

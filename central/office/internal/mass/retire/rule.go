@@ -83,11 +83,10 @@ func (e *engine) imagine(ctx context.Context, x *subject) {
 // candidate is a target that a service can get, if the rules that it breaks are relaxed.
 type candidate struct {
 	bill
-	target       string
-	breaks       rules
-	slower       bool
-	fairUse      int64 // see mass.Move
-	discountEnds bool
+	target  string
+	breaks  rules
+	slower  bool
+	fairUse int64 // see mass.Move
 }
 
 // rank finds a service's candidates, and the reason why it stays if it gets none of them.
@@ -138,7 +137,7 @@ func (e *engine) consider(ctx context.Context, x *subject, old bill, id string) 
 		return c, NotRated
 	}
 	b.doubt = cmp.Or(b.doubt, old.doubt)
-	c = candidate{bill: b, target: id, discountEnds: effects.Discount}
+	c = candidate{bill: b, target: id}
 	throttled := b.lowest < min(old.lowest, sample.Speed(o.Profile.DownBps))
 	if throttled && !speeds.Same(old.lowest, b.lowest) {
 		c.fairUse = b.lowest
