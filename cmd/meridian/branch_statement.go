@@ -31,7 +31,7 @@ func (s *statementFlags) addTo(cmd *cobra.Command) {
 	f.IntVar(&s.rule.OverdueDays, "overdue-days", usual.OverdueDays, "a subscriber has no debt older than so many `days`")
 	f.IntVar(&s.rule.Months, "months", usual.Months, "average revenue and churn over so many whole `months`")
 	f.StringVar(&s.rule.TaxPercent, "tax", usual.TaxPercent,
-		"the `percent` of tax in the prices, which is taken out of revenue")
+		"the `percent` of tax in the prices of plans without a tax rate, which is taken out of revenue")
 	f.StringVar(&s.pdf, "pdf", "", "also write the statement to this PDF `file`")
 	f.StringVar(&s.xlsx, "xlsx", "", "also write the statement to this XLSX `file`")
 }

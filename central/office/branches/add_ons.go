@@ -66,9 +66,13 @@ func (l *loader) keepKind(u *unit, sub *oldSubscription, out *imports.MigratedSu
 			return l.offeringOf[other.Key] != nil && l.offeringOf[other.Key].Is(id)
 		})
 	})
-	if len(held) == 0 {
+	switch {
+	case len(held) == 0:
 		u.note(Warning, sub.Origin, "the add-on requires none of the account's plans, so it does not pause or end with them", "")
-	} else if len(held) > 1 {
+	case len(held) > 1 && sub.Terms.AddOn && o.Grandfathered:
+		u.note(Error, sub.Origin, "the add-on is held with several plans, and would pause or end with any one of them",
+			"give it a plan of its own in the package, and map that to an offering that requires only its main plan")
+	case len(held) > 1:
 		u.note(Warning, sub.Origin, "the add-on requires several of the account's plans, and pauses or ends with any of them", "")
 	}
 }

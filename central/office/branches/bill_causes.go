@@ -50,7 +50,7 @@ func (l *loader) causeOf(u *unit, last bill, next []bill) string {
 	}
 	agreed := func(b bill) money.Amount { return l.agreedFees(u, b.at) }
 	asAgreed := all(agreed) && (len(next) > 0 || l.agreedFees(u, l.Now()) == 0)
-	switch {
+	switch missed := l.missedFees(u); {
 	case anyService(l.otherPrice):
 		return bills.Price
 	case anyService(l.otherTax):
@@ -69,6 +69,8 @@ func (l *loader) causeOf(u *unit, last bill, next []bill) string {
 		return bills.Same
 	case l.unevenPeriods(u):
 		return bills.Periods
+	case missed > 0 && len(next) > 0 && next[0].total == agreed(next[0])+missed:
+		return bills.Day
 	case !asAgreed:
 		return bills.Unexplained
 	case agreed(last) == last.total:
@@ -86,12 +88,29 @@ func (l *loader) agreedFees(u *unit, day time.Time) (sum money.Amount) {
 		if sub.Terms.Arrears {
 			begins = day.AddDate(0, -1, 0)
 		}
-		switch {
-		case begins.Before(sub.FreeUntil):
-		case sub.DiscountUntil.IsZero() || begins.Before(sub.DiscountUntil):
-			sum += sub.Pays
-		default:
-			sum += sub.Terms.WithTax(sub.Terms.Price, l.pack.Branch.Currency)
+		sum += l.agreedFee(sub, begins)
+	}
+	return sum
+}
+
+func (l *loader) agreedFee(sub *oldSubscription, begins time.Time) money.Amount {
+	switch {
+	case begins.Before(sub.FreeUntil):
+		return 0
+	case sub.DiscountUntil.IsZero() || begins.Before(sub.DiscountUntil):
+		return sub.Pays
+	}
+	return sub.Terms.WithTax(sub.Terms.Price, l.pack.Branch.Currency)
+}
+
+// missedFees sums the fees that have fallen due since the extract. They come on the first invoice after the wave.
+func (l *loader) missedFees(u *unit) (sum money.Amount) {
+	for i := range u.subscriptions {
+		sub, first := &u.subscriptions[i], u.target.Subscriptions[i].FirstDay
+		begins := time.Unix(first, 0).In(l.pack.Location())
+		accruing := sub.Terms.Arrears && periodEnd(begins, sub.Terms.Period).After(l.Now())
+		if first != 0 && !accruing {
+			sum += l.agreedFee(sub, begins)
 		}
 	}
 	return sum

@@ -71,8 +71,9 @@ func (l *loader) keepPeriods(u *unit, sub *oldSubscription, out *imports.Migrate
 			out.FirstDay = out.PaidUntil
 		}
 	case !running:
-		u.note(Warning, sub.Origin, "the service is stopped, so its days in arrears since paid_until are not charged",
-			"charge them in the old system")
+		if l.mayOweDays(&sub.Subscription, sub.Terms.Period, next) {
+			u.problems = append(u.problems, unchargedDays(sub.Origin))
+		}
 	case periodEnd(next, sub.Terms.Period).Before(extracted):
 		u.note(Error, sub.Origin, "the fee is in arrears, and paid_until is missing or more than a period ago",
 			"give the first day that the old system has not charged")
@@ -85,6 +86,25 @@ func (l *loader) keepPeriods(u *unit, sub *oldSubscription, out *imports.Migrate
 	default:
 		out.FirstDay = out.PaidUntil
 	}
+}
+
+// mayOweDays reports whether a stopped service in arrears may have been served in a period that the old system has yet
+// to charge. A package does not say when a pause or a bar began.
+func (w *worker) mayOweDays(sub *pack.Subscription, period string, paidUntil time.Time) bool {
+	extracted := w.midnight(w.pack.Branch.ExtractedAt)
+	if sub.PausedUntil.After(extracted) && sub.PausedUntil.Before(w.midnight(w.Now())) {
+		return true // it has resumed since the extract
+	}
+	from, until := later(paidUntil, later(sub.Since, sub.StartsAt)), extracted
+	if !sub.EndsAt.IsZero() && !sub.EndsAt.After(w.Now()) {
+		until = sub.EndsAt
+	}
+	return from.Before(until) && !periodEnd(from, period).Before(extracted)
+}
+
+func unchargedDays(o pack.Origin) Problem {
+	return problem(Error, o, "the service is stopped, and its days in arrears since paid_until would never be charged",
+		"charge any served days in the old system, and set paid_until to the end of that period")
 }
 
 // keepBasis converts a subscription's discount to the tax basis of its offering.

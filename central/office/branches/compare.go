@@ -82,7 +82,7 @@ func (w *worker) parallel(ctx context.Context) error {
 	return err
 }
 
-// asCharged returns an offering with the fees that one subscriber pays for it from an instant: less their discount,
+// asCharged returns an offering with the prices that one subscriber pays for it from an instant: less their discount,
 // and with tax. Its id differs for each set of fees.
 func (t *taxes) asCharged(o *tariff.Offering, sub pack.Subscription, old *pack.Plan, at time.Time) *tariff.Offering {
 	if o == nil || !t.net(o) && sub.DiscountPercent == "" && sub.DiscountAmount == 0 {
@@ -96,6 +96,7 @@ func (t *taxes) asCharged(o *tariff.Offering, sub pack.Subscription, old *pack.P
 		fee.Price = t.gross(o, discounted(sub, fee.Price, at, o.Currency))
 		sub.DiscountAmount = 0 // it comes off one fee
 	}
+	own.Usage = t.grossUsage(o)
 	own.ID = "own-" + digest(o.ID, own.Recurring)
 	return &own
 }

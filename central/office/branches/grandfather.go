@@ -34,10 +34,7 @@ func (p *Plan) draft(prefix string, b *pack.Branch) (tariff.Offering, error) {
 	row := pack.Plan{
 		ID: p.ID, Name: p.Name, Period: p.Period, DownKbps: p.DownKbps, UpKbps: p.UpKbps, IncludedMB: p.IncludedMB,
 		Service: p.Service, Arrears: p.Arrears, TaxRate: p.TaxRate, NetPrice: p.NetPrice && p.Prepaid,
-	}
-	row.Price, row.PricePerMB = row.WithTax(price, b.Currency), perMB
-	if row.NetPrice {
-		row.PricePerMB = scaled(perMB, tariff.Hundred+taxRate(p.TaxRate), tariff.Hundred)
+		Price: price, PricePerMB: perMB,
 	}
 	o, err := parallel.Draft(prefix+p.Key, row, currency, b.Zone)
 	o.Profile.SessionLimit = int(min(max(p.Sessions, 1), tariff.MaxSessions))

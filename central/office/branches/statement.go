@@ -92,7 +92,11 @@ func (w *worker) liveStatement(ctx context.Context, zoneName string) (acquisitio
 	if err != nil {
 		return head, err
 	}
-	book, reader := acquisition.NewBook(head, zone), newLiveReader(w.service)
+	reader, err := store.Read(ctx, w.DB, "branches.taxes", w.newLiveReader)
+	if err != nil {
+		return head, err
+	}
+	book := acquisition.NewBook(head, zone)
 	w.total.Store(w.branch.Moved)
 	for _, wave := range w.branch.Waves {
 		for after, more := "", wave.State != RolledBack; more; more = after != "" {

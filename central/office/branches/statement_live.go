@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
-	"meridian/central/office/billing"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/timeline"
 	"meridian/central/store"
@@ -21,18 +21,28 @@ import (
 // liveReader reads moved accounts as a statement needs them, with their history in both systems.
 type liveReader struct {
 	*service
-	terms map[string]liveTerms // by offering
+	terms    map[string]liveTerms // by offering
+	taxes    *taxes
+	ownRates bool // the package states tax rates; otherwise both statements deduct that of the rule
 }
 
 // liveTerms are an offering's list prices.
 type liveTerms struct {
 	acquisition.Service
-	monthly  money.Amount   // as the timeline counts it
-	addedTax tariff.Percent // if the prices are net
-	currency money.Currency
+	monthly  money.Amount // as the timeline counts it
+	offering tariff.Offering
 }
 
-func newLiveReader(s *service) *liveReader { return &liveReader{s, map[string]liveTerms{}} }
+func (w *worker) newLiveReader(ctx context.Context, tx store.Tx) (*liveReader, error) {
+	plans, err := allLines[Plan](ctx, w.service, tx, w.branch.latest(KindMap).list(planList), "")
+	if err != nil {
+		return nil, err
+	}
+	r := &liveReader{service: w.service, terms: map[string]liveTerms{}}
+	r.ownRates = slices.ContainsFunc(plans, func(p Plan) bool { return p.TaxRate != "" })
+	r.taxes, err = w.readTaxes(ctx, tx, w.branch.Region)
+	return r, err
+}
 
 type liveBatch struct {
 	waveBatch
@@ -129,7 +139,7 @@ func (r *liveReader) readServices(ctx context.Context, tx store.Tx, b *liveBatch
 			price, _ := money.MulDiv(int64(s.List), int64(bill), int64(terms.monthly), money.HalfUp) // both are published prices
 			s.Price = money.Amount(price)
 		}
-		s.List, s.Price = terms.withTax(s.List), terms.withTax(s.Price)
+		s.List, s.Price = r.taxes.gross(&terms.offering, s.List), r.taxes.gross(&terms.offering, s.Price)
 		s.Since, s.Ended, s.Seen = unix(row.Since), unix(row.ClosedAt), max(unix(row.Seen), unix(row.SeenBefore))
 		s.PaidUntil, s.Identities = max(unix(row.PaidUntil), row.PaidBefore), []string{row.MAC, row.Address}
 		s.Closed, s.Stopped = row.State == "terminated", row.State == "barred" || row.State == "paused"
@@ -137,14 +147,6 @@ func (r *liveReader) readServices(ctx context.Context, tx store.Tx, b *liveBatch
 		b.byID[row.Account].Services = append(b.byID[row.Account].Services, s)
 	}
 	return nil
-}
-
-func (t *liveTerms) withTax(price money.Amount) money.Amount {
-	if t.addedTax == 0 {
-		return price
-	}
-	tax, _ := money.MulDiv(int64(price), int64(t.addedTax), int64(tariff.Hundred), money.HalfUp) // it is at most the price
-	return t.currency.Round(price + money.Amount(tax))
 }
 
 // termsOf gives an offering's fees for the longest of their periods.
@@ -169,14 +171,9 @@ func (r *liveReader) termsOf(ctx context.Context, tx store.Tx, id string) (liveT
 		s.monthly += contract.PerMonth(fee.Price, fee.Every)
 	}
 	s.List, s.Metered = s.Price, o.Metered()
-	s.AddOn, s.NoLogin, s.currency = len(o.Requires) > 0, !o.Access(), o.Currency
-	taxes, err := billing.LoadTaxSchedule(ctx, tx, r.Env)
-	if err != nil {
-		return s, err
-	}
-	if slices.Contains(taxes.Net, id) && len(o.Recurring) > 0 {
-		taxes.Net = nil // so that Included gives the rate
-		s.addedTax = taxes.Included(id, o.Recurring[0].Tax, r.Now())
+	s.AddOn, s.NoLogin, s.offering = len(o.Requires) > 0, !o.Access(), o
+	if r.ownRates {
+		s.TaxPercent = strings.TrimSuffix(r.taxes.rateOf(&o).Text(), "%")
 	}
 	r.terms[id] = s
 	return s, nil

@@ -46,6 +46,11 @@ func (t *taxes) rateOf(o *tariff.Offering) tariff.Percent {
 	if len(o.Recurring) > 0 {
 		code = o.Recurring[0].Tax
 	}
+	return t.rateFor(o, code)
+}
+
+// rateFor returns the rate of one of an offering's tax codes, which may be empty.
+func (t *taxes) rateFor(o *tariff.Offering, code string) tariff.Percent {
 	if code == "" && !slices.Contains(t.Except, o.ID) {
 		code = t.DefaultCode
 	}
@@ -83,6 +88,33 @@ func (t *taxes) gross(o *tariff.Offering, price money.Amount) money.Amount {
 		return price
 	}
 	return o.Currency.Round(scaled(price, tariff.Hundred+t.rateOf(o), tariff.Hundred))
+}
+
+// grossUsage returns an offering's usage prices with tax.
+func (t *taxes) grossUsage(o *tariff.Offering) []tariff.Usage {
+	if !t.net(o) {
+		return o.Usage
+	}
+	all := slices.Clone(o.Usage)
+	for i := range all {
+		u := &all[i]
+		addTax := func(prices ...*money.Amount) {
+			for _, price := range prices {
+				*price = scaled(*price, tariff.Hundred+t.rateFor(o, u.Tax), tariff.Hundred)
+			}
+		}
+		addTax(&u.MinEvent, &u.MaxEvent, &u.MinPeriod, &u.MaxPeriod)
+		u.Rates = slices.Clone(u.Rates)
+		for k := range u.Rates {
+			r := &u.Rates[k]
+			addTax(&r.Fee, &r.Price.Amount)
+			r.Tiers = slices.Clone(r.Tiers)
+			for n := range r.Tiers {
+				addTax(&r.Tiers[n].Flat, &r.Tiers[n].Price.Amount)
+			}
+		}
+	}
+	return all
 }
 
 // taxRate converts a rate that the package's reader has checked.

@@ -22,7 +22,7 @@ type QualifyingRule struct {
 	OnlineDays  int    `doc:"The default is 60." json:"online_days,omitempty" maximum:"730" minimum:"0"`
 	OverdueDays int    `doc:"The default is 90." json:"overdue_days,omitempty" maximum:"730" minimum:"0"`
 	Months      int    `doc:"Whole months that are averaged. The default is 3." json:"months,omitempty" maximum:"12" minimum:"0"`
-	TaxPercent  string `doc:"The tax that the prices include." form:"decimal" json:"tax_percent,omitempty" maxLength:"12"`
+	TaxPercent  string `doc:"The tax in the prices of plans without a rate." form:"decimal" json:"tax_percent,omitempty" maxLength:"12"`
 	Claimed     int64  `doc:"The seller's figure. The default is every service that is not closed." json:"claimed,omitempty" minimum:"0"`
 }
 

@@ -19,7 +19,8 @@ const (
 
 // Service is a subscription. Times are Unix seconds, and 0 is unknown.
 type Service struct {
-	List, Price                    money.Amount // for a period
+	List, Price                    money.Amount // for a period, with tax
+	TaxPercent                     string       // empty is that of the rule
 	Period                         int64
 	Since, Ended, Seen             int64
 	PaidUntil, FreeUntil           int64
@@ -41,7 +42,7 @@ type Account struct {
 	months            []charged    // the last is the running one
 }
 
-type charged struct{ fees, other money.Amount }
+type charged struct{ fees, other, received money.Amount }
 
 type monthSums struct {
 	fees, collected, received money.Amount
@@ -96,14 +97,18 @@ func (b *Book) Charge(a *Account, at int64, amount money.Amount, fee bool) {
 	if m < 0 {
 		return
 	}
+	if fee {
+		b.month(a, m).fees += amount
+	} else {
+		b.month(a, m).other += amount
+	}
+}
+
+func (b *Book) month(a *Account, m int) *charged {
 	if a.months == nil {
 		a.months = make([]charged, len(b.months))
 	}
-	if fee {
-		a.months[m].fees += amount
-	} else {
-		a.months[m].other += amount
-	}
+	return &a.months[m]
 }
 
 // Payment counts a credit, by its method as a package writes it.
@@ -117,7 +122,7 @@ func (b *Book) Payment(a *Account, at int64, amount money.Amount, method string)
 	case gift:
 		a.gifts += amount
 	default:
-		b.months[m].received += amount
+		b.month(a, m).received += amount
 	}
 }
 
@@ -162,10 +167,12 @@ func (b *Book) addMoney(a *Account) {
 		b.amounts[key] += take(&debt, a.aged[i])
 	}
 	b.amounts["debt_undated"] += debt
+	tax := b.taxOfAccount(a)
 	for m, c := range slices.Backward(a.months) {
 		take(&unpaid, c.other)
-		b.months[m].fees += c.fees
-		b.months[m].collected += c.fees - take(&unpaid, c.fees)
+		b.months[m].fees += tax.deduct(c.fees)
+		b.months[m].collected += tax.deduct(c.fees - take(&unpaid, c.fees))
+		b.months[m].received += tax.deduct(c.received)
 	}
 }
 
@@ -227,18 +234,18 @@ func (b *Book) isOffline(a *Account, s *Service) bool {
 }
 
 func (b *Book) addService(a *Account, s *Service) {
-	class := b.classOf(a, s)
+	class, tax := b.classOf(a, s), b.taxOf(s)
 	if !s.AddOn {
 		b.counts["services"]++
 		b.counts[class]++
 	}
-	b.amounts["listed"] += scale(s.List, Month, s.Period)
+	b.amounts["listed"] += tax.deduct(scale(s.List, Month, s.Period))
 	if b.isFree(s) {
 		return
 	}
-	b.amounts["agreed"] += scale(s.Price, Month, s.Period)
+	b.amounts["agreed"] += tax.deduct(scale(s.Price, Month, s.Period))
 	if class == "qualifying" {
-		b.amounts["qualifying_fees"] += scale(s.Price, Month, s.Period)
+		b.amounts["qualifying_fees"] += tax.deduct(scale(s.Price, Month, s.Period))
 	}
 	if days := (s.PaidUntil - b.now) / Day; days > 0 {
 		b.counts["unserved_days"] += days
@@ -277,16 +284,12 @@ func (b *Book) average() {
 func (b *Book) Close() Figures {
 	b.average()
 	b.counts["claimed"] = cmp.Or(b.head.Rule.Claimed, b.counts["services"])
-	tax, _ := money.Parse(b.head.Rule.TaxPercent) // the rule is valid
 	noFees := b.NoCharges || b.counts["months"] == 0
 	unknown := map[string]bool{"overdue": b.NoCharges, "not_paying": b.NoPayments, "offline": b.NoSessions,
 		"charged": noFees, "collected": noFees, "received": b.NoPayments || b.counts["months"] == 0}
 	b.head.Values = map[string]string{}
 	for _, l := range lines {
 		amount := b.amounts[l.key]
-		if l.unit == netMoney {
-			amount = scale(amount, int64(100*money.Micro), int64(100*money.Micro+tax))
-		}
 		switch {
 		case l.key == "", unknown[l.key]:
 		case l.unit == count:

@@ -18,8 +18,7 @@ type unit int
 const (
 	count unit = iota
 	percent
-	netMoney
-	grossMoney
+	monetary
 )
 
 // amountSuffix ends the key of the amount of a check's rule.
@@ -41,28 +40,28 @@ var lines = []struct {
 	{"not_paying", "less: not paying", count},
 	{"offline", "less: not seen online", count},
 	{"qualifying", "Qualifying subscribers", count},
-	{"", "Recurring revenue for a month, less the tax in the rule", count},
-	{"listed", "At list prices", netMoney},
-	{"agreed", "At the subscribers' own prices", netMoney},
-	{"qualifying_fees", "Of the qualifying subscribers", netMoney},
-	{"charged", "Fees charged, on average", netMoney},
-	{"collected", "Of those, paid with money", netMoney},
-	{"received", "All money received, on average", netMoney},
+	{"", "Recurring revenue for a month, less tax", count},
+	{"listed", "At list prices", monetary},
+	{"agreed", "At the subscribers' own prices", monetary},
+	{"qualifying_fees", "Of the qualifying subscribers", monetary},
+	{"charged", "Fees charged, on average", monetary},
+	{"collected", "Of those, paid with money", monetary},
+	{"received", "All money received, on average", monetary},
 	{"months", "Whole months in these averages", count},
 	{"", "Debt by the age of its charges", count},
-	{"debt_30", "Up to 30 days", grossMoney},
-	{"debt_60", "31 to 60 days", grossMoney},
-	{"debt_90", "61 to 90 days", grossMoney},
-	{"debt_older", "Over 90 days", grossMoney},
-	{"debt_undated", "From before the history", grossMoney},
-	{"debt", "All debt", grossMoney},
+	{"debt_30", "Up to 30 days", monetary},
+	{"debt_60", "31 to 60 days", monetary},
+	{"debt_90", "61 to 90 days", monetary},
+	{"debt_older", "Over 90 days", monetary},
+	{"debt_undated", "From before the history", monetary},
+	{"debt", "All debt", monetary},
 	{"", "Churn", count},
 	{"left", "Services lost in the months of the rule", count},
 	{"churn", "Lost in a month, %", percent},
 	{"", "What the buyer inherits", count},
-	{"prepaid", "Prepaid balances", grossMoney},
+	{"prepaid", "Prepaid balances", monetary},
 	{"unserved_days", "Days that are charged and not yet served", count},
-	{"unserved", "The price of those days", grossMoney},
+	{"unserved", "The price of those days", monetary},
 }
 
 // Row is a heading, or a figure with a value for each statement. An unknown value is empty.

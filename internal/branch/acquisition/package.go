@@ -124,7 +124,7 @@ func (r *reader) subscription(row pack.Subscription) {
 	}
 	currency, nextFee := r.p.Branch.Currency, time.Unix(max(r.now, unix(row.PaidUntil)), 0)
 	a.Services = append(a.Services, Service{
-		List: plan.WithTax(plan.Price, currency), Price: plan.WithTax(row.OldPrice(plan, nextFee, currency), currency),
+		List: plan.WithTax(plan.Price, currency), Price: row.OldFee(plan, nextFee, currency), TaxPercent: plan.TaxRate,
 		Period: period, Metered: plan.PricePerMB > 0, AddOn: plan.AddOn, NoLogin: !plan.NeedsLogin(),
 		Since: unix(row.Since), Ended: cmp.Or(unix(row.EndsAt), a.closedAt), Seen: r.sessions[login].seen,
 		PaidUntil: unix(row.PaidUntil), FreeUntil: unix(row.FreeUntil),

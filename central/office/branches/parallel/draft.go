@@ -17,7 +17,7 @@ const (
 )
 
 // Draft returns a grandfathered offering that charges what an old plan charged. Each subscriber keeps their own
-// billing day. It is not on sale.
+// billing day. It is not on sale. Net prices get their tax.
 func Draft(id string, plan pack.Plan, currency money.Currency, zone string) (tariff.Offering, error) {
 	o := tariff.Offering{ID: id, Name: cmp.Or(plan.Name, plan.ID, id), Currency: currency, Zone: zone, Grandfathered: true,
 		Service: cmp.Or(plan.Service, "internet"), Overrun: tariff.Absorbed, Eligibility: tariff.Eligibility{Until: endOfSale},
@@ -29,6 +29,7 @@ func Draft(id string, plan pack.Plan, currency money.Currency, zone string) (tar
 	if !ok {
 		return o, fmt.Errorf("plan %q has the period %q, but a fee needs whole days, weeks, months or years: map the plan to an offering", o.Name, plan.Period)
 	}
+	plan = withTax(plan, currency)
 	if plan.Price != 0 || plan.PricePerMB == 0 {
 		o.Recurring = []tariff.Recurring{{Name: "fee", Price: plan.Price, Every: every}}
 		if plan.Arrears {
@@ -48,6 +49,18 @@ func Draft(id string, plan pack.Plan, currency money.Currency, zone string) (tar
 		return o, fmt.Errorf("plan %q cannot be drafted (%w): map it to an offering", o.Name, err)
 	}
 	return o, nil
+}
+
+// withTax rounds only the fee, because a megabyte can cost less than a cent.
+func withTax(plan pack.Plan, currency money.Currency) pack.Plan {
+	if !plan.NetPrice {
+		return plan
+	}
+	rate, _ := money.Parse(cmp.Or(plan.TaxRate, "0"))                                                  // the package's reader has checked it
+	tax, _ := money.MulDiv(int64(max(plan.PricePerMB, 0)), int64(rate), 100*money.Micro, money.HalfUp) // at most the price
+	plan.Price = plan.WithTax(plan.Price, string(currency))
+	plan.PricePerMB += money.Amount(tax)
+	return plan
 }
 
 // period reads a plan's period, such as "30 days".

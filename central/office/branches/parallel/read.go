@@ -133,7 +133,7 @@ func (r *run) readSubscriptions(ctx context.Context) (map[string]*subscription, 
 			s.offering = r.mapped[o.ID]
 		}
 		if plan, known := plans[row.Plan]; known {
-			plan.Price = row.OldFee(plan, time.Unix(r.from, 0), r.p.Branch.Currency)
+			plan.Price = row.OldPrice(plan, time.Unix(r.from, 0), r.p.Branch.Currency)
 			plan.Arrears = plan.Arrears || row.Arrears
 			s.plan = r.draft(plan)
 		}

@@ -156,11 +156,20 @@ func service(id string) pack.Subscription {
 // take uploads a package with the plan p, maps that to the offering home, and waives the findings.
 func (f *branch) take(at time.Time, rows ...[]any) {
 	f.T.Helper()
+	f.uploadRows(at, rows...)
+	f.Post(f.path+"/plans", branches.MapRequest{Plan: list[branches.Plan](f, f.path+"/plans")[0].Key, Offering: "home"}, nil)
+	f.waiveAll()
+}
+
+func (f *branch) uploadRows(at time.Time, rows ...[]any) {
+	f.T.Helper()
 	var zip bytes.Buffer
 	w := pack.NewWriter(&zip, pack.Branch{Name: f.id, Currency: "EUR", Zone: "UTC", ExtractedAt: at})
 	fixture.Must(f.T, pack.Add(w, pack.Plan{ID: "p", Price: 20 * eur}))
 	for _, row := range slices.Concat(rows...) {
 		switch row := row.(type) {
+		case pack.Plan:
+			fixture.Must(f.T, pack.Add(w, row))
 		case pack.Customer:
 			fixture.Must(f.T, pack.Add(w, row))
 		case pack.Account:
@@ -183,8 +192,6 @@ func (f *branch) take(at time.Time, rows ...[]any) {
 	}
 	fixture.Must(f.T, w.Close())
 	f.upload(zip.Bytes())
-	f.Post(f.path+"/plans", branches.MapRequest{Plan: list[branches.Plan](f, f.path+"/plans")[0].Key, Offering: "home"}, nil)
-	f.waiveAll()
 }
 
 // everyone is a wave of all accounts that needs no parallel run.
