@@ -12,6 +12,7 @@ import (
 	"meridian/central/store"
 	"meridian/internal/feed"
 	"meridian/internal/tariff"
+	"meridian/internal/web"
 )
 
 // CheckCarriedTax refuses a plan change that would carry unused days between a net price and a price with tax. Regions
@@ -37,8 +38,8 @@ func (s *Service) CheckCarriedTax(ctx context.Context, tx store.Tx, subscription
 		return err
 	}
 	return fault.New(fault.Conflict, "offering", offering,
-		"unused days cannot be carried over between a net price and a price with tax",
-		"change the plan when the paid days have run out")
+		web.Mark("unused days cannot be carried over between a net price and a price with tax"),
+		web.Mark("change the plan when the paid days have run out"))
 }
 
 // addsTax reports whether a service's invoices would add tax to a fee of one of some offerings.
