@@ -117,13 +117,20 @@ func (c *customer) retireOldTables() {
 	c.want("the forecast for 153 services, of which two have ended", f.States, "map[planned:151]")
 	c.want("the services that the wave skips", c.wave(f.ID, 0).Rows["skipped"], "0")
 	c.site.advance(object{"to": "2027-12-03"})
+	unbilled := 0
 	for id, row := range c.forecastRows(f.ID) {
-		if row.State != "moved" && (row.State != "scheduled" || row.At.Format(time.DateOnly) < "2027-12-03") {
-			c.t.Errorf("service %s has not moved, and does not wait for the end of a paid year: %+v", id, row)
-		}
-		if row.InvoiceTo != "" {
+		switch {
+		case row.At.Year() > 2027: // a paid year runs on
+			c.want("the state of "+id, row.State, "told")
+		case row.State != "moved":
+			c.t.Errorf("service %s has not moved: %+v", id, row)
+		case row.InvoiceTo > "2027-12-03":
+		case row.Invoiced == 0:
+			unbilled++
+		default:
 			c.want("the first new bill of "+id, row.Invoiced, row.Expected.String())
 		}
 	}
+	c.want("services without a bill: five paused and three suspended", unbilled, "8")
 	c.want("five new plans and the old yearly one", len(c.plansInUse()), "6")
 }
