@@ -192,7 +192,7 @@ func taxCases() []workedCase {
 				object{"subscription": c.id, "process": "plan_change", "offering": "gross", "date": "now"}, why)
 			c.changeService(object{"process": "plan_change", "offering": "gross"})
 			c.want("the changes that wait", c.openOrders(c.id), "1")
-			c.wantMoney("-59.50", "0.00")
+			c.wantMoney("-59.50", "0.00", "invoice 59.50")
 		}},
 		{name: "a fee in arrears, the rate falls on its due day", offering: "arrears", unbilled: true, later: func(c *customer) {
 			c.bill()

@@ -1,6 +1,10 @@
 package pages
 
-import "meridian/internal/web"
+import (
+	"maps"
+
+	"meridian/internal/web"
+)
 
 // words are the labels of the API's classes, severities, totals and kinds. The catalogs also translate the titles of
 // the check's rules and the causes in a parallel run.
@@ -33,7 +37,7 @@ func words() map[string]string {
 
 // mappingWords are the labels of the tables, fields and choices of a mapping that words lacks, or has in another sense.
 func mappingWords() map[string]string {
-	return map[string]string{
+	words := map[string]string{
 		"ignore":           web.Mark("Do not read"),
 		"customers":        web.Mark("Customers"),
 		"plans":            web.Mark("Old plans"),
@@ -109,7 +113,14 @@ func mappingWords() map[string]string {
 		"skip":             web.Mark("Leave the row out"),
 		"yes":              web.Mark("Yes"),
 		"no":               web.Mark("No"),
+	}
+	maps.Copy(words, contractWords())
+	return words
+}
 
+// contractWords are the mappingWords for the terms of a contract.
+func contractWords() map[string]string {
+	return map[string]string{
 		"billing_day":         web.Mark("Day of the month for bills"),
 		"days_to_pay":         web.Mark("Days to pay an invoice"),
 		"payer_accounts":      web.Mark("Payers' bank accounts"),

@@ -68,7 +68,7 @@ func (x Waves) Try(ctx context.Context, tx store.Tx, t *Trial) (string, error) {
 	r := &row{Customer: t.Customer, Subscription: t.Subscription, Offering: t.Offering, Target: t.Target}
 	err := w.checkMove(ctx, tx, r, &plannedMove{Move: t.Move})
 	if f := refusal(err); f != nil {
-		return f.Message, nil
+		return f.Message, nil //nolint:nilerr // a refusal is the result
 	}
 	return "", err
 }
