@@ -131,6 +131,9 @@ func (c *customer) retireOldTables() {
 			c.want("the first new bill of "+id, row.Invoiced, row.Expected.String())
 		}
 	}
-	c.want("services without a bill: five paused and three suspended", unbilled, "8")
+	var held struct{ Items []struct{ Total amount } }
+	c.get("/v1/invoices?state=draft", &held)
+	c.want("held for review: a month's bill after that of a year", held.Items, "[{59.99}]")
+	c.want("services without a bill: that one, five paused and three suspended", unbilled, "9")
 	c.want("five new plans and the old yearly one", len(c.plansInUse()), "6")
 }
