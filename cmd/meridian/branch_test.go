@@ -36,7 +36,7 @@ func TestBranchOfflineCommands(t *testing.T) {
 		{lake + "DIR/none", exitcode.Usage, "neither a database URL nor a folder"},
 		{lake + "DIR --system utm5", exitcode.Usage, "keep one"},
 		{lake + "../../internal/branch/extract/testdata/normalised", exitcode.Done, "subscriptions.csv  161"},
-		{"check DIR/lake.zip", exitcode.Done, "Lake"},
+		{"check DIR/lake.zip", exitcode.Done, `Login "sobczak148" pays 0.00`},
 	} {
 		var out bytes.Buffer
 		if code := run(strings.Fields("branch "+strings.ReplaceAll(c.args, "DIR", dir)), &out, &out); code != c.code ||
