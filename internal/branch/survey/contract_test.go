@@ -92,10 +92,10 @@ func TestContractsInTheCheckAndTheStatement(t *testing.T) {
 	if err != nil || !slices.EqualFunc(report.Findings, want, func(f check.Finding, s string) bool { return strings.Contains(f.Message, s) }) {
 		t.Errorf("the check finds %v, %v", report.Findings, err)
 	}
-	// Half of 40.65 is 20.33, or 25.01 with tax. Bob was never online, so neither of his services qualifies.
+	// Revenue is without tax, and half of 40.65 is 20.33. Bob was never online, so neither of his services qualifies.
 	figures, err := acquisition.OfPackage(t.Context(), p, "hash", acquisition.QualifyingRule{})
 	v := figures.Values
-	if got := fmt.Sprintln(v["services"], v["listed"], v["agreed"], v["qualifying_fees"]); err != nil || got != "2 164.80 136.57 54.17\n" {
+	if got := fmt.Sprintln(v["services"], v["listed"], v["agreed"], v["qualifying_fees"]); err != nil || got != "2 141.30 117.98 47.33\n" {
 		t.Errorf("the statement has %s, %v", got, err)
 	}
 }
