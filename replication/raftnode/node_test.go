@@ -38,7 +38,8 @@ func TestThreeNodesFailover(t *testing.T) {
 	if second.Term() <= term {
 		t.Fatalf("the new leader's term %d is not above %d", second.Term(), term)
 	}
-	say(second, "b")
+	c.say("b", first) // both survivors stand for election in turn, so the later one may still depose the earlier
+	want = append(want, "b")
 	c.start(first)
 	if err := first.Bootstrap([]Peer{{ID: "nx", Addr: "127.0.0.1:1"}, {ID: first.cfg.NodeID, Addr: first.Addr()}}); err != nil {
 		t.Fatalf("bootstrap of a node with state: %v", err) // and it changes nothing:
