@@ -89,7 +89,7 @@ func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
 	}
 
 	runStep(b, "Start a dry run")
-	b.See("Reconciled", "Compare Meridian's charges")
+	b.See("Some bills will differ", "Compare Meridian's charges") // the plan home has another price
 	b.Click("New parallel run")
 	runStep(b, "Compare charges")
 	b.See("No-go", "1 / 30 > 1%", "the offering's price differs")
