@@ -81,8 +81,12 @@ func startPostgres() (backend, error) {
 		}
 		return backend{}, fmt.Errorf("start a private PostgreSQL: %w", err)
 	}
-	return backend{
+	b := backend{
 		adminURL: store.URL(),
 		stop:     func() error { return errors.Join(store.Close(), os.RemoveAll(dir)) },
-	}, nil
+	}
+	if err := b.cheapenLogin(context.Background()); err != nil {
+		return backend{}, errors.Join(err, b.stop())
+	}
+	return b, nil
 }
