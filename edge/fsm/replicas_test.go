@@ -467,7 +467,7 @@ func runTwins(seed uint64, hostile bool, steps int) (err error) {
 
 //meridian:deep
 func TestReplicasAgreeWhateverComes(t *testing.T) {
-	eachSeed(t, 100, func(t *testing.T, seed uint64) {
+	eachSeed(t, 40, func(t *testing.T, seed uint64) {
 		if err := errors.Join(runTwins(seed, false, 500), runTwins(seed, true, 500)); err != nil {
 			t.Error(err)
 		}

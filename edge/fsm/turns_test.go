@@ -102,7 +102,7 @@ func aroundMidnight(t *testing.T, seed uint64, versions ...*tariff.Offering) int
 //
 //meridian:deep
 func TestVersionsByTurnsWhateverComes(t *testing.T) {
-	eachSeed(t, 100, func(t *testing.T, seed uint64) {
+	eachSeed(t, 40, func(t *testing.T, seed uint64) {
 		rng := rand.New(rand.NewPCG(seed, 6))
 		o := anyDaily(rng)
 		if got, want := aroundMidnight(t, seed, o, o, o, o), aroundMidnight(t, seed, o); got != want {

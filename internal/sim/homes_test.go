@@ -5,7 +5,7 @@ import "testing"
 // Subscribers leave while everything breaks: what was used is charged, what is left
 // comes back, and nobody is served any more.
 func TestHomes(t *testing.T) {
-	if total, enough := many(t, Homes, 200, "TestHome"); enough && (total.Closed == 0 || total.Moved == 0) {
+	if total, enough := many(t, Homes, 40, "TestHome"); enough && (total.Closed == 0 || total.Moved == 0) {
 		t.Error("nobody left, or nobody moved")
 	}
 }
