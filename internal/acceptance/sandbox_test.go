@@ -1,7 +1,9 @@
 package acceptance
 
 import (
+	"encoding/json"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"syscall"
@@ -261,9 +263,12 @@ func (s *sandboxSite) advanceThroughFailures(flags string) {
 	passes := func(month time.Month) {
 		eventually(s.t, longPatience, func() error {
 			var c sandboxClock
-			if err := s.decode("meridian ctl clock show", &c); err != nil || c.Now.Before(time.Date(2028, month, 1, 0, 0, 0, 0, s.zone)) {
-				time.Sleep(200 * time.Millisecond)
-				return fmt.Errorf("the clock is at %+v: %w", c, err)
+			reply := s.api.Do(http.MethodGet, "/v1/clock", "", nil)
+			if err := json.Unmarshal([]byte(reply.Body), &c); err != nil {
+				return fmt.Errorf("status %d: %w", reply.Status, err)
+			}
+			if c.Now.Before(time.Date(2028, month, 1, 0, 0, 0, 0, s.zone)) {
+				return fmt.Errorf("the clock is at %+v", c)
 			}
 			return nil
 		})
@@ -274,6 +279,7 @@ func (s *sandboxSite) advanceThroughFailures(flags string) {
 	if status := p.wait(s.t, patience); status != 1 || s.clock().Advance.State != "stopped" {
 		s.t.Fatalf("after Ctrl-C: status %d, %+v\n%s", status, s.clock(), p.output())
 	}
+	s.run("meridian ctl clock show")
 	p = s.start("meridian ctl clock advance")
 	for i, part := range []string{"centre", "node", "database"} {
 		passes(time.August + time.Month(2*i))
