@@ -58,9 +58,13 @@ func (c *ctl) previewMassChange() *cobra.Command {
 	all := f.Bool("all", false, "select all of the list that the filter matches")
 	file := f.String("file", "", "select by a CSV or XLSX `file` with a column login or account")
 	force := f.Bool("force", false, "do not skip rows for a warning, such as a minimum term")
+	fromToday := f.Bool("from-today", false, "for catch_up: apply undated changes from today, and leave earlier fees alone")
 	key := f.String("key", "", keyUsage)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		request := fields()
+		if *fromToday {
+			request["from_today"] = true
+		}
 		if request["action"], request["all"], request["force"] = args[0], *all, *force; len(*ids) > 0 {
 			request["ids"] = *ids
 		}

@@ -22,6 +22,8 @@ var laterExtract = []struct{ login, first, second, balance string }{
 	{"waits", "r,,,,,", "s,,,,,", "-93.00"},
 	{"dropped", "p,,,,,", "p,,2028-10-25,,,", "-31.00"},
 	{"half", "p,,,,,", "p,,,50,2029-01-01,", "-31.00"},
+	{"brief", "p,,,,,", "p,,,50,2028-10-02,", "-31.00"},
+	{"upgone", "p,,,,,", "q,,2028-10-02,,,", "-1.00"},
 	{"blocked", "p,,,,,", "p,blocked,,,,", "-31.00"},
 	{"frozen", "p,blocked,,,,", "p,paused,,,,", "0.00"},
 	{"back", "p,blocked,,,,", "p,,,,,", "-30.00"},
@@ -101,18 +103,23 @@ func TestChangesOfALaterExtractAreApplied(t *testing.T) {
 	s.advance(object{"by": "2days"})
 	letters := fmt.Sprint(s.mail(""))
 	want("the letters", []int{strings.Count(letters, "1 Oct 2028: 31.00 EUR with tax"), strings.Count(letters, "1 Nov 2028: 31.00 EUR"),
-		strings.Count(letters, "No fee is scheduled")}, "[8 2 2]")
+		strings.Count(letters, "No fee is scheduled")}, "[10 2 2]")
 
 	s.uploadLater("2028-10-02 02:00:00", true)
-	want("the changes", open("changes"), "[back blocked cheaper dearer dropped frozen half kept late notice oneday waits]")
-	// Leavers get 31, 30, 12 and 7 back, and two fees are halved. The dearer plan and the restart cost 30 each.
+	want("the changes", open("changes"), "[back blocked brief cheaper dearer dropped frozen half kept late notice oneday upgone waits]")
+	dated := c.mass(object{"action": "catch_up", "branch": "old"}, "")
+	s.settle()
+	want("leavers get 31, 30, 12 and 7 back", dated.Totals, "[{-80.00}]")
+	want("the refusal names the days", strings.Contains(fmt.Sprint(dated.Notes), ": 2028-09-30 – 2028-10-02"), "true")
+	want("the refused changes", open("changes"), "[back blocked brief cheaper dearer frozen half kept upgone waits]")
+	want("a refused change costs nothing", c.balance(of("dearer").Account), "0.00")
+	// Two fees are halved. The dearer plan and the restart cost 30 each.
 	// The dearer grandfathered plan costs 63. A cheaper one costs nothing until the paid period ends.
-	applied := apply("catch_up")
-	want("the preview", applied.Totals, "[{12.00}]")
-	for _, n := range applied.Notes {
-		isEnd := strings.Contains(n.Note, "notice") || strings.Contains(n.Note, "has ended")
-		want("the days left to staff in "+n.Note, strings.HasSuffix(n.Note, ": 2028-09-30 – 2028-10-02"), fmt.Sprint(!isEnd))
-	}
+	want("the preview", c.mass(object{"action": "catch_up", "branch": "old", "from_today": true}, "").Totals, "[{92.00}]")
+	s.settle()
+	want("an end after an undated change", open("changes"), "[upgone]")
+	c.mass(object{"action": "catch_up", "branch": "old", "force": true}, "")
+	s.settle()
 	want("the bars", open("bars"), "[barred]")
 	apply("convert_bars")
 	want("what is left", append(open("changes"), open("bars")...), "[]")

@@ -41,10 +41,10 @@ type Task struct {
 	Steps   []MassTerms
 }
 
-// NotBackdated is the part of a row's note that comes before Task.MadeIn.
-var NotBackdated = web.Mark("a mass change does not backdate it, so adjust the balance by hand from its day in the old system, which is in this period")
+// NotBackdated is the reason for skipping a task that has MadeIn. The days follow it.
+var NotBackdated = web.Mark("the package does not date this change, so choose to apply it from today, and correct any fees for these days yourself")
 
-// Lateness tells staff which days the task leaves to them, if any.
+// Lateness returns NotBackdated with the task's days, if it has any.
 func (t *Task) Lateness() string {
 	if t.MadeIn == "" {
 		return ""
@@ -68,8 +68,12 @@ type Branches interface {
 func (x Waves) ServeBranches(b Branches) { x.s.branches = b }
 
 func branchAction(name string) Action {
+	optional := "force only"
+	if name == CatchUp {
+		optional += " from_today"
+	}
 	return Action{Name: name, Permission: access.ServicesWrite, unit: corerows.BySubscription,
-		required: "branch", optional: "force only",
+		required: "branch", optional: optional,
 		estimate: (*worker).doTask, tries: true, apply: (*worker).doTask, withdraw: (*worker).withdrawTask}
 }
 
@@ -118,6 +122,9 @@ func (w *worker) doTask(ctx context.Context, tx store.Tx, r *row) error {
 	if task.ByHand != "" {
 		return refuse(task.ByHand)
 	}
+	if task.MadeIn != "" && !w.Terms.FromToday {
+		return refuse(task.Lateness())
+	}
 	r.Note = "" // of the preview
 	if task.Warning != "" {
 		if err := w.warn(r, task.Warning); err != nil {
@@ -138,9 +145,6 @@ func (w *worker) doTask(ctx context.Context, tx store.Tx, r *row) error {
 		total += r.Amount
 	}
 	r.Amount, r.Note = total, cmp.Or(r.Note, task.What)
-	if late := task.Lateness(); late != "" {
-		r.Note += ": " + late
-	}
 	if w.State == Previewing {
 		r.Command, r.SalesOrder = "", "" // they are rolled back
 		return nil

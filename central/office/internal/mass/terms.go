@@ -47,6 +47,8 @@ type MassTerms struct {
 	Branch string `doc:"Of catch_up and convert_bars, in place of a selection." json:"branch,omitempty" maxLength:"200"`
 	Only   string `doc:"With branch: kinds, or ids of accounts or services, separated by commas." json:"only,omitempty" maxLength:"20000"`
 
+	FromToday bool `doc:"Of catch_up: apply undated changes from today, and leave earlier fees alone." json:"from_today,omitempty"`
+
 	Forecast string `doc:"Of retire_plan: the forecast whose wave it is." form:"-" json:"forecast,omitempty"`
 	Undoes   string `doc:"In responses: the plan change that this one reverses." form:"-" json:"undoes,omitempty"`
 
@@ -62,7 +64,7 @@ func (t *MassTerms) checkFields(faults *fault.Collector) {
 		"until": t.Until != "", "tag": t.Tag != "", "channel": t.Channel != "", "subject": t.Subject != "",
 		"text": t.Text != "", "cause": t.Cause != "", "tax_code": t.TaxCode != nil, "force": t.Force,
 		"outage": t.Outage != "", "rule": t.Rule != nil, "caused_by": t.CausedBy != "", "undoes": t.Undoes != "",
-		"kind": t.Kind != "", "branch": t.Branch != "", "only": t.Only != "",
+		"kind": t.Kind != "", "branch": t.Branch != "", "only": t.Only != "", "from_today": t.FromToday,
 	}
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		require(faults, name, given[name] || !a.Requires(name))

@@ -43,7 +43,7 @@ func (s Service) Compare(ctx context.Context, tx store.Tx, branch string, at tim
 			}
 		}
 		if !at.Before(r.AsOf) {
-			r.update(x.Facts, Day(r.AsOf, at), Day(at, at))
+			r.update(x.Facts, Day(r.AsOf, at))
 			r.AsOf, r.Zone = at, at.Location().String()
 		}
 		items, err := s.settle(ctx, tx, r)
@@ -56,8 +56,8 @@ func (s Service) Compare(ctx context.Context, tx store.Tx, branch string, at tim
 }
 
 // update takes the facts of a later extract. A fact that it does not mention keeps its value.
-// after and found are the days of the extract before and of this one.
-func (r *record) update(facts []Fact, after, found string) {
+// after is the day of the extract before.
+func (r *record) update(facts []Fact, after string) {
 	same := func(a, b *Fact) bool { return a.Kind == b.Kind && a.Service == b.Service }
 	r.Entries = slices.DeleteFunc(r.Entries, func(e entry) bool {
 		gone := !slices.ContainsFunc(facts, func(f Fact) bool { return same(&f, &e.Fact) })
@@ -66,16 +66,16 @@ func (r *record) update(facts []Fact, after, found string) {
 	for _, f := range facts {
 		switch i := slices.IndexFunc(r.Entries, func(e entry) bool { return same(&f, &e.Fact) }); {
 		case i >= 0:
-			r.Entries[i].update(f, after, found)
+			r.Entries[i].update(f, after)
 		case f.Hashed, f.Kind == DaysToPay && f.Now.Text == "":
 			r.Entries = append(r.Entries, entry{Fact: f})
 		default:
-			r.Entries = append(r.Entries, entry{Fact: f, Was: &Value{Text: unknown}, Found: found})
+			r.Entries = append(r.Entries, entry{Fact: f, Was: &Value{Text: unknown}})
 		}
 	}
 }
 
-func (e *entry) update(f Fact, after, found string) {
+func (e *entry) update(f Fact, after string) {
 	endedEarlier := f.Undated && e.Now.Text != "" && e.Now.Text < f.Now.Text
 	samePlan := f.Kind == Plan && f.PlanKey == e.PlanKey && e.Was == nil
 	notStated := f.Kind == DaysToPay && f.Now.Text == ""
@@ -86,7 +86,7 @@ func (e *entry) update(f Fact, after, found string) {
 		if e.Was == nil || e.Applied {
 			e.Was, e.After = new(e.Now), after
 		}
-		e.Seen, e.Applied, e.Command, e.Found = nil, false, "", found
+		e.Seen, e.Applied, e.Command = nil, false, ""
 	}
 	e.Fact = f
 }
@@ -150,7 +150,7 @@ func (a *account) agrees(e *entry) bool {
 	case e.Kind == NewService:
 		return slices.Contains(a.sold, now)
 	case e.Was.on(a.today) == now:
-		return true
+		return !a.ranOut(e)
 	case e.Service != "" && a.running[e.Service] == nil:
 		hadEnd := e.Kind == End && e.Was.Text != unknown && e.Was.Text != ""
 		continues := now.Text == "" || now.Text > a.today

@@ -26,7 +26,6 @@ type entry struct {
 	Applied bool   `json:",omitempty"`
 	Command string `json:",omitempty"` // the command or sales order that applies it
 	After   string `json:",omitempty"` // the day of the last extract without the change, if one is recorded
-	Found   string `json:",omitempty"` // the day of the first extract with it
 }
 
 func (e *entry) key(account string) string {

@@ -61,6 +61,9 @@ func (a *account) item(r *record, e *entry) Item {
 	switch e.Kind {
 	case End:
 		a.planEnd(&x)
+		if a.changedBeforeEnd(r, e.Service) {
+			x.Warning = web.Mark("its plan or discount changed before the end, so include rows with a warning, and correct its last fee")
+		}
 	case Status:
 		x.planStatus(here)
 	case Credit:
@@ -73,9 +76,7 @@ func (a *account) item(r *record, e *entry) Item {
 			x.ByHand = web.Mark("apply the plan change first, and then give the discount on the customer's page")
 		}
 	}
-	if e.Kind == Plan || e.Kind == Status || e.Kind == Discount {
-		x.MadeIn = cmp.Or(e.After, a.day(a.running[e.Service].CutOver)) + " – " + e.Found
-	}
+	a.noteUndated(&x, e)
 	switch {
 	case e.Kind == NewService, e.Kind == End && x.Subscription == "":
 	case a.commands[e.Command] == dropped:

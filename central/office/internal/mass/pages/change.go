@@ -146,7 +146,8 @@ func (v *view) facts() (facts []web.Fact) {
 	for _, field := range termFields(r, t.Action, nil) {
 		text := given.Get(field.Name)
 		switch i := slices.IndexFunc(field.Options, func(o web.Option) bool { return o.Value == text }); {
-		case text == "" || field.Name == "currency" || field.Name == "force" && !t.Force:
+		case text == "" || field.Name == "currency" || field.Name == "force" && !t.Force,
+			field.Name == "from_today" && !t.FromToday:
 			continue
 		case i >= 0:
 			text = field.Options[i].Label
@@ -158,7 +159,7 @@ func (v *view) facts() (facts []web.Fact) {
 			}
 		case field.Name == "until":
 			text = web.Day(r, text)
-		case field.Name == "force":
+		case field.Type == "checkbox":
 			text = web.T(r, "Yes")
 		}
 		facts = append(facts, web.Fact{Label: field.Label, Value: web.Text(text + field.Unit)})

@@ -172,6 +172,8 @@ func termFields(ctx context.Context, action string, plans []web.Option) []web.Fi
 				web.LTR(ctx, "{name}"))},
 		{Name: "caused_by", Label: web.T(ctx, "Who ends the services"), Options: causeOptions(ctx)},
 		{Name: "cause", Label: web.T(ctx, "Why they leave"), Options: termination.ReasonOptions(ctx)},
+		{Name: "from_today", Label: web.T(ctx, "Apply undated changes from today"), Type: "checkbox",
+			Hint: web.T(ctx, "For a change of plan, status or discount. Earlier fees stay as they are.")},
 		{Name: "force", Label: web.T(ctx, "Include rows with a warning"), Type: "checkbox",
 			Hint: web.T(ctx, "Such as a minimum term, or too little money for the new plan.")},
 	}

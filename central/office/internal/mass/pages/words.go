@@ -53,8 +53,8 @@ func noteText(ctx context.Context, note string) string {
 	if note == "" {
 		return ""
 	}
-	if what, days, late := strings.Cut(note, ": "+mass.NotBackdated+": "); late {
-		return noteText(ctx, what) + " " + web.Sentence(web.T(ctx, mass.NotBackdated)+": "+web.LTR(ctx, days))
+	if days, late := strings.CutPrefix(note, mass.NotBackdated+": "); late {
+		return web.Sentence(web.T(ctx, mass.NotBackdated) + ": " + web.LTR(ctx, days))
 	}
 	return web.Sentence(web.T(ctx, note))
 }
