@@ -69,7 +69,7 @@ func nuxBillWithTax(t *testing.T, server *mariadbtest.Server, o extract.Options,
 		ALTER TABLE tbl_customers ADD IF NOT EXISTS auto_renewal int; UPDATE tbl_customers SET auto_renewal = (id = 1)`)
 	p, _ := run(t, o)
 	f := facts(t, p, "u000001") // 12.00 with 11%, and 5.00 to which no tax is added
-	if got := fmt.Sprintln(f["price"], f["tax"], lostFees(t, p)); got != "18.32/1 month 11 [1] 150.00, [1] 1.32\n" {
+	if got := fmt.Sprintln(f["price"], f["tax"], lostFees(t, p)); got != "18.32/1 month 11 [1] 150.00, [2] 9.50, [1] 1.32\n" {
 		t.Errorf("with tax: %s", got)
 	}
 	server.Exec(t, "phpnuxbill", `UPDATE tbl_appconfig SET value = 'some' WHERE id = 3`)
@@ -196,7 +196,7 @@ func dirtyCases() []dirtyCase {
 	}, {
 		system: "phpnuxbill",
 		script: `INSERT INTO tbl_customers_fields VALUES (1, 1, 'TV Bill', '5'), (2, 1, 'Router Bill', '50:3'), (3, 1, 'Cable Bill', '50:0'),
-				(4, 1, 'Pole No', '17');
+				(4, 1, 'Pole No', '17'), (5, 2, 'Invoice', '9.50'), (6, 1, 'Invoice', '0');
 			UPDATE tbl_customers SET email = '1', phonenumber = '0', pppoe_username = '', pppoe_password = '', balance = -4 WHERE id = 2;
 			DELETE FROM tbl_transactions WHERE user_id = 2;
 			INSERT INTO tbl_transactions VALUES (1, 'web-u000002', 0, 'Home', '18,50', '2027-04-01', '12:00', 'Cash - Anna', 'PPPOE', 1);
@@ -207,8 +207,8 @@ func dirtyCases() []dirtyCase {
 			"u000001 fields": "&map[pole_no:17]",
 			"web-u000002 history": "2027-04-01 10:00:00 +0000 UTC 18.50 cash anna\n" +
 				"2027-04-02 10:00:00 +0000 UTC -4.00 transfer \n2027-04-01 10:00:00 +0000 UTC 18.50 fee\n"},
-		problems: []string{"150.00 false 3 instalments", "tbl_voucher:1 30.00 false"},
-		lostFees: "[1] 150.00",
+		problems: []string{"150.00 false 3 instalments", "9.50 false the next postpaid bill", "tbl_voucher:1 30.00 false"},
+		lostFees: "[1] 150.00, [2] 9.50",
 		more:     nuxBillWithTax,
 	}, {
 		system: "mikrotik",
