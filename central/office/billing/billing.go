@@ -42,6 +42,7 @@ func Register(env *feature.Env, documents *invoices.Service) *Service {
 	env.Jobs.Register(jobs.Kind{Name: prepareJob, Run: s.prepareRun})
 	env.Jobs.Register(jobs.Kind{Name: partJob, Here: env.Roster.First, Run: s.billPart})
 	env.Jobs.Register(jobs.Kind{Name: finalJob, Run: s.billFinal})
+	env.Jobs.Register(jobs.Kind{Name: missedJob, Run: s.billMissed})
 	env.Jobs.Register(jobs.Kind{Name: creditsJob, Run: s.issueCredits})
 	documents.OnOpen(s.issueGoodwill)
 	env.Core.Payments.LimitPayout = s.limitPayout

@@ -21,6 +21,7 @@ const (
 	prepareJob = "billing.run"
 	partJob    = "billing.part"
 	finalJob   = "billing.final"
+	missedJob  = "billing.missed"
 )
 
 const (

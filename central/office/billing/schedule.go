@@ -122,6 +122,11 @@ func (s *Service) watchTerminations(ctx context.Context, tx store.Tx, changes []
 // billFinal issues the final invoice of an account without services. An account that is on a
 // company's invoice, or has a held draft, is left to the next run.
 func (s *Service) billFinal(ctx context.Context, job *jobs.Run) error {
+	return s.billIf(ctx, job, isFinal)
+}
+
+// billIf invoices the account that a job names, if it meets a condition.
+func (s *Service) billIf(ctx context.Context, job *jobs.Run, meets func(context.Context, store.Tx, *account) (bool, error)) error {
 	var id string
 	if err := job.Decode(&id); err != nil {
 		return err
@@ -136,7 +141,7 @@ func (s *Service) billFinal(ctx context.Context, job *jobs.Run) error {
 		if err != nil {
 			return err
 		}
-		if final, err := isFinal(ctx, tx, a); err != nil || !final {
+		if ok, err := meets(ctx, tx, a); err != nil || !ok {
 			return err
 		}
 		b, err := s.planOne(ctx, tx, a, until)

@@ -3,8 +3,10 @@ package billing
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"meridian/central/office/db"
+	"meridian/central/office/jobs"
 	"meridian/central/store"
 )
 
@@ -45,4 +47,17 @@ func (f *Forecaster) Keeping(k KeptProfile) (_ *Forecaster, err error) {
 	out.payer = account{profile: profile{Anniversary: k.anniversary(), Zone: k.Zone, TermDays: k.TermDays}}
 	out.cycle, err = f.service.cycleOf(&out.payer.profile)
 	return &out, err
+}
+
+// MissedInvoice is the job that invoices a new account whose billing day passed while it was being taken over.
+func MissedInvoice(account string, at time.Time) jobs.Request {
+	return jobs.Request{Kind: missedJob, Args: account, RunAt: at}
+}
+
+// billMissed leaves out an account that has been invoiced meanwhile, or has lost its services, as in a roll-back.
+func (s *Service) billMissed(ctx context.Context, job *jobs.Run) error {
+	return s.billIf(ctx, job, func(ctx context.Context, tx store.Tx, a *account) (bool, error) {
+		final, err := isFinal(ctx, tx, a)
+		return !final && !a.BilledUntil.After(a.opened()), err
+	})
 }

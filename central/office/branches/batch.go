@@ -135,6 +135,9 @@ func (l *loader) write(ctx context.Context, tx store.Tx, units []unit, records *
 	if err := writeProfiles(ctx, tx, units); err != nil {
 		return err
 	}
+	if err := l.scheduleMissedInvoices(ctx, tx, units); err != nil {
+		return err
+	}
 	if err := l.customers.AddPersonal(ctx, tx, db.Column(units, func(u unit) customers.Person {
 		return customers.Person{ID: u.target.Customer.ID, Personal: u.personal, New: records.Creates(u.target.Customer.ID)}
 	})); err != nil {

@@ -50,7 +50,7 @@ func (l *loader) causeOf(u *unit, last bill, next []bill) string {
 	}
 	agreed := func(b bill) money.Amount { return l.agreedFees(u, b.at) }
 	asAgreed := all(agreed) && (len(next) > 0 || l.agreedFees(u, l.Now()) == 0)
-	switch missed := l.missedFees(u); {
+	switch missed := l.missedFees(u, l.Now()); {
 	case anyService(l.otherPrice):
 		return bills.Price
 	case anyService(l.otherTax):
@@ -101,19 +101,6 @@ func (l *loader) agreedFee(sub *oldSubscription, begins time.Time) money.Amount 
 		return sub.Pays
 	}
 	return sub.Terms.WithTax(sub.Terms.Price, l.pack.Branch.Currency)
-}
-
-// missedFees sums the fees that have fallen due since the extract. They come on the first invoice after the wave.
-func (l *loader) missedFees(u *unit) (sum money.Amount) {
-	for i := range u.subscriptions {
-		sub, first := &u.subscriptions[i], u.target.Subscriptions[i].FirstDay
-		begins := time.Unix(first, 0).In(l.pack.Location())
-		accruing := sub.Terms.Arrears && periodEnd(begins, sub.Terms.Period).After(l.Now())
-		if first != 0 && !accruing {
-			sum += l.agreedFee(sub, begins)
-		}
-	}
-	return sum
 }
 
 func (l *loader) otherPrice(sub oldSubscription) bool {

@@ -71,8 +71,9 @@ func (l *loader) keepPeriods(u *unit, sub *oldSubscription, out *imports.Migrate
 			out.FirstDay = out.PaidUntil
 		}
 	case !running:
-		if l.mayOweDays(&sub.Subscription, sub.Terms.Period, next) {
-			u.problems = append(u.problems, unchargedDays(sub.Origin))
+		if l.ranSinceExtract(&sub.Subscription, next) {
+			u.note(Error, sub.Origin, "the service has ended or resumed since the extract, so some days in arrears would never be charged",
+				"charge those days in the old system, and extract again")
 		}
 	case periodEnd(next, sub.Terms.Period).Before(extracted):
 		u.note(Error, sub.Origin, "the fee is in arrears, and paid_until is missing or more than a period ago",
@@ -88,23 +89,13 @@ func (l *loader) keepPeriods(u *unit, sub *oldSubscription, out *imports.Migrate
 	}
 }
 
-// mayOweDays reports whether a stopped service in arrears may have been served in a period that the old system has yet
-// to charge. A package does not say when a pause or a bar began.
-func (w *worker) mayOweDays(sub *pack.Subscription, period string, paidUntil time.Time) bool {
-	extracted := w.midnight(w.pack.Branch.ExtractedAt)
-	if sub.PausedUntil.After(extracted) && sub.PausedUntil.Before(w.midnight(w.Now())) {
-		return true // it has resumed since the extract
-	}
-	from, until := later(paidUntil, later(sub.Since, sub.StartsAt)), extracted
-	if !sub.EndsAt.IsZero() && !sub.EndsAt.After(w.Now()) {
-		until = sub.EndsAt
-	}
-	return from.Before(until) && !periodEnd(from, period).Before(extracted)
-}
-
-func unchargedDays(o pack.Origin) Problem {
-	return problem(Error, o, "the service is stopped, and its days in arrears since paid_until would never be charged",
-		"charge any served days in the old system, and set paid_until to the end of that period")
+// ranSinceExtract reports whether a stopped service has uncharged days because it ended or resumed after the extract.
+// The check finds the uncharged days of services that had stopped before it.
+func (w *worker) ranSinceExtract(sub *pack.Subscription, paidUntil time.Time) bool {
+	extracted := w.pack.Branch.ExtractedAt
+	resumed := sub.PausedUntil.After(extracted) && sub.PausedUntil.Before(w.midnight(w.Now()))
+	ended := sub.EndsAt.After(later(extracted, paidUntil)) && !sub.EndsAt.After(w.Now())
+	return resumed || ended
 }
 
 // keepBasis converts a subscription's discount to the tax basis of its offering.

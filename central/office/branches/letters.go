@@ -20,7 +20,11 @@ func (l *loader) sendLetters(ctx context.Context, tx store.Tx, r *Run, units []u
 		if len(u.subscriptions) == 0 {
 			continue
 		}
-		sent, err := l.letters.Send(ctx, tx, u.target.ID)
+		missed, err := l.missedInvoice(u)
+		if err != nil {
+			return err
+		}
+		sent, err := l.letters.Send(ctx, tx, u.target.ID, missed)
 		if err != nil {
 			return err
 		}

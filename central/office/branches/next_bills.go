@@ -34,8 +34,9 @@ type bill struct {
 
 // billForecast works out the invoices of accounts that are not stored yet.
 type billForecast struct {
-	catalog  timeline.Catalog
-	invoices *billing.Forecaster
+	catalog   timeline.Catalog
+	invoices  *billing.Forecaster
+	scheduled bool // billing runs start by themselves
 }
 
 func (l *loader) readForecast(ctx context.Context, tx store.Tx) (err error) {
@@ -49,6 +50,9 @@ func (l *loader) readForecast(ctx context.Context, tx store.Tx) (err error) {
 		}
 	}
 	l.forecast = &billForecast{}
+	if l.forecast.scheduled, err = billing.Scheduled(ctx, tx); err != nil {
+		return err
+	}
 	if l.forecast.invoices, err = l.billing.Forecaster(ctx, tx, plans...); err != nil {
 		return err
 	}
@@ -94,7 +98,14 @@ func (l *loader) nextBills(ctx context.Context, u *unit) (next []bill, _ error) 
 		return nil, err
 	}
 	services, months := l.arrivals(u, now)
+	missed, err := l.missedInvoice(u)
+	if err != nil {
+		return nil, err
+	}
 	ends := composer.Ends(now, months)
+	if !missed.IsZero() {
+		ends = slices.Insert(ends, 0, missed)
+	}
 	steps, err := l.forecast.catalog.Arriving(services, now.Unix(), ends[len(ends)-1].Unix())
 	if err != nil {
 		return nil, err

@@ -11,6 +11,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/tz"
 	"meridian/central/office/invoices"
+	"meridian/central/office/postpaid"
 	"meridian/central/orders"
 	"meridian/central/payments"
 	"meridian/central/store"
@@ -21,16 +22,19 @@ import (
 // with nothing overdue, or from a wave of release 0.4.0 or before.
 const debtPause = "branch-debt-"
 
+// renewedPause begins the id of such a suspension after a promised payment. Unlike the first, it sends a notification.
+const renewedPause = "imported-debt-"
+
 // migratedAccount matches the ids that loader.id makes, so that other accounts' payments cost no query.
 var migratedAccount = regexp.MustCompile(`^a-[0-9a-f]{8}\d{7}$`)
 
-// resumePaid ends those suspensions once their account's debt is paid or promised.
+// resumePaid ends those suspensions once their account's debt is paid, and lifts them during a promised payment.
 func (s *service) resumePaid(ctx context.Context, tx store.Tx, changes []observe.Change) error {
 	var paid []string
 	for i := range changes {
 		c := &changes[i]
-		gives := c.Kind == observe.PaymentReceived || c.Kind == observe.AdjustmentPosted || c.Kind == observe.PromiseChanged
-		if gives && c.Amount > 0 && migratedAccount.MatchString(c.Account) {
+		gives := c.Kind == observe.PaymentReceived || c.Kind == observe.AdjustmentPosted
+		if (gives && c.Amount > 0 || c.Kind == observe.PromiseChanged) && migratedAccount.MatchString(c.Account) {
 			paid = append(paid, c.Account)
 		}
 	}
@@ -43,7 +47,8 @@ func (s *service) resumePaid(ctx context.Context, tx store.Tx, changes []observe
 	}
 	pauses, err := orders.Pauses(ctx, s.DB.Orders(tx), db.Column(subs, func(sub accounts.Subscription) string { return sub.ID }))
 	if pauses = slices.DeleteFunc(pauses, func(p orders.Pause) bool {
-		return !strings.HasPrefix(p.ID, debtPause) || !p.Live() || p.Ending
+		imported := strings.HasPrefix(p.ID, debtPause) || strings.HasPrefix(p.ID, renewedPause)
+		return !imported || !p.Live() || p.Ending
 	}); err != nil || len(pauses) == 0 {
 		return err
 	}
@@ -53,18 +58,49 @@ func (s *service) resumePaid(ctx context.Context, tx store.Tx, changes []observe
 	}
 	for _, p := range pauses {
 		b := balances[p.Account]
-		due, err := s.debtDue(ctx, tx, &b)
-		if err != nil {
-			return err
-		}
-		if due > b.Promised {
-			continue
-		}
-		if _, err := s.Core.Orders.ResumeTx(ctx, tx, p.Subscription, p.ID); err != nil {
+		if err := s.reviewSuspension(ctx, tx, p, &b); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// reviewSuspension ends a suspension, postpones it to the end of a promised payment, or brings it back if that ends early.
+func (s *service) reviewSuspension(ctx context.Context, tx store.Tx, p orders.Pause, b *payments.Balance) error {
+	due, err := s.debtDue(ctx, tx, b)
+	if err != nil {
+		return err
+	}
+	switch postponed := p.From > s.Now().Unix(); {
+	case due <= 0:
+		_, err := s.Core.Orders.ResumeTx(ctx, tx, p.Subscription, p.ID)
+		return err
+	case postponed && b.Promised == 0:
+		return s.moveSuspension(ctx, tx, p, 0)
+	case !postponed && due <= b.Promised:
+		end, err := postpaid.PromiseEnd(ctx, tx, p.Account)
+		if err != nil {
+			return err
+		}
+		if end.After(s.Now()) {
+			return s.moveSuspension(ctx, tx, p, end.Unix())
+		}
+	}
+	return nil
+}
+
+// moveSuspension replaces a suspension with one that has another start, where 0 is at once, and the same end.
+func (s *service) moveSuspension(ctx context.Context, tx store.Tx, p orders.Pause, from int64) error {
+	if _, err := s.Core.Orders.ResumeTx(ctx, tx, p.Subscription, p.ID); err != nil {
+		return err
+	}
+	if p.Until != 0 && p.Until <= max(from, s.Now().Unix()) {
+		return nil // the next fee decides
+	}
+	_, err := s.Core.Orders.PauseTx(ctx, tx, orders.Pause{
+		ID: renewedPause + s.NewID(), Subscription: p.Subscription, Cause: p.Cause, Reason: p.Reason, From: from, Until: p.Until,
+	})
+	return err
 }
 
 // debtDue is the part of an account's debt that is due. A prepaid account has no time to pay.

@@ -224,10 +224,6 @@ func (s *source) readSubscriptions(ctx context.Context, closed []bool, wanted ma
 			if known && !taken {
 				s.logins[login], former[login] = i, true
 			}
-			plan := plans.byID[sub.Plan]
-			if known && !s.moved[i] && (sub.Arrears || plan.Arrears) && s.mayOweDays(&sub, plan.Period, sub.PaidUntil) {
-				return s.report(ctx, sub.Account, unchargedDays(sub.Origin))
-			}
 			return s.report(ctx, sub.Account,
 				problem(Warning, sub.Origin,
 					"the subscription or its account is closed, so only the history is carried over", ""))

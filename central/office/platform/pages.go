@@ -74,7 +74,7 @@ func title(ctx context.Context, kind string) string {
 		return web.T(ctx, "End of a promised payment")
 	case "billing.run":
 		return web.T(ctx, "Prepare a billing run")
-	case "billing.part":
+	case "billing.part", "billing.missed":
 		return web.T(ctx, "Bill accounts")
 	case "billing.final":
 		return web.T(ctx, "Issue a final invoice")

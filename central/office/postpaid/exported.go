@@ -2,6 +2,7 @@ package postpaid
 
 import (
 	"context"
+	"time"
 
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
@@ -31,4 +32,10 @@ func DeniedCredit(ctx context.Context, tx store.Tx, env *feature.Env, limit int)
 	}
 	return db.Values[string](ctx, tx, "accounts without credit", `SELECT account FROM account_credit
 		WHERE class = ANY($1::TEXT[]) ORDER BY account LIMIT $2`, none, limit)
+}
+
+// PromiseEnd returns the time at which an account's last promised payment expires, or the start of 1970.
+func PromiseEnd(ctx context.Context, tx store.Tx, account string) (time.Time, error) {
+	return db.Value[time.Time](ctx, tx, "read the end of a promised payment",
+		`SELECT coalesce(max(promised_until), '1970-01-01T00:00:00Z'::TIMESTAMPTZ) FROM account_credit WHERE account = $1`, account)
 }

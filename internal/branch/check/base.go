@@ -210,6 +210,7 @@ func (c *checker) readSubscriptions(ctx context.Context) error {
 		if !s.closed {
 			s.account.monthly = sum(s.account.monthly, s.plan.monthly(s.price))
 		}
+		c.noteStopped(row, s, status)
 		if s.active {
 			c.checkTerms(row, s)
 		}

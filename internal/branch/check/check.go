@@ -74,6 +74,7 @@ type checker struct {
 	firstCharge, firstSession int64
 	payments                  int
 	adjustments               groups
+	stopped                   []stoppedService
 }
 
 type outcome struct {
@@ -101,6 +102,7 @@ func Run(ctx context.Context, p *pack.Package) (Report, error) {
 	c.checkAccounts()
 	c.checkAdjustments()
 	c.checkUse()
+	c.checkStopped()
 	c.checkSharing()
 	for _, u := range p.Unread() {
 		c.add(UnreadColumn, u.File+"/"+u.Header, one("", u.Origin, 0), "The column %q of %s is not read, and may hold money, "+

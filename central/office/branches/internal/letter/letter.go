@@ -40,7 +40,7 @@ type Sender struct {
 	Billing   *billing.Service
 }
 
-// Letter is what one account's customer is told.
+// Letter holds the contents of the letter for one account.
 type Letter struct {
 	Account     customers.Account
 	Day, Amount string // of the next bill, with tax; empty if none is scheduled
@@ -63,8 +63,9 @@ func (s *Sender) Check(ctx context.Context, tx store.Tx) error {
 		web.Mark("set up a channel for notifications, or move without letters"))
 }
 
-// Send queues the letter of an account that has just been stored.
-func (s *Sender) Send(ctx context.Context, tx store.Tx, account string) (l Letter, err error) {
+// Send queues the letter of an account that has just been stored. Unless extra is zero, the account gets an invoice
+// at that time, before its first cycle ends.
+func (s *Sender) Send(ctx context.Context, tx store.Tx, account string, extra time.Time) (l Letter, err error) {
 	if l.Account, err = customers.AccountByID(ctx, tx, account); err != nil {
 		return l, err
 	}
@@ -75,7 +76,7 @@ func (s *Sender) Send(ctx context.Context, tx store.Tx, account string) (l Lette
 	if l.seller, err = entities.Get(ctx, tx, profile.Entity); err != nil {
 		return l, err
 	}
-	if err := s.addNextBill(ctx, tx, &l, profile.Zone); err != nil {
+	if err := s.addNextBill(ctx, tx, &l, profile.Zone, extra); err != nil {
 		return l, err
 	}
 	on, err := s.Notify.Enabled(ctx, tx)
@@ -94,7 +95,7 @@ func (s *Sender) Send(ctx context.Context, tx store.Tx, account string) (l Lette
 }
 
 // addNextBill has billing compose the next invoice from the timeline. A prepaid account gets its next fee instead.
-func (s *Sender) addNextBill(ctx context.Context, tx store.Tx, l *Letter, zoneName string) error {
+func (s *Sender) addNextBill(ctx context.Context, tx store.Tx, l *Letter, zoneName string, extra time.Time) error {
 	zone, err := zones.Load(zones.Latest, zoneName)
 	if err != nil {
 		return err
@@ -114,6 +115,9 @@ func (s *Sender) addNextBill(ctx context.Context, tx store.Tx, l *Letter, zoneNa
 		return err
 	}
 	ends := f.Ends(s.Now(), maxCycles)
+	if !extra.IsZero() {
+		ends = slices.Insert(ends, 0, extra)
+	}
 	if !l.Account.Postpaid {
 		first := slices.MinFunc(fees, func(a, b projection.Unbilled) int { return a.FirstAt.Compare(b.FirstAt) })
 		ends = []time.Time{first.FirstAt}

@@ -102,11 +102,14 @@ func TestADryRunForecastsBillsOrRefuses(t *testing.T) {
 		}},
 		{late, func(b *billed) { b.PaidUntil, b.last.Date = nextYear(3, 15), nextYear(2, 15) }},
 		{late, func(b *billed) { b.Arrears, b.PaidUntil, b.last.Date = true, nextYear(2, 15), nextYear(2, 15) }},
-		{uncharged, func(b *billed) { b.inArrears("paused", 3) }},
-		{uncharged, func(b *billed) { b.inArrears("blocked", 3) }},
-		{uncharged, func(b *billed) { b.inArrears("suspended", 3) }},
+		{uncharged, func(b *billed) { b.inArrears("paused", 3); b.PausedUntil = nextYear(3, 15) }},
 		{uncharged, func(b *billed) { b.inArrears("", 3); b.EndsAt = nextYear(3, 15) }},
-		{uncharged, func(b *billed) { b.inArrears("closed", 3); b.EndsAt = nextYear(3, 10) }},
+		{uncharged, func(b *billed) { b.inArrears("", 1); b.EndsAt = nextYear(3, 15) }},
+		{"stopped, 05-01 10.00, 06-01 20.00, 07-01 20.00", func(b *billed) { // its finding is waived
+			b.inArrears("paused", 1)
+			b.PausedUntil = nextYear(4, 16)
+		}},
+		{"04-01 20.00, 05-01 20.00", func(b *billed) { b.PaidUntil, b.account.BillingDay = nextYear(3, 15), 1 }},
 		{"more than a period ago", func(b *billed) { b.inArrears("", 1) }},
 		{"billing_day", func(b *billed) { b.account.BillingDay = 32 }},
 		{"days_to_pay", func(b *billed) { b.account.DaysToPay = "366" }},
@@ -132,6 +135,15 @@ func TestADryRunForecastsBillsOrRefuses(t *testing.T) {
 	}
 	f.Contains(got["two"], "held with several plans")
 	f.Want("stopped stopped", got["dormant"], got["settled"])
+
+	f.Post("/v1/billing/settings", `{"scheduled":true}`, nil)
+	got = f.dryRunOutcomes()
+	for i, c := range cases {
+		if c.want == late {
+			c.want = "other_day, 03-17 20.00, 04-15 20.00, 05-15 20.00"
+		}
+		f.Contains(got[fmt.Sprint("case", i)], c.want)
+	}
 }
 
 //meridian:deep
