@@ -2,6 +2,7 @@ package moneytest
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/rand"
 	"encoding/json"
 	"errors"
@@ -45,6 +46,7 @@ func (a *amount) UnmarshalText(text []byte) error {
 type client struct {
 	url, token string
 	err        error
+	timeout    time.Duration // the default is patience
 }
 
 // refusal is a response that blames the request.
@@ -104,7 +106,7 @@ func (c *client) send(method, path, key string, body []byte) (status int, text [
 	}
 	r.Header.Set("Authorization", "Bearer "+c.token)
 	r.Header.Set("Idempotency-Key", key)
-	resp, err := (&http.Client{Timeout: patience}).Do(r)
+	resp, err := (&http.Client{Timeout: cmp.Or(c.timeout, patience)}).Do(r)
 	if err != nil {
 		return 0, nil, err
 	}

@@ -29,6 +29,7 @@ func TestMoneyFollowsTheSeller(t *testing.T) {
 	s.up()
 	(&world{sandbox: s}).awaitLinks(2)
 	s.post("/v1/billing/tax/default", object{"country": "DE", "percent": "20", "code": "STD"})
+	s.run("ctl", "tax", "set", "--code", "ZERO", "--percent", "0%")
 	s.post("/v1/billing/settings", object{"scheduled": false})
 	for id, regions := range map[string][]string{"old": {mainRegion}, "new": {otherRegion}, "agency": {}} {
 		s.post("/v1/entities", object{"id": id, "name": id, "regions": regions})
@@ -47,6 +48,7 @@ func TestMoneyFollowsTheSeller(t *testing.T) {
 	resold.open("home")
 	resold.do("/v1/accounts/resold/billing-profile", object{"entity": "agency"}, nil)
 	resold.pay("6.00", "")
+	named("shared").buysThreeVersions()
 	s.advance(object{"to": "2028-02-01T12:00:00Z"})
 	january := func() {
 		early.wantBooks("default", "2028-01", "cash:50.00 prepaid:-50.00")
@@ -83,6 +85,7 @@ func TestMoneyFollowsTheSeller(t *testing.T) {
 		"recurring:-36.00 revenue:27.00 tax-included:9.00 tax-payable:-9.00")
 	resold.rentsFrom("agency")
 	named("bundled").takesItsSharesTo("reseller")
+	named("shared").wantSharesByVersion()
 	s.verify()
 }
 
@@ -90,7 +93,6 @@ func TestMoneyFollowsTheSeller(t *testing.T) {
 func (c *customer) takesItsSharesTo(entity string) {
 	before := c.trialBalanceOf("?entity=old&from=2028-02-01")
 	c.site.post("/v1/entities", object{"id": entity, "name": entity, "regions": []string{}})
-	c.site.run("ctl", "tax", "set", "--code", "ZERO", "--percent", "0%")
 	c.site.post("/v1/offerings", feePlan("bundle", `{name: fee, tax: ZERO, price: 40, every: day, parts: [
   {name: internet, service: internet, percent: 75%},
   {name: television, service: tv, percent: 25%, shares: [{partner: cinema, percent: 80%}]}]}`)+
