@@ -187,7 +187,9 @@ func (o *wiring) staff(env *feature.Env) {
 func (o *wiring) customers(env *feature.Env) {
 	o.Customers = customers.Register(env)
 	customerpages.Register(env.Console)
-	care.Register(env, o.Customers)
+	care.RegisterWithCheck(env, o.Customers, func(ctx context.Context, tx store.Tx, subscription, offering string, at time.Time) error {
+		return o.Billing.CheckCarriedValue(ctx, tx, subscription, offering, at) // billing is registered later
+	})
 	carepages.Register(env.Console)
 	o.holidays = pauses.Register(env)
 	timelineview.Register(env)

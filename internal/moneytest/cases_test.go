@@ -3,6 +3,7 @@ package moneytest
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 )
@@ -185,15 +186,6 @@ func taxCases() []workedCase {
 		{name: "net price in arrears, leaving", offering: "net-arrears", unbilled: true, today: func(c *customer) {
 			c.leaveOwing("now", "119.00")
 		}},
-		{name: "net price, a dearer plan with tax", offering: "net-kept", today: func(c *customer) {
-			const why = "between a net price and a price with tax"
-			c.wantRefused("/v1/orders", object{"subscription": c.id, "action": "change_offering", "offering": "gross"}, why)
-			c.wantRefused("/v1/service-changes/preview",
-				object{"subscription": c.id, "process": "plan_change", "offering": "gross", "date": "now"}, why)
-			c.changeService(object{"process": "plan_change", "offering": "gross"})
-			c.want("the changes that wait", c.openOrders(c.id), "1")
-			c.wantMoney("-59.50", "0.00", "invoice 59.50")
-		}},
 		{name: "a fee in arrears, the rate falls on its due day", offering: "arrears", unbilled: true, later: func(c *customer) {
 			c.bill()
 			invoice := c.newest("invoice")
@@ -212,12 +204,12 @@ func setUpCases(s *sandbox) {
 		"gross": "price: 119.00, tax: STD, " + advance, "small": "price: 10.00, tax: STD, " + advance,
 		"net": "price: 100.00, tax: STD, " + advance, "net-falling": "price: 100.00, tax: FALLING, " + advance,
 		"net-arrears": "price: 100.00, tax: STD, day: 27, due: arrears", "net-kept": "price: 50.00, tax: STD, day: 27",
-		"arrears": "price: 119.00, tax: LATER, day: 28, due: arrears",
+		"arrears": "price: 119.00, tax: LATER, day: 28, due: arrears", "net-20th": "price: 50.00, tax: STD, day: 20",
 	} {
 		s.post("/v1/offerings", fmt.Sprintf("id: %s\nname: %[1]s\ncurrency: EUR\nservice: internet\noverrun: owed\n"+
 			"profile: {session_limit: 1, interim: 60s}\nrecurring: [{name: fee, every: month, anchor: calendar, %s}]\n", id, fee))
 	}
-	for _, id := range []string{"net", "net-falling", "net-arrears", "net-kept"} {
+	for _, id := range []string{"net", "net-falling", "net-arrears", "net-kept", "net-20th"} {
 		s.post("/v1/billing/tax/net-prices", object{"offering": id, "net": true})
 	}
 	s.post("/v1/collections/calendar", object{"weekend": []string{}, "holidays": []string{}, "from_hour": 0, "until_hour": 24})
@@ -231,7 +223,7 @@ func TestCases(t *testing.T) {
 	t.Parallel()
 	s := newSandbox(t, time.Date(2027, time.December, 27, 14, 0, 0, 0, time.UTC))
 	setUpCases(s)
-	cases := append(append(refundCases(), openItemCases()...), taxCases()...)
+	cases := slices.Concat(refundCases(), openItemCases(), taxCases(), carriedTaxCases())
 	customers := make([]*customer, len(cases))
 	run := func(t *testing.T, c *customer, steps func(*customer)) {
 		outer := s.t

@@ -112,7 +112,9 @@ func (w givenBackCases) imported(login string) (line, service *customer, account
 
 func (w givenBackCases) importedDays() {
 	c, service, account := w.imported("cheaper")
-	service.changeService(object{"process": "plan_change", "offering": "half", "date": "now"})
+	service.do("/v1/orders", service.planOrder("half"), nil) // it does not wait
+	service.wantChangeRefused("unused", "paid elsewhere would count only")
+	service.wantChangeAt("unused", "", april(30, 23, 45))
 	c.lose(april(12, 0, 0), april(13, 0, 0))
 	c.want("a day at the price before the downgrade", c.balance(account), "1.20")
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 )
 
 // givenBackCases are customers whose services began on 10 April. A day costs 1.20 on "unused", "home" and "arrears",
@@ -23,6 +24,7 @@ func TestNoDayIsGivenBackOrChargedTwice(t *testing.T) {
 	payLateFee()
 	w.pauseAndChange()
 	w.carryCreditedFees()
+	w.changeInImportedDays()
 	w.creditCarriedFee()
 	w.moveTo(april(16, 9, 0))
 	w.backdatedEnds()
@@ -33,6 +35,7 @@ func TestNoDayIsGivenBackOrChargedTwice(t *testing.T) {
 	w.importedPrices()
 	w.importedStops()
 	w.importedTerms()
+	w.afterImportedDays()
 	endAfterPaidFee()
 	w.waitingCredits()
 	w.carriedValue()
@@ -100,6 +103,7 @@ func (c *customer) changeService(request object) (shown changePreview) {
 }
 
 type changePreview struct {
+	At           time.Time
 	Termination  struct{ Debt amount }
 	ChargedAgain amount `json:"charged_again"`
 }
@@ -191,6 +195,10 @@ func (w givenBackCases) newHolders() {
 	c.want("both holders", []amount{c.balance("run-on"), c.balance(c.id)}, "[-25.20 0.00]")
 	c.lose(april(17, 0, 0), april(18, 0, 0))
 	c.want("goodwill at the previous holder's price", []amount{c.balance(c.id), c.payable(c.id)}, "[1.20 0.00]")
+
+	_, service, _ := w.imported("run-on")
+	w.post("/v1/offerings", outagePlan("least", strings.Replace(monthlyFee, "36", "9", 1)))
+	service.wantChangeAt("least", "", april(30, 23, 45))
 }
 
 // lapsedPlan ends a plan that has lived on its add-on's refund. The end charges 18.00 of that again.

@@ -23,6 +23,9 @@ cut,whole,2028-04-01,suspended,,,,,,
 early,whole,2028-04-01,suspended,,,,,,
 notice,whole,2028-04-14,,,,,,2028-04-14,
 notice-tv,channels,2028-04-14,,,,,,2028-04-14,
+down,unused,2028-04-14,,,,,,,
+up,unused,2028-05-01,,,,,,,
+dated,home,2028-04-14,,,,,,,
 bound,whole,2028-05-01,,,,,,,2029-01-01
 undone,whole,2028-05-01,,50,,,,2028-06-01,2029-01-01`
 
@@ -35,7 +38,7 @@ func (w givenBackCases) importContracts() {
 	rows := strings.Split(importedContracts, "\n")
 	tables := map[string]string{
 		"branch":        "name,currency,time_zone,extracted_at\nterms,EUR,UTC," + april(10, 3, 0).Format(time.RFC3339) + "\n",
-		"plans":         "id,price\nwhole,36\nodd,40.65\nannual,360\nchannels,6\n",
+		"plans":         "id,price\nwhole,36\nodd,40.65\nannual,360\nchannels,6\nunused,36\nhome,36\n",
 		"customers":     "id,name,email\n",
 		"accounts":      "id,customer,balance,postpaid,credit_limit\n",
 		"subscriptions": "id,account,password,since,exit_fee,exit_fee_declines," + rows[0] + "\n",
@@ -53,7 +56,8 @@ func (w givenBackCases) importContracts() {
 	}
 	for _, step := range []string{
 		"create terms --region main", "upload terms " + w.writePackage(tables),
-		"map terms --plan whole=whole --plan odd=odd --plan annual=annual --plan channels=channels", "check terms",
+		"map terms --plan whole=whole --plan odd=odd --plan annual=annual --plan channels=channels" +
+			" --plan unused=unused --plan home=home", "check terms",
 		"wave terms --override test --accounts undone", "wave terms --override test --rest",
 	} {
 		w.run(strings.Fields("ctl branch " + step)...)
@@ -139,4 +143,35 @@ func (w givenBackCases) importedTerms() {
 	c, service, account := w.imported("bound")
 	service.changeService(object{"process": "termination", "reason": "moving"})
 	c.want("the exit fee for nine of twelve months", c.balance(account), "-90.00")
+}
+
+// wantChangeAt changes the plan, and checks the previewed time. That is zero for at once.
+func (c *customer) wantChangeAt(offering, date string, want time.Time) {
+	c.t.Helper()
+	shown := c.changeService(object{"process": "plan_change", "offering": offering, "date": date})
+	c.want("the time of the change to "+offering, shown.At.UTC(), want.UTC().String())
+}
+
+// changeInImportedDays runs on 12 April. Imported days are not refunded, also on a plan that refunds its own fees.
+func (w givenBackCases) changeInImportedDays() {
+	_, service, _ := w.imported("down")
+	service.wantChangeAt("half", "", april(13, 23, 45))
+
+	_, service, _ = w.imported("dated") // the change must precede a renewal that would not be refunded
+	service.wantChangeAt("half", "period_end", april(13, 23, 45))
+
+	c, service, account := w.imported("up")
+	service.wantChangeAt("double", "", time.Time{})
+	c.want("19 days at 1.20 more", c.balance(account), "-22.80")
+	service.wantChangeAt("unused", "", time.Time{})
+	c.want("the balance after changing back", c.balance(account), "0.00")
+	service.terminate()
+	c.want("the balance after leaving", c.balance(account), "0.00")
+}
+
+func (w givenBackCases) afterImportedDays() {
+	for _, login := range []string{"down", "dated"} {
+		c, _, account := w.imported(login)
+		c.want("17 days at 0.60 for "+login, c.balance(account), "-10.20")
+	}
 }

@@ -18,7 +18,7 @@ var laterExtract = []struct{ login, first, second, balance string }{
 	{"notice", "p,,,,,", "p,,2028-10-20,,,", "-31.00"},
 	{"dearer", "p,,,,,2028-11-01", "q,,,,,2028-11-01", "-30.00"},  // 30 days at 1.00 more
 	{"kept", "p,,,,,2028-11-01", "r,,,,,2028-11-01", "-63.00"},    // a grandfathered plan begins a whole period; 30 days count
-	{"cheaper", "r,,,,,2028-10-03", "s,,,,,2028-10-03", "-10.00"}, // the imported days run on
+	{"cheaper", "r,,,,,2028-10-03", "s,,,,,2028-10-03", "-10.00"}, // it waits for the end of the imported days
 	{"waits", "r,,,,,", "s,,,,,", "-93.00"},
 	{"dropped", "p,,,,,", "p,,2028-10-25,,,", "-31.00"},
 	{"half", "p,,,,,", "p,,,50,2029-01-01,", "-31.00"},
@@ -129,7 +129,7 @@ func TestChangesOfALaterExtractAreApplied(t *testing.T) {
 	apply("catch_up")
 	var scheduled struct{ Items []struct{ ID string } }
 	c.get("/v1/sales-orders?state=open&process=plan_change", &scheduled)
-	want("the scheduled plan changes", len(scheduled.Items), "1")
+	want("the scheduled plan changes", len(scheduled.Items), "2")
 	for _, o := range scheduled.Items {
 		var preview struct{ Cost object }
 		c.get("/v1/sales-orders/"+o.ID+"/preview?date=period_end", &preview)

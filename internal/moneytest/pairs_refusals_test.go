@@ -24,7 +24,9 @@ func listedRefusals() []listedRefusal {
 	nothingLost := func(l *pairLine) bool {
 		return l.ended || l.bounds.plan[l.today()-1].least == 0 || l.holder().since == l.today()
 	}
+	runsOnImported := func(l *pairLine) bool { return after("downgrade")(l) && l.imported(l.today()) }
 	return []listedRefusal{
+		{"upgrade scheduled", "paid elsewhere would count only", runsOnImported},
 		{"late-payment pause bar upgrade downgrade scheduled move discount handover end backdated-end", "is terminated", ended},
 		{"add-on", "requires offering", ended},
 		{"upgrade downgrade scheduled move handover", "already has a running order", waiting},

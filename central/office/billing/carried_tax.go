@@ -15,31 +15,41 @@ import (
 	"meridian/internal/web"
 )
 
-// CheckCarriedTax refuses a plan change that would carry unused days between a net price and a price with tax. Regions
-// carry an amount as it stands, so the customer would pay its tax twice or not at all. The zero time means now.
-func (s *Service) CheckCarriedTax(ctx context.Context, tx store.Tx, subscription, offering string, at time.Time) error {
+// CheckCarriedValue refuses a plan change whose unused days a region would carry over at a wrong value. The zero time
+// means now.
+func (s *Service) CheckCarriedValue(ctx context.Context, tx store.Tx, subscription, offering string, at time.Time) error {
 	net, err := NetOfferings(ctx, tx)
-	if len(net) == 0 {
+	if err != nil {
 		return err
 	}
 	sub, err := s.env.Core.Accounts.Subscription(ctx, tx, "subscription", subscription)
 	if err != nil {
 		return err
 	}
-	if slices.Contains(net, sub.Offering) == slices.Contains(net, offering) {
+	paidElsewhere := sub.PaidUntil > max(at.Unix(), s.now().Unix())
+	if sub.Terminated || len(net) == 0 && !paidElsewhere {
 		return nil
 	}
-	carried, err := timeline.CarriedByChange(ctx, tx, s.env, &sub, offering, at)
-	if carried == 0 {
+	carry, err := timeline.CarriedByChange(ctx, tx, s.env, &sub, offering, at)
+	if err != nil {
 		return err
 	}
-	taxed, err := s.addsTax(ctx, tx, &sub, sub.Offering, offering)
+	refuse := func(why string) error {
+		return fault.New(fault.Conflict, "offering", offering, why, web.Mark("change the plan when the paid days have run out"))
+	}
+	if carry.Undervalued {
+		return refuse(web.Mark("days that were paid elsewhere would count only at the present plan's lower price"))
+	}
+	// Regions carry an amount as it stands, so between two tax bases the customer would pay its tax twice or not at all.
+	other := slices.DeleteFunc(carry.From, func(id string) bool { return slices.Contains(net, id) == slices.Contains(net, offering) })
+	if len(other) == 0 {
+		return nil
+	}
+	taxed, err := s.addsTax(ctx, tx, &sub, append(other, offering)...)
 	if !taxed {
 		return err
 	}
-	return fault.New(fault.Conflict, "offering", offering,
-		web.Mark("unused days cannot be carried over between a net price and a price with tax"),
-		web.Mark("change the plan when the paid days have run out"))
+	return refuse(web.Mark("unused days cannot be carried over between a net price and a price with tax"))
 }
 
 // addsTax reports whether a service's invoices would add tax to a fee of one of some offerings.
@@ -65,7 +75,7 @@ func (s *Service) addsTax(ctx context.Context, tx store.Tx, sub *accounts.Subscr
 	return highest > 0, nil
 }
 
-// checkCarriedByOrders applies CheckCarriedTax to POST /v1/orders. Sales checks the orders that have a cause.
+// checkCarriedByOrders applies CheckCarriedValue to POST /v1/orders. Sales checks the orders that have a cause.
 func (s *Service) checkCarriedByOrders(ctx context.Context, tx store.Tx, changes []observe.Change) error {
 	for i := range changes {
 		c := &changes[i]
@@ -80,7 +90,7 @@ func (s *Service) checkCarriedByOrders(ctx context.Context, tx store.Tx, changes
 			continue
 		}
 		o := &placed[0]
-		if err := s.CheckCarriedTax(ctx, tx, o.Subscription, o.Offering, time.Unix(o.NotBefore, 0)); err != nil {
+		if err := s.CheckCarriedValue(ctx, tx, o.Subscription, o.Offering, time.Unix(o.NotBefore, 0)); err != nil {
 			return err
 		}
 	}

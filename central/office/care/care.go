@@ -6,13 +6,16 @@
 package care
 
 import (
+	"context"
 	"sync"
+	"time"
 
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/readtx"
+	"meridian/central/store"
 	"meridian/internal/contract"
 )
 
@@ -23,14 +26,21 @@ type service struct {
 	*feature.Env
 	customers *customers.Service
 	asker     *asker
-	levels    sync.Map // a regionLevel by region
+	levels    sync.Map    // a regionLevel by region
+	check     changeCheck // may be nil
 
 	assumed []contract.Discount // not given yet, but counted in estimates
 }
 
+// changeCheck reports why a plan change would be refused. The zero time means now.
+type changeCheck = func(ctx context.Context, tx store.Tx, subscription, offering string, at time.Time) error
+
 // Register adds the routes.
-func Register(env *feature.Env, base *customers.Service) {
-	s := &service{Env: env, customers: base, asker: newAsker(env.Core.Regions)}
+func Register(env *feature.Env, base *customers.Service) { RegisterWithCheck(env, base, nil) }
+
+// RegisterWithCheck is Register with one more check for the preview of a plan change.
+func RegisterWithCheck(env *feature.Env, base *customers.Service, check changeCheck) {
+	s := &service{Env: env, customers: base, asker: newAsker(env.Core.Regions), check: check}
 	base.Hold(customers.Holder{Name: "notes", Export: s.exportNotes, Erase: eraseNotes, Tables: []string{"customer_notes"}})
 	env.Run(s.asker.probe)
 	s.registerDiscounts()

@@ -227,7 +227,13 @@ func (s *service) mayChange(ctx context.Context, tx store.Tx, f *orderFacts, cha
 	if err != nil {
 		return err
 	}
-	return s.eligible(f.onSale, *buyer)
+	if err := s.eligible(f.onSale, *buyer); err != nil {
+		return err
+	}
+	if s.check == nil {
+		return nil
+	}
+	return s.check(ctx, tx, f.sub.ID, f.onSale.ID, unix(f.at))
 }
 
 // orderFacts estimates an order at a later instant in Unix seconds, or now if that is 0.

@@ -66,7 +66,7 @@ func (f *Flows) Move(ctx context.Context, tx store.Tx, in moves.Request) (out mo
 			return out, err
 		}
 	}
-	if err := s.checkCarriedTax(ctx, tx, o, out.At.Add(-time.Second)); err != nil {
+	if err := s.checkCarriedValue(ctx, tx, o, out.At.Add(-time.Second)); err != nil {
 		return out, err
 	}
 	if len(o.move.Given) > 0 {

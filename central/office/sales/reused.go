@@ -19,7 +19,7 @@ func (s *service) instant(ctx context.Context, tx store.Tx, o *record, date stri
 	if o.Process != PlanChange || o.Offering == "" {
 		return at, nil
 	}
-	if at, err = s.onOneTaxBasis(ctx, tx, o, date, at); err != nil {
+	if at, err = s.atFullValue(ctx, tx, o, date, at); err != nil {
 		return at, err
 	}
 	reuse, err := timeline.ReusedByOrder(ctx, tx, s.Env, o.Subscription, o.Offering, at)
@@ -33,9 +33,9 @@ func (s *service) instant(ctx context.Context, tx store.Tx, o *record, date stri
 		"change the plan at the end of the period")
 }
 
-// onOneTaxBasis does the same for a change that would carry unused days between a net price and a price with tax.
-func (s *service) onOneTaxBasis(ctx context.Context, tx store.Tx, o *record, date string, at time.Time) (time.Time, error) {
-	refusal := s.checkCarriedTax(ctx, tx, o, at)
+// atFullValue does the same for a change that would carry unused days over at a wrong value.
+func (s *service) atFullValue(ctx context.Context, tx store.Tx, o *record, date string, at time.Time) (time.Time, error) {
+	refusal := s.checkCarriedValue(ctx, tx, o, at)
 	if !fault.Is(refusal, fault.Conflict) || date != "" || s.DataKey.Err() != nil {
 		return at, refusal
 	}
@@ -46,12 +46,12 @@ func (s *service) onOneTaxBasis(ctx context.Context, tx store.Tx, o *record, dat
 	if err != nil {
 		return at, err
 	}
-	return end, s.checkCarriedTax(ctx, tx, o, end)
+	return end, s.checkCarriedValue(ctx, tx, o, end)
 }
 
-func (s *service) checkCarriedTax(ctx context.Context, tx store.Tx, o *record, at time.Time) error {
+func (s *service) checkCarriedValue(ctx context.Context, tx store.Tx, o *record, at time.Time) error {
 	if s.Billing == nil {
 		return nil
 	}
-	return s.Billing.CheckCarriedTax(ctx, tx, o.Subscription, o.Offering, at)
+	return s.Billing.CheckCarriedValue(ctx, tx, o.Subscription, o.Offering, at)
 }

@@ -8,6 +8,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/care"
 	"meridian/central/office/internal/bundles"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/zones"
@@ -84,8 +85,12 @@ func (s *service) renewsForGood(ctx context.Context, tx store.Tx, sub *accounts.
 	if err != nil || !end.Equal(at) || whole {
 		return end.Equal(at), err
 	}
-	until, err := care.NotRefundedUntil(ctx, tx, s.Env, sub, at.Add(-time.Second))
-	return !until.IsZero(), err
+	line, err := timeline.LoadOne(ctx, tx, s.Env, sub)
+	if err != nil {
+		return false, err
+	}
+	until, err := line.KeptUntil(at.Unix() - 1)
+	return until != 0, err
 }
 
 // defaultInstant returns when a plan change without a date is carried out. A plan that costs no more per day waits for

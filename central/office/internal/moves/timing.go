@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/care"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/timeline"
 	"meridian/central/store"
@@ -92,7 +91,7 @@ func Arrive(ctx context.Context, tx store.Tx, env *feature.Env, line *timeline.L
 		return nil, err
 	}
 	if a.renewal {
-		if err := a.joinEarly(ctx, tx, env, m); err != nil {
+		if err := a.joinEarly(m); err != nil {
 			return nil, err
 		}
 	}
@@ -117,7 +116,7 @@ func (a *Arrival) findAccount(ctx context.Context, tx store.Tx, along map[string
 
 // joinEarly takes the version that is sold just before the renewal. If that one is grandfathered and is replaced at the
 // renewal, the move comes on time instead, provided that the old fee is refunded.
-func (a *Arrival) joinEarly(ctx context.Context, tx store.Tx, env *feature.Env, m *Move) error {
+func (a *Arrival) joinEarly(m *Move) error {
 	early, err := a.line.Catalog.Sold(m.Target, a.at.Unix()-1)
 	if err != nil {
 		return err
@@ -126,11 +125,11 @@ func (a *Arrival) joinEarly(ctx context.Context, tx store.Tx, env *feature.Env, 
 		a.joined = early
 		return nil
 	}
-	kept, err := care.NotRefundedUntil(ctx, tx, env, &a.line.Subscription, a.at.Add(-time.Second))
+	kept, err := a.line.KeptUntil(a.at.Unix() - 1)
 	if err != nil {
 		return err
 	}
-	if kept.IsZero() {
+	if kept == 0 {
 		m.AtRenewal, a.renewal = false, false
 	} else {
 		a.joined, a.replaced = early, true

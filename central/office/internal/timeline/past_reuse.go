@@ -5,7 +5,6 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/accounts"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/store"
@@ -48,31 +47,6 @@ func ReusedByOrder(
 	}
 	periods, err := PastAfter(ctx, tx, env, subscription, x.Plan.At(x.Now), closing)
 	return reuseOf(periods), err
-}
-
-// CarriedByChange returns the value of unused days that a service would hold after a change to an offering.
-func CarriedByChange(
-	ctx context.Context, tx store.Tx, env *feature.Env, sub *accounts.Subscription, offering string, at time.Time,
-) (money.Amount, error) {
-	line, err := LoadOne(ctx, tx, env, sub)
-	if err != nil {
-		return 0, err
-	}
-	x, err := line.Staying().At(max(at.Unix(), env.Now().Unix()))
-	if err != nil {
-		return 0, err
-	}
-	closing, err := closingCharges(ctx, tx, &x, offering, time.Unix(x.Now, 0))
-	if err != nil {
-		return 0, err
-	}
-	sum := x.State.Carry
-	for i := range closing {
-		if closing[i].Kind == contract.Carried {
-			sum += closing[i].Amount
-		}
-	}
-	return sum, nil
 }
 
 func closingCharges(

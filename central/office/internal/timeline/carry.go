@@ -1,0 +1,96 @@
+package timeline
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"meridian/central/accounts"
+	"meridian/central/office/feature"
+	"meridian/central/store"
+	"meridian/internal/contract"
+	"meridian/internal/feed"
+)
+
+// endMargin is how long before the end of a period a region counts a change as made at that end.
+const endMargin = 30 * time.Minute
+
+// Carry describes the unused days that would count towards the fees of a service's next plan.
+type Carry struct {
+	From []string // the offerings whose prices they were paid at
+
+	// Undervalued is set if they were paid elsewhere and run on under a cheaper plan. A region knows only that plan's price.
+	Undervalued bool
+}
+
+// CarriedByChange returns the Carry of a change to an offering. The zero time means now.
+func CarriedByChange(
+	ctx context.Context, tx store.Tx, env *feature.Env, sub *accounts.Subscription, offering string, at time.Time,
+) (out Carry, _ error) {
+	line, err := LoadOne(ctx, tx, env, sub)
+	if err != nil {
+		return out, err
+	}
+	x, err := line.beforeChange(offering, at)
+	if err != nil {
+		return out, err
+	}
+	at = time.Unix(x.Now, 0)
+	to, err := OnSale(ctx, tx, offering, at)
+	if err != nil {
+		return out, err
+	}
+	if len(to.Recurring) == 0 {
+		return out, nil
+	}
+	if x.State.Carry > 0 {
+		out.From = append(out.From, line.lastWithFees(x.Plan))
+	}
+	elsewhere, err := RunningElsewhere(ctx, tx, env, sub, at.Add(endMargin))
+	if err != nil {
+		return out, err
+	}
+	if held := x.Plan.At(x.Now).Offering; len(elsewhere) > 0 && contract.Dearer(held, to) {
+		paid := elsewhere[0].Plan.Offering
+		out.From = append(out.From, paid.ID)
+		out.Undervalued = paid.ID != held.ID && contract.Dearer(held, paid)
+		return out, nil
+	}
+	closing, err := closingCharges(ctx, tx, &x, offering, at)
+	if slices.ContainsFunc(closing, func(c contract.Charge) bool { return c.Kind == contract.Carried && c.Amount > 0 }) {
+		out.From = append(out.From, paidPlan(&x))
+	}
+	return out, err
+}
+
+// beforeChange returns the contract that a change to an offering finds, after the other changes that precede it.
+func (l *Line) beforeChange(offering string, at time.Time) (contract.Position, error) {
+	const maxYears = 10 // bounds the walk
+	l = l.Without(func(o Order) bool { return o.Imposed || o.Offering == offering || o.Action == feed.ActionTerminate })
+	earliest := l.now
+	if slices.ContainsFunc(l.orders, Order.leavesPlan) {
+		earliest++ // an order that is due happens in the next second
+	}
+	latest := time.Unix(l.now, 0).AddDate(maxYears, 0, 0).Unix()
+	return l.At(min(max(at.Unix(), earliest), latest))
+}
+
+// lastWithFees returns a plan's id or, if it has no fees, that of the plan which has charged the newest one.
+func (l *Line) lastWithFees(plan *contract.Plan) string {
+	if len(plan.Recurring) > 0 || len(l.history.Periods) == 0 {
+		return plan.ID
+	}
+	return slices.MaxFunc(l.history.Periods, func(a, b contract.PaidPeriod) int { return cmp.Compare(a.From, b.From) }).Offering
+}
+
+// paidPlan returns the offering whose period runs on in place of the present plan's fees, or else the present one.
+func paidPlan(x *contract.Position) string {
+	for i := range x.State.Former {
+		f := &x.State.Former[i]
+		if !contract.Refundable(&f.Fee) && max(f.To, f.Interrupted.Until) > x.Now {
+			return f.Offering
+		}
+	}
+	return x.Plan.ID
+}
