@@ -250,7 +250,7 @@ func (s *Service) services(ctx context.Context, tx store.Tx, o Opening, subs []a
 		sub := &subs[i]
 		row := &feedrow.Service{
 			Subscription: feedrow.Subscription{ID: sub.ID, Account: sub.Account, Login: sub.Login, Password: sub.Password, NTHash: sub.NTHash, Offering: sub.Offering, Terminated: sub.Terminated, OverdueSince: sub.OverdueSince, Address: sub.Address, Since: sub.Since, Birthday: sub.Birthday, SpeedCap: sub.SpeedCap, CutOver: sub.CutOver, PaidUntil: sub.PaidUntil, Promotion: sub.Promotion},
-			Version:      sub.Version, Epoch: o.Epoch, At: s.Now().Unix(), Known: known, Offering: sub.Offering, Barred: sub.Barred, BarredSince: barred[sub.ID] / 1_000_000, Terminated: sub.Terminated, Charged: feedrow.FeesOf(fees[sub.ID]), Given: given[sub.ID], Counted: counted[sub.ID],
+			Version:      sub.Version, Epoch: o.Epoch, At: s.Now().Unix(), Known: known, Offering: sub.Offering, Barred: sub.Barred, BarredSince: barred[sub.ID] / 1_000_000, Terminated: sub.Terminated, Charged: ContractFees(sub, fees[sub.ID]), Given: given[sub.ID], Counted: counted[sub.ID],
 			Pauses: paused[sub.ID], History: feedrow.HistoryOf(fees[sub.ID]),
 		}
 		row.Subscription.FirstDay, row.Subscription.Entered = sub.FirstDay, accounts.FeedRow(*sub).Entered

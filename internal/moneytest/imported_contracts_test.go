@@ -25,6 +25,7 @@ notice,whole,2028-04-14,,,,,,2028-04-14,
 notice-tv,channels,2028-04-14,,,,,,2028-04-14,
 down,unused,2028-04-14,,,,,,,
 up,unused,2028-05-01,,,,,,,
+installed,unused,2028-04-25,,,,,,,
 dated,home,2028-04-14,,,,,,,
 bound,whole,2028-05-01,,,,,,,2029-01-01
 undone,whole,2028-05-01,,50,,,,2028-06-01,2029-01-01`
@@ -160,7 +161,16 @@ func (w givenBackCases) changeInImportedDays() {
 	_, service, _ = w.imported("dated") // the change must precede a renewal that would not be refunded
 	service.wantChangeAt("half", "period_end", april(13, 23, 45))
 
-	c, service, account := w.imported("up")
+	w.post("/v1/offerings", outagePlan("half-with-set-up", strings.Replace(monthlyFee, "36", "18", 1))+
+		"one_time: [{name: set-up, price: 5, tax: STD}]\n")
+	c, service, account := w.imported("installed")
+	service.wantChangeAt("half-with-set-up", "now", time.Time{})
+	c.want("only the set-up charge", c.balance(account), "-5.00")
+	var ahead struct{ Bills []struct{ At time.Time } }
+	c.get("/v1/subscriptions/"+service.id+"/timeline", &ahead)
+	c.want("the next bill after a set-up charge", ahead.Bills[0].At.UTC().Format(time.DateOnly), "2028-04-25")
+
+	c, service, account = w.imported("up")
 	service.wantChangeAt("double", "", time.Time{})
 	c.want("19 days at 1.20 more", c.balance(account), "-22.80")
 	service.wantChangeAt("unused", "", time.Time{})

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"meridian/central/regions"
 	"meridian/internal/addon"
 	"meridian/internal/contract"
 	"meridian/internal/feed"
@@ -33,7 +34,7 @@ func (l *Line) recoverContract() error {
 		return err
 	}
 	from := contract.Recovery{History: l.history, Find: l.Catalog.Version, Now: l.now}
-	for _, fee := range feed.FeesOf(l.entries) {
+	for _, fee := range regions.ContractFees(&l.Subscription, l.entries) {
 		from.Charged = append(from.Charged, contract.Charged(fee))
 	}
 	_, pauses := l.Ahead()
