@@ -94,6 +94,11 @@ func (p *pair) comparePaidDays() {
 	own, _ := p.line.overview()
 	twins, _ := p.twin.overview()
 	p.line.want("the next fee's day against the twin's", dayOf(own.NextFeeAt.In(berlin())), dayOf(twins.NextFeeAt.In(berlin())))
+	moved := p.actions[0].name == "move" || p.actions[1].name == "move"
+	if moved && p.kind.name == "arrears" && own.NextFee != twins.NextFee { // a plan change charges the days before it
+		p.line.want("the cost with the next fee against the twin's", p.line.cost()+own.NextFee, p.twin.cost()+twins.NextFee)
+		return
+	}
 	p.line.want("the next fee against the twin's", own.NextFee, twins.NextFee)
 }
 
