@@ -12,7 +12,7 @@ import (
 )
 
 // Divide returns the postings of bundles' parts and partners' shares that belong to some of the charges of one day.
-// The charges name no version. If several versions were charged on that day, each counts in proportion to its sum.
+// A charge needs its version only if the versions have different shares.
 func (s *Service) Divide(ctx context.Context, day int32, charges []Sum) (parts, shares journal.Journal, _ error) {
 	err := s.runner.View(ctx, "revenue.divide", func(ctx context.Context, tx store.Tx) (err error) {
 		parts, shares, err = s.divide(ctx, tx, day, charges)
@@ -36,6 +36,10 @@ func (s *Service) divide(
 				return parts, shares, err
 			}
 			versions = sumsOf(later, charge.Key)
+		}
+		otherVersion := func(x Sum) bool { return x.Version != charge.Version }
+		if own := slices.DeleteFunc(slices.Clone(versions), otherVersion); len(own) > 0 {
+			versions = own
 		}
 		for _, portion := range apportion(charge.Amount, versions) {
 			v, err := s.version(ctx, tx, versionID{portion.Offering, portion.Version})

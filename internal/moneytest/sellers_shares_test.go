@@ -52,3 +52,22 @@ func (c *customer) interruptUntilDone(path string) {
 	}
 	c.t.Fatalf("%s has never answered", path)
 }
+
+// sellTwoVersionsOnOneDay has two entities sell a daily fee of 10.00. A partner gets 50 % of the first, which is
+// grandfathered, and 10 % of the second. Both are charged on 2 February.
+func sellTwoVersionsOnOneDay(first, second *customer) {
+	const fee = "{name: fee, tax: ZERO, price: 10, every: day, anchor: calendar, shares: [{partner: band, percent: %d%%}]}"
+	s := first.site
+	s.post("/v1/offerings", feePlan("music", fmt.Sprintf(fee, 50))+"grandfathered: true\n")
+	s.post("/v1/offerings?urgent=test", feePlan("music", fmt.Sprintf(fee, 10))+"valid_from: 2028-02-02\n")
+	sell := func(c *customer) {
+		s.post("/v1/entities", object{"id": c.id, "name": c.id, "regions": []string{}})
+		c.open("music")
+		c.do("/v1/accounts/"+c.id+"/billing-profile", object{"entity": c.id}, nil)
+	}
+	sell(first)
+	s.advance(object{"by": "1day"})
+	sell(second)
+	first.wantBooks(first.id, "2028-02", "partner:-10.00 receivable:20.00 recurring:-10.00")
+	second.wantBooks(second.id, "2028-02", "partner:-1.00 receivable:10.00 recurring:-9.00")
+}

@@ -86,6 +86,7 @@ func TestMoneyFollowsTheSeller(t *testing.T) {
 	resold.rentsFrom("agency")
 	named("bundled").takesItsSharesTo("reseller")
 	named("shared").wantSharesByVersion()
+	sellTwoVersionsOnOneDay(named("kiosk"), named("shop"))
 	s.verify()
 }
 

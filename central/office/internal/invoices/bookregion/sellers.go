@@ -27,7 +27,7 @@ const (
 // Charges is a subquery with the daily charges and their regions. entity is NULL until a charge is invoiced.
 // It leaves out usage that two regions have shared on the day of a move, so each keeps the part that it has booked.
 const Charges = `(SELECT x.account, x.day, x.kind, x.offering, x.component, x.currency, x.amount,
-		` + OfCharge + ` AS region, v.entity
+		x.subscription, x.last_at, ` + OfCharge + ` AS region, v.entity
 	FROM daily_charges AS x LEFT JOIN published.subscriptions AS s ON s.id = x.subscription` + WithStay + `
 	LEFT JOIN invoices AS v ON v.id = x.invoice
 	WHERE x.amount <> 0 AND (stay.left_at IS NULL OR x.last_at <= to_timestamp(stay.left_at::FLOAT8 * 0.000001)))`
