@@ -197,6 +197,7 @@ func (w givenBackCases) newHolders() {
 	c.want("goodwill at the previous holder's price", []amount{c.balance(c.id), c.payable(c.id)}, "[1.20 0.00]")
 
 	_, service, _ := w.imported("run-on")
+	service.wantChangeRefused("unused", "paid elsewhere would count only") // the previous holder has paid that price
 	w.post("/v1/offerings", outagePlan("least", strings.Replace(monthlyFee, "36", "9", 1)))
 	service.wantChangeAt("least", "", april(30, 23, 45))
 }

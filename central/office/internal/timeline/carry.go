@@ -11,6 +11,7 @@ import (
 	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/feed"
+	"meridian/internal/tariff"
 )
 
 // endMargin is how long before the end of a period a region counts a change as made at that end.
@@ -52,7 +53,10 @@ func CarriedByChange(
 		return out, err
 	}
 	if held := x.Plan.At(x.Now).Offering; len(elsewhere) > 0 && contract.Dearer(held, to) {
-		paid := elsewhere[0].Plan.Offering
+		paid, err := planPaidElsewhere(ctx, tx, env, sub.ID, elsewhere[0], at)
+		if err != nil {
+			return out, err
+		}
 		out.From = append(out.From, paid.ID)
 		out.Undervalued = paid.ID != held.ID && contract.Dearer(held, paid)
 		return out, nil
@@ -62,6 +66,29 @@ func CarriedByChange(
 		out.From = append(out.From, paidPlan(&x))
 	}
 	return out, err
+}
+
+// planPaidElsewhere returns the plan on which a running period was paid. Inherited days are traced through their holders.
+func planPaidElsewhere(
+	ctx context.Context, tx store.Tx, env *feature.Env, subscription string, p *Period, at time.Time,
+) (*tariff.Offering, error) {
+	if p.Origin != Inherited {
+		return p.Plan.Offering, nil
+	}
+	previous, err := HandedOverFrom(ctx, tx, subscription)
+	if err != nil {
+		return nil, err
+	}
+	past, err := Past(ctx, tx, env, []string{previous})
+	if err != nil {
+		return nil, err
+	}
+	for _, earlier := range slices.Backward(past[previous]) {
+		if earlier.Value > 0 && earlier.Stop.After(at) {
+			return planPaidElsewhere(ctx, tx, env, previous, earlier, at)
+		}
+	}
+	return p.Plan.Offering, nil
 }
 
 // beforeChange returns the contract that a change to an offering finds, after the other changes that precede it.
