@@ -120,6 +120,8 @@ func TestAnEditThatDoesNotFitIsRefused(t *testing.T) {
 
 // Every edit fits the rules as they are now, and make soak comes to the seed that finds it; this
 // takes no build.
+//
+//meridian:everyday
 func TestEveryEditFits(t *testing.T) {
 	if _, err := Overlay("../../..", Table()); err != nil {
 		t.Error(err)

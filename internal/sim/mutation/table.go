@@ -182,7 +182,7 @@ func Table() []Mutation {
 		},
 		{
 			Name: "charged-periods-forgotten", Breaks: "a new epoch charges no period that the one before charged", World: Disks, Seed: 1, Caught: "paid for a day",
-			Edits: []Edit{{"central/regions/opening.go", "Charged: feedrow.FeesOf(fees[sub.ID]), Given", "Charged: feedrow.FeesOf(fees[\"\"]), Given"}},
+			Edits: []Edit{{"central/regions/opening.go", "Charged: ContractFees(sub, fees[sub.ID]), Given", "Charged: feedrow.FeesOf(fees[\"\"]), Given"}},
 		},
 		{
 			Name: "debt-of-ended-epoch-forgotten", Breaks: "what an ended epoch had lent is owed", World: Disks, Seed: 17, Caught: "auditor",
