@@ -29,6 +29,7 @@ type walk struct {
 	centre       *fixture.World
 	north, south site
 	seen         *sync.Map // markers that some response showed
+	harmless     *sync.Map // pieces of responses that have no marker
 }
 
 // TestWalk calls every registered route and page as every built-in role, with and without a region
@@ -39,6 +40,7 @@ type walk struct {
 func TestWalk(t *testing.T) {
 	c := fixture.Start(t)
 	w := walk{T: t, centre: c, north: furnish(t, c, "north"), south: furnish(t, c, "south"), seen: &sync.Map{}}
+	w.harmless = &sync.Map{}
 	officetest.Eventually(t, "the customers can be found", func() bool {
 		return strings.Count(c.Do(get, "/v1/customers?search=Zebulon", "", nil).Body, "Zebulon") >= 2
 	})
@@ -198,6 +200,7 @@ func (w walk) inspect(what string, u officetest.User, s site, status int, body, 
 	if status >= http.StatusInternalServerError {
 		w.Errorf("%s: status %d: %.300s", what, status, body)
 	}
+	body = w.withMarkers(body)
 	for _, id := range []string{s.ids[api.EntryRef], url.PathEscape(s.ids[api.EntryRef]), "100.64.77.31"} {
 		if strings.Contains(sent, id) || strings.Contains(sent, url.PathEscape(id)) {
 			body = strings.ReplaceAll(body, id, "")
@@ -224,6 +227,22 @@ func (w walk) inspect(what string, u officetest.User, s site, status int, body, 
 			w.Errorf("%s: shows %q in …%s…", what, body[at[0]:at[1]], body[max(at[0]-80, 0):min(at[1]+40, len(body))])
 		}
 	}
+}
+
+// withMarkers keeps the pieces of a response that have a marker. Pages repeat most of their pieces, and matching is slow.
+func (w walk) withMarkers(body string) string {
+	var kept strings.Builder
+	for piece := range strings.SplitAfterSeq(body, ">") {
+		if _, known := w.harmless.Load(piece); known {
+			continue
+		}
+		if southern.MatchString(piece) || amounts.MatchString(piece) || personal.MatchString(piece) {
+			kept.WriteString(piece)
+		} else {
+			w.harmless.Store(strings.Clone(piece), true)
+		}
+	}
+	return kept.String()
 }
 
 type request struct {
