@@ -24,6 +24,23 @@ const (
 	TaxesChanged    = "taxes"
 )
 
+// The topics of the monthly rows of services.
+const (
+	MonthsChanged = "months"     // one account's rows; see NoteMonths
+	MonthsStale   = "all months" // the rows of any account, from the day in the key on
+)
+
+// NoteMonths records that the monthly rows of each account have changed from its day on. The key is the first such
+// month as YYYY-MM, a space, and the account. The zero day stands for all months.
+func NoteMonths(ctx context.Context, tx store.Tx, since map[string]time.Time) error {
+	var keys []string
+	for account, day := range since {
+		// A plan's time zone can be ahead of that of the reports.
+		keys = append(keys, day.AddDate(0, 0, -1).Format("2006-01 ")+account)
+	}
+	return NoteChanges(ctx, tx, keys, MonthsChanged)
+}
+
 // Changes is a subquery with the changes that the reports' roll-ups have not taken in.
 const Changes = `(SELECT topic, key, id FROM rollup_changes)`
 

@@ -11,6 +11,7 @@ import (
 	"meridian/central/cockroach"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/rollup"
 	"meridian/central/store"
 )
 
@@ -44,6 +45,9 @@ func CreateLogin(ctx context.Context, database store.Runner, name string, timeou
 		return Login{}, err
 	}
 	if err := closePublicSchema(ctx, database, l.User); err != nil {
+		return Login{}, err
+	}
+	if err := rollup.Request(ctx, database); err != nil {
 		return Login{}, err
 	}
 	return l, runEach(ctx, database,

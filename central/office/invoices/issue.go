@@ -102,8 +102,7 @@ func (s *Service) Issue(ctx context.Context, tx store.Tx, docs []*Invoice) error
 	if err := s.insert(ctx, tx, docs); err != nil {
 		return err
 	}
-	if err := corerows.NoteDays(ctx, tx, db.Column(docs, func(v *Invoice) time.Time { return v.Date }),
-		corerows.InvoicesChanged, corerows.TaxesChanged); err != nil {
+	if err := noteIssued(ctx, tx, docs); err != nil {
 		return err
 	}
 	if err := s.book(ctx, tx, docs); err != nil {
@@ -113,6 +112,20 @@ func (s *Service) Issue(ctx context.Context, tx store.Tx, docs []*Invoice) error
 		return err
 	}
 	return s.notifyOpen(ctx, tx, p)
+}
+
+// noteIssued tells the reports' roll-ups of new documents. A credit note also changes what its accounts have earned.
+func noteIssued(ctx context.Context, tx store.Tx, docs []*Invoice) error {
+	days := db.Column(docs, func(v *Invoice) time.Time { return v.Date })
+	first := slices.MinFunc(days, time.Time.Compare)
+	since := map[string]time.Time{}
+	for _, account := range accountsOf(slices.DeleteFunc(slices.Clone(docs), (*Invoice).fromLedger)) {
+		since[account] = first
+	}
+	if err := corerows.NoteMonths(ctx, tx, since); err != nil {
+		return err
+	}
+	return corerows.NoteDays(ctx, tx, days, corerows.InvoicesChanged, corerows.TaxesChanged)
 }
 
 func (v *Invoice) event(kind events.Kind) events.Event {

@@ -72,7 +72,8 @@ func CloseCharges(ctx context.Context, tx store.Tx, cuts []CutOff, unbilled map[
 	changed, err := db.Rows[chargeDay](ctx, tx, "close charges", `WITH closed AS (UPDATE daily_charges AS c SET invoice = t.invoice, timeline = '',
 			line_rate = CASE WHEN c.kind = 'fee' THEN t.rate END
 		FROM unnest($1::TEXT[], $2::TIMESTAMPTZ[], $3::TEXT[], $4::INT8[]) AS t (account, until, invoice, rate) WHERE `+billableRows+`
-		RETURNING c.day, c.kind) SELECT DISTINCT day, kind FROM closed`,
+		RETURNING c.day, c.kind, c.account)
+		SELECT DISTINCT day, kind, CASE WHEN kind = 'usage' THEN '' ELSE account END AS account FROM closed`,
 		db.Column(cuts, func(c CutOff) string { return c.Account }), db.Column(cuts, func(c CutOff) time.Time { return c.Until }),
 		db.Column(cuts, func(c CutOff) string { return c.Invoice }), db.Column(cuts, func(c CutOff) *int64 { return c.FeeRate }))
 	if err != nil {
@@ -132,7 +133,9 @@ func CloseParts(ctx context.Context, tx store.Tx, parts []Charge) error {
 			return err
 		}
 	}
-	return noteCharges(ctx, tx, db.Column(parts, func(c Charge) chargeDay { return chargeDay{c.Day, string(c.Kind)} }))
+	return noteCharges(ctx, tx, db.Column(parts, func(c Charge) chargeDay {
+		return chargeDay{c.Day, string(c.Kind), c.Account}
+	}))
 }
 
 // Rebuilding reports whether a rebuild is under way. The open charges are then incomplete, and must not be billed.

@@ -160,5 +160,7 @@ func addToCharges(ctx context.Context, tx store.Tx, rows []chargeRow) error {
 	if err != nil {
 		return err
 	}
-	return noteCharges(ctx, tx, db.Column(rows, func(r chargeRow) chargeDay { return chargeDay{r.Day, string(r.Kind)} }))
+	return noteCharges(ctx, tx, db.Column(rows, func(r chargeRow) chargeDay {
+		return chargeDay{r.Day, string(r.Kind), r.Account}
+	}))
 }

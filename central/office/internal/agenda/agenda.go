@@ -33,6 +33,8 @@ type Task struct {
 	Step func(ctx context.Context) error
 	// Next makes the clock stop. It may be nil: the clock stops at every midnight anyway.
 	Next Next
+	// Arrive is called once, after the last stop of an advance. It may be nil.
+	Arrive func(ctx context.Context) error
 }
 
 // Agenda holds the tasks in the order in which they were added. A nil Agenda keeps none and pauses nothing.

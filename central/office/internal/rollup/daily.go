@@ -63,6 +63,9 @@ func SpreadSellers(ctx context.Context, database store.Runner, limit int) (more 
 		if err := projection.NoteCharges(ctx, tx, Keys(changes)); err != nil {
 			return err
 		}
+		if err := NoteAllMonths(ctx, tx, Keys(changes)); err != nil {
+			return err
+		}
 		return Forget(ctx, tx, changes)
 	})
 }
@@ -151,6 +154,11 @@ func (d *Daily) Roll(ctx context.Context, scanner, database store.Runner, day ti
 			SELECT $1::TEXT, $2::DATE, t.n, ARRAY(SELECT jsonb_array_elements_text(t.cells::JSONB)) FROM unnest($3::TEXT[]) WITH ORDINALITY AS t (cells, n)`,
 			d.Name, day, rows); err != nil {
 			return err
+		}
+		if d.Name == corerows.UsageChanged || d.Name == corerows.TrafficChanged { // their notes name no account
+			if err := corerows.NoteDays(ctx, tx, []time.Time{day}, corerows.MonthsStale); err != nil {
+				return err
+			}
 		}
 		return Forget(ctx, tx, changes)
 	})

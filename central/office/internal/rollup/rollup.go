@@ -10,9 +10,11 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/loop"
 	"meridian/central/office/projection"
 	"meridian/central/store"
 )
@@ -106,11 +108,52 @@ func Forget(ctx context.Context, tx store.Tx, changes []Change) error {
 		db.Column(changes, func(c Change) string { return c.ID }))
 }
 
+// NoteAllMonths records that all monthly rows of some accounts have changed.
+func NoteAllMonths(ctx context.Context, tx store.Tx, accounts []string) error {
+	since := map[string]time.Time{}
+	for _, account := range accounts {
+		since[account] = time.Time{}
+	}
+	return corerows.NoteMonths(ctx, tx, since)
+}
+
+// Requested is the topic of Request.
+const Requested = "requested"
+
+// Request asks the running centre to start the roll-ups and to bring them up to date. It waits up to half a minute,
+// which is enough for a small installation.
+func Request(ctx context.Context, database store.Runner) error {
+	err := database.Do(ctx, "rollup.request", func(ctx context.Context, tx store.Tx) error {
+		return corerows.NoteChanges(ctx, tx, []string{""}, Requested)
+	})
+	if err != nil {
+		return err
+	}
+	for range 300 {
+		waiting, err := Requests(ctx, database)
+		if err != nil {
+			return err
+		}
+		if len(waiting) == 0 || !loop.Sleep(ctx, 100*time.Millisecond) {
+			break
+		}
+	}
+	return ctx.Err()
+}
+
+// Requests returns those that wait.
+func Requests(ctx context.Context, database store.Runner) ([]Change, error) {
+	return store.Read(ctx, database, "rollup.requests", func(ctx context.Context, tx store.Tx) ([]Change, error) {
+		return Pending(ctx, tx, Requested, 100)
+	})
+}
+
 // Discard removes up to limit changes if there is no roll-up to take them in, and reports whether more may wait.
 func Discard(ctx context.Context, database store.Runner, limit int) (more bool, _ error) {
 	changes, err := store.Read(ctx, database, "rollup.unwanted", func(ctx context.Context, tx store.Tx) ([]Change, error) {
 		return db.Rows[Change](ctx, tx, "read changes", `SELECT topic, key, id FROM `+corerows.Changes+` AS c
-			WHERE topic > '' AND NOT EXISTS (SELECT 1 FROM rollups WHERE name > '') LIMIT $1`, limit)
+			WHERE topic > '' AND topic <> $2 AND NOT EXISTS (SELECT 1 FROM rollups WHERE name > '')
+			LIMIT $1`, limit, Requested)
 	})
 	if err != nil || len(changes) == 0 {
 		return false, err

@@ -104,8 +104,11 @@ func (p *pass) run(ctx context.Context, to time.Time) error {
 			return err
 		}
 		last := !stop.Before(to)
-		if err := p.settle(ctx, last); err != nil || last {
+		if err := p.settle(ctx, last); err != nil {
 			return err
+		}
+		if last {
+			return p.arrive(ctx)
 		}
 		p.waitFor("")
 		due, err := store.Read(ctx, p.DB, "sandbox.next", p.dueTimes)
@@ -116,6 +119,18 @@ func (p *pass) run(ctx context.Context, to time.Time) error {
 			stop = to
 		}
 	}
+}
+
+func (p *pass) arrive(ctx context.Context) error {
+	for _, task := range p.Agenda.Tasks() {
+		if task.Arrive == nil {
+			continue
+		}
+		if err := task.Arrive(ctx); err != nil {
+			return fmt.Errorf("%s: %w", task.Name, err)
+		}
+	}
+	return nil
 }
 
 // settle does all that is due now: first in the regions, then the loops' steps, then the jobs by kind. Whatever the

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"time"
 
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
@@ -96,7 +97,10 @@ func (v *survey) saveState(ctx context.Context, tx store.Tx, state string) error
 	_, err := db.Exec(ctx, tx, "store a survey's state",
 		`UPDATE outages SET survey_state = $2, waits_for = $3::TEXT[], measured_at = $4 WHERE id = $1`,
 		v.ID, state, v.WaitsFor, v.MeasuredAt)
-	return err
+	if err != nil {
+		return err
+	}
+	return corerows.NoteDays(ctx, tx, []time.Time{v.StartedAt.AddDate(0, 0, -1)}, corerows.MonthsStale)
 }
 
 // next surveys one page of services.

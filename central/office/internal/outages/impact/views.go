@@ -30,7 +30,8 @@ const Credits = `(SELECT l.account, l.region, l.nas, o.started_at, c.currency, c
 // Time that two outages share is in one row only, so a row may end before it begins.
 func Downtime(from, to string) string {
 	return `(SELECT subscription, account, region, nas, planned, ended, greatest(began, max(ended) OVER (
-			PARTITION BY subscription ORDER BY began, outage ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING)) AS began
+			PARTITION BY account, subscription ORDER BY began, outage
+			ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING)) AS began
 		FROM (SELECT l.outage, l.subscription, l.account, l.region, l.nas, o.planned_until IS NOT NULL AS planned,
 				(t.span ->> 'from')::INT8 AS began, (t.span ->> 'to')::INT8 AS ended
 			FROM outages AS o JOIN outage_lines AS l ON l.outage = o.id, jsonb_array_elements(l.lost) AS t (span)
