@@ -317,7 +317,7 @@ func (a *account) collect() {
 	if a.offline {
 		return
 	}
-	if refunds {
+	if refunds && len(a.papers)+len(a.debts) > 0 { // before the first document, they wait for the next invoice
 		a.settle() // a plan change's refund and new fee arrive together
 	}
 	a.leaveCharge(a.limit.excess - a.limit.reversed)
