@@ -18,6 +18,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -133,7 +134,8 @@ type API struct {
 
 	table       []*Route
 	described   map[string]map[string]description
-	spec        func() ([]byte, error) // the OpenAPI document, built on first use
+	webhooks    map[string]reflect.Type // the body of each type of event
+	spec        func() ([]byte, error)  // the OpenAPI document, built on first use
 	schemas     huma.Registry
 	enums       map[string][]string
 	localSecret string // keys the idempotency records of Local requests

@@ -18,11 +18,14 @@ import (
 const aboutAPI = `The settlement centre's API. Amounts are decimal strings, and times are RFC 3339. A write needs an ` +
 	`Idempotency-Key: repeating it with the same key has no further effect. Later versions may add fields to a response.`
 
-// OpenAPI describes every route in OpenAPI 3.1, as JSON.
+// OpenAPI describes every route and webhook in OpenAPI 3.1, as JSON.
 func (a *API) OpenAPI() ([]byte, error) {
 	schemas := newSchemas()
 	spec := &huma.OpenAPI{
-		OpenAPI: "3.1.0", Info: &huma.Info{Title: "Meridian", Version: "1", Description: aboutAPI},
+		OpenAPI: "3.1.0",
+		Info: &huma.Info{Title: "Meridian", Version: "1", Description: aboutAPI,
+			License: &huma.License{Name: "Apache License 2.0", Identifier: "Apache-2.0"}},
+		Servers:    []*huma.Server{{URL: "/", Description: "The server of this document."}},
 		Components: &huma.Components{Schemas: schemas, SecuritySchemes: map[string]*huma.SecurityScheme{"token": {Type: "http", Scheme: "bearer"}}},
 		Security:   []map[string][]string{{"token": {}}},
 	}
@@ -30,15 +33,18 @@ func (a *API) OpenAPI() ([]byte, error) {
 		op := operationOf(schemas, r)
 		for _, p := range op.Parameters {
 			a.expandEnums(schemas, p.Schema)
+			explainPattern(p.Schema)
 		}
 		spec.AddOperation(op)
 	}
+	a.describeWebhooks(spec)
 	for done := map[string]bool{}; len(done) < len(schemas.Map()); { // finishing a schema may add others
 		for _, name := range slices.Sorted(maps.Keys(schemas.Map())) {
 			if !done[name] {
 				done[name] = true
 				finish(schemas, name)
 				a.expandEnums(schemas, schemas.Map()[name])
+				explainPattern(schemas.Map()[name])
 			}
 		}
 	}
@@ -77,6 +83,7 @@ func operationOf(schemas huma.Registry, r *Route) *huma.Operation {
 	}
 	op.Responses = map[string]*huma.Response{
 		strconv.Itoa(status): response(http.StatusText(status), r.Out),
+		"4XX":                response("The request was refused.", reflect.TypeFor[errorBody]()),
 		"default":            response("An error, with the field and the remedy.", reflect.TypeFor[errorBody]()),
 	}
 	if r.MediaType != "" {
@@ -171,5 +178,20 @@ func finish(schemas huma.Registry, name string) {
 			p.Description = strings.TrimSpace(p.Description + " Absent without " + needs + ".")
 			s.Required = slices.DeleteFunc(s.Required, func(required string) bool { return required == key })
 		}
+	}
+}
+
+// explainPattern moves huma's keyword patternDescription, which OpenAPI lacks, into the descriptions.
+func explainPattern(s *huma.Schema) {
+	if s == nil {
+		return
+	}
+	if s.PatternDescription != "" {
+		s.Description = strings.TrimSpace(s.Description + " Format: " + s.PatternDescription + ".")
+		s.PatternDescription = ""
+	}
+	explainPattern(s.Items)
+	for _, p := range s.Properties {
+		explainPattern(p)
 	}
 }

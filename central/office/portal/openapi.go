@@ -31,7 +31,8 @@ func (p *Portal) describe() ([]byte, error) {
 	}
 	var spec struct {
 		OpenAPI    string                               `json:"openapi"`
-		Info       map[string]string                    `json:"info"`
+		Info       map[string]any                       `json:"info"`
+		Servers    json.RawMessage                      `json:"servers"`
 		Security   json.RawMessage                      `json:"security"`
 		Paths      map[string]map[string]map[string]any `json:"paths"`
 		Components json.RawMessage                      `json:"components"`

@@ -71,6 +71,7 @@ func parse(text []byte) (*document, error) {
 	for path, methods := range d.Paths {
 		for method, o := range methods {
 			o.method, o.path = strings.ToUpper(method), path
+			delete(o.Responses, "4XX") // the default response shows the same body
 			d.operations = append(d.operations, o)
 		}
 	}

@@ -16,6 +16,9 @@ func op(path, id, summary, description string) api.Op {
 }
 
 func (s *service) routes() {
+	for _, event := range append(Types(), TestType) {
+		s.API.Webhook(event, Payload{})
+	}
 	readtx.Get(s.Env, op("", "list-webhooks", "List the webhook endpoints", ""), listEndpoints)
 	api.Post(s.API, op("", "create-webhook", "Add a webhook endpoint", "It gets the events from now on. Only this response has its secret."), s.create)
 	readtx.Get(s.Env, op("/event-types", "list-webhook-event-types", "List the event types that a filter may name", ""),

@@ -53,20 +53,20 @@ func Register(env *feature.Env) {
 // Payload is the body of a webhook.
 type Payload struct {
 	Type      string      `json:"type"`
-	Timestamp time.Time   `json:"timestamp"`
+	Timestamp time.Time   `doc:"When the event happened." json:"timestamp"`
 	Data      PayloadData `json:"data"`
 }
 
 // PayloadData is what an event concerns. It holds no personal data of customers.
 type PayloadData struct {
-	Event        string            `json:"event"`
+	Event        string            `doc:"The event's id." json:"event"`
 	Customer     string            `json:"customer,omitempty"`
 	Account      string            `json:"account,omitempty"`
 	Subscription string            `json:"subscription,omitempty"`
-	Actor        string            `json:"actor,omitempty"`
-	Amount       string            `json:"amount,omitempty"`
+	Actor        string            `doc:"The login of the staff user who caused it." json:"actor,omitempty"`
+	Amount       string            `doc:"A decimal. Absent if it is zero." json:"amount,omitempty"`
 	Currency     string            `json:"currency,omitempty"`
-	Details      map[string]string `json:"details,omitempty"`
+	Details      map[string]string `doc:"Ids and codes. The manual's page Webhooks lists the keys of each type." json:"details,omitempty"`
 }
 
 func payloadOf(e *events.Event) Payload {
