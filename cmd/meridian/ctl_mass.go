@@ -56,7 +56,8 @@ func (c *ctl) previewMassChange() *cobra.Command {
 	f := cmd.Flags()
 	ids := f.StringSlice("ids", nil, "select these `ids` of the list")
 	all := f.Bool("all", false, "select all of the list that the filter matches")
-	file := f.String("file", "", "select by a CSV or XLSX `file` with a column login or account")
+	file := f.String("file", "",
+		"select by a CSV or XLSX `file` with a column subscription, login, account, contract_number or customer")
 	force := f.Bool("force", false, "do not skip rows for a warning, such as a minimum term")
 	fromToday := f.Bool("from-today", false, "for catch_up: apply undated changes from today, and leave earlier fees alone")
 	key := f.String("key", "", keyUsage)

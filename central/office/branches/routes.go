@@ -119,7 +119,8 @@ func (s *service) preparationRoutes() {
 	a := s.API
 	readtx.Get(s.Env, api.Op{Path: "/v1/branch-names", ID: "list-branch-names",
 		Summary: "List the acquired branches' names, for filters",
-		Tag:     tag, Permission: access.CustomersRead, Scope: api.Filtered}, listNames)
+		Tag:     tag, Permission: access.CustomersRead, Or: []access.Permission{access.CampaignsSend},
+		Scope: api.Filtered}, listNames)
 	api.Post(a, writeOp("/{id}/region", "set-branch-region", "Give a branch without waves another region"),
 		onBranch(s, s.setRegion))
 	api.Post(a, writeOp("/{id}/delete", "delete-branch", "Delete a branch without waves, and its offerings",

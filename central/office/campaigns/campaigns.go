@@ -47,6 +47,11 @@ type CampaignDraft struct {
 	Audience  customers.Audience `json:"audience,omitzero"`
 
 	ControlPercent int `doc:"This share of the recipients, drawn at random, gets no message. The effect on churn is measured against them." json:"control_percent,omitempty" maximum:"50" minimum:"0"`
+
+	// Only requests have these. Without any of them, a draft keeps its file.
+	File   *string `doc:"Only the customers in this file: CSV or XLSX in base64, as for a mass change." form:"-" json:"file,omitempty" writeOnly:"true"`
+	FileOf string  `doc:"Use the file of the campaign with this id." form:"-" json:"file_of,omitempty" maxLength:"200" writeOnly:"true"`
+	NoFile bool    `doc:"Remove the draft's file, which otherwise stays." form:"-" json:"no_file,omitempty" writeOnly:"true"`
 }
 
 // Campaign is a stored campaign.
@@ -59,8 +64,36 @@ type Campaign struct {
 	StartedAt *time.Time       `json:"started_at,omitempty"`
 	Messages  map[string]int64 `doc:"By state: queued, sent, failed, skipped. Absent in lists." json:"messages,omitempty"`
 	Effect    *CampaignEffect  `doc:"Of a started campaign with a control group. Absent in lists." json:"effect,omitempty"`
+	FromFile  *fileResult      `doc:"Present if a file limits the audience." json:"from_file,omitempty"`
 
 	reached string
+}
+
+// storedDraft is the column draft. Servers of release 0.4.0 know no file, branch or state, and during an upgrade would
+// send to everybody. Such an audience is therefore kept in Narrowed, and they read one that matches nobody.
+type storedDraft struct {
+	CampaignDraft
+	Narrowed *customers.Audience `json:"narrowed,omitempty"`
+	FromFile *fileResult         `json:"from_file,omitempty"`
+}
+
+func (c *Campaign) stored() storedDraft {
+	d := storedDraft{CampaignDraft: c.CampaignDraft, FromFile: c.FromFile}
+	if c.FromFile != nil || c.Audience.Branch != "" || c.Audience.State != "" {
+		d.Narrowed = &c.Audience
+		d.Audience = customers.Audience{Segment: "(needs release 0.5.0)"}
+	}
+	return d
+}
+
+func (c *Campaign) restore(d *storedDraft) {
+	c.CampaignDraft, c.FromFile = d.CampaignDraft, d.FromFile
+	if d.Narrowed != nil {
+		c.Audience = *d.Narrowed
+	}
+	if d.FromFile != nil {
+		c.Audience.FileOf = c.ID
+	}
 }
 
 // key names the campaign's messages in package notify.
@@ -109,6 +142,7 @@ func Register(env *feature.Env, base *customers.Service, sender *notify.Service)
 	env.Holds.Add(hold.Kind{Name: hold.Campaigns, Jobs: []string{sendJob}, Discard: cancelStarted})
 	env.Jobs.Register(jobs.Kind{Name: measureJob, Run: jobs.Steps(s.measure)})
 	base.Hold(customers.Holder{Name: "campaigns", Merge: mergeMembers})
+	base.Hold(customers.Holder{Name: "campaign_files", Merge: mergeFiles})
 	s.routes()
 	s.unsubscribeRoutes()
 	registerPages(env.Console)
@@ -124,9 +158,11 @@ func read(ctx context.Context, tx store.Tx, rest string, args ...any) ([]Campaig
 	out := make([]Campaign, len(rows))
 	for i, r := range rows {
 		out[i] = Campaign{ID: r.ID, State: r.State, CreatedBy: r.CreatedBy, CreatedAt: r.CreatedAt.UTC(), StartedAt: r.StartedAt, reached: r.Reached}
-		if err := json.Unmarshal([]byte(r.Draft), &out[i].CampaignDraft); err != nil {
+		var draft storedDraft
+		if err := json.Unmarshal([]byte(r.Draft), &draft); err != nil {
 			return nil, fmt.Errorf("decode campaign %s: %w", r.ID, err)
 		}
+		out[i].restore(&draft)
 	}
 	return out, err
 }
@@ -143,7 +179,7 @@ func load(ctx context.Context, tx store.Tx, id string) (Campaign, error) {
 }
 
 func save(ctx context.Context, tx store.Tx, c *Campaign) error {
-	draft, err := json.Marshal(c.CampaignDraft)
+	draft, err := json.Marshal(c.stored())
 	if err != nil {
 		return fmt.Errorf("encode campaign %s: %w", c.ID, err)
 	}

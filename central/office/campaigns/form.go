@@ -3,6 +3,8 @@ package campaigns
 import (
 	"cmp"
 	"context"
+	"strconv"
+	"strings"
 	"time"
 
 	"meridian/central/access"
@@ -10,6 +12,9 @@ import (
 	"meridian/central/office/churn"
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
+	"meridian/central/office/db"
+	"meridian/central/office/internal/branchfilter"
+	"meridian/central/office/internal/customers/idfile"
 	"meridian/internal/web"
 )
 
@@ -41,26 +46,58 @@ func draftPage(r *console.Request) error {
 		target, back, title = web.Path(route, id), web.Path(listPath, id), web.T(r, "Edit campaign")
 	}
 	c := Campaign{CampaignDraft: CampaignDraft{Channel: "email", PerMinute: defaultPerMinute}}
+	if id := cmp.Or(r.Param("id"), r.Query("copy")); id != "" {
+		if err := r.Get(web.Path(route, id), &c); err != nil {
+			return err
+		}
+	}
+	sources := sourceOptions(r, &c)
 	if r.Submitted() {
-		if r.Form.Require(r, "name", "channel", "text") && r.Submit(target, readForm(r, r.Form), &c) {
+		draft := readForm(r, r.Form)
+		readSource(r, &c, &draft)
+		if r.Form.Require(r, "name", "channel", "text") && r.Submit(target, draft, &c) {
 			return r.Redirect(web.Path(listPath, c.ID), web.T(r, "The draft was saved. Nothing is sent until you start it."))
 		}
 	} else {
-		if id := cmp.Or(r.Param("id"), r.Query("copy")); id != "" {
-			if err := r.Get(web.Path(route, id), &c); err != nil {
-				return err
-			}
-		}
+		r.Form.Set("source", sources[0].Value)
 		if risk := r.Query("risk"); risk != "" {
 			c.Audience.Risk, c.ControlPercent = risk, suggestedControl
 		}
 		fillForm(r, r.Form, &c.CampaignDraft)
 	}
-	fields, err := audienceFields(r, r.Form.Get("offering"))
+	fields, err := audienceFields(r, r.Form.Get("offering"), r.Form.Get("status"))
 	if err != nil {
 		return err
 	}
-	return r.Render(title, web.Header(web.Head{Title: title, Back: web.Action{Label: web.T(r, "Campaigns"), Href: listPath}}), draftForm(r.Form, fields, back))
+	head := web.Head{Title: title, Back: web.Action{Label: web.T(r, "Campaigns"), Href: listPath}}
+	return r.Render(title, web.Header(head), draftForm(r.Form, sources, fields, back))
+}
+
+// The choices of the field source, which says to whom the filters apply.
+const sameFile, everybody, newFile = "same", "all", "file"
+
+// sourceOptions begins with the campaign's present choice.
+func sourceOptions(ctx context.Context, c *Campaign) (out []web.Option) {
+	if c.FromFile != nil {
+		out = append(out, web.Option{Value: sameFile, Label: web.T(ctx, "The file that was uploaded before")})
+	}
+	return append(out, web.Option{Value: everybody, Label: web.T(ctx, "All customers")},
+		web.Option{Value: newFile, Label: web.T(ctx, "A new file")})
+}
+
+// readSource sets the file of a draft that replaces or copies a campaign.
+func readSource(r *console.Request, before *Campaign, d *CampaignDraft) {
+	if form := r.HTTP.MultipartForm; form != nil && len(form.File["file"]) > 0 {
+		r.Form.Set("source", newFile) // a form that returns with an error has lost its file, and must ask for it again
+	}
+	switch source := r.Form.Get("source"); {
+	case source == newFile:
+		d.File = new(idfile.Uploaded(r))
+	case source == everybody:
+		d.NoFile = true
+	case source == sameFile || before.FromFile != nil:
+		d.FileOf = before.ID
+	}
 }
 
 func options(ctx context.Context, values ...string) (out []web.Option) {
@@ -71,7 +108,7 @@ func options(ctx context.Context, values ...string) (out []web.Option) {
 }
 
 // audienceFields are the filters. Those with options start with one that selects everybody.
-func audienceFields(r *console.Request, plan string) ([]web.Field, error) {
+func audienceFields(r *console.Request, plan, status string) ([]web.Field, error) {
 	type named struct {
 		Retired bool   `json:"retired"`
 		ID      string `json:"id"`
@@ -107,10 +144,14 @@ func audienceFields(r *console.Request, plan string) ([]web.Field, error) {
 	for _, x := range web.Languages() {
 		languages = append(languages, web.Option{Value: x.Code, Label: x.Name})
 	}
-	return []web.Field{
+	branch := branchfilter.Field(r, web.T(r, "Acquired branch"))
+	branch.Label, branch.Options = web.T(r, "Acquired branch"), choice(branch.Options)
+	states := options(r, "active", "unpaid", "suspended", "paused", "barred", "terminated")
+	fields := []web.Field{
 		{Name: "region", Label: web.T(r, "Region"), Options: choice(regions)},
 		{Name: "offering", Label: web.T(r, "Plan"), Options: choice(plans)},
-		{Name: "status", Label: web.T(r, "Status"), Options: choice(options(r, "active", "unpaid", "barred", "terminated"))},
+		{Name: "state", Label: web.T(r, "Status"), Options: choice(states)},
+		branch,
 		{Name: "balance", Label: web.T(r, "Balance"), Options: choice(options(r, "negative", "zero", "positive"))},
 		{Name: "min_balance", Label: web.T(r, "Lowest balance"), Type: "decimal"},
 		{Name: "max_balance", Label: web.T(r, "Highest balance"), Type: "decimal"},
@@ -121,10 +162,33 @@ func audienceFields(r *console.Request, plan string) ([]web.Field, error) {
 		{Name: "tag", Label: web.T(r, "Tag")},
 		{Name: "from", Label: web.T(r, "Created from"), Type: "date"},
 		{Name: "to", Label: web.T(r, "Created until"), Type: "date"},
-	}, nil
+	}
+	if status != "" { // of an older draft, or one from the API
+		fields = append(fields,
+			web.Field{Name: "status", Label: web.T(r, "Status, ignoring pauses"), Options: choice(options(r, status))})
+	}
+	return fields, nil
 }
 
-// audienceFacts lists the filters that are set.
+func (f *fileResult) facts(ctx context.Context) []web.Fact {
+	if f == nil {
+		return nil
+	}
+	found := web.Fact{Label: web.T(ctx, "Customers in the file"), Value: web.Text(web.Number(ctx, f.Customers))}
+	facts := append(f.Facts(ctx), found)
+	for _, s := range f.Skipped {
+		lines := db.Column(s.Lines, func(line int64) string { return strconv.FormatInt(line, 10) })
+		if s.Count > len(lines) {
+			lines = append(lines, "…")
+		}
+		note := web.T(ctx, "Row numbers: {numbers}", strings.Join(lines, ", "))
+		facts = append(facts, web.Fact{Label: web.T(ctx, "Skipped rows: {count}", web.Number(ctx, s.Count)),
+			Value: web.Text(web.Sentence(web.T(ctx, s.Reason))).WithNote(note)})
+	}
+	return facts
+}
+
+// audienceFacts lists the filters that are set, and what the file has selected.
 func audienceFacts(ctx context.Context, c *Campaign, fields []web.Field) (facts []web.Fact) {
 	f := web.NewForm()
 	fillForm(ctx, f, &c.CampaignDraft)
@@ -140,5 +204,5 @@ func audienceFacts(ctx context.Context, c *Campaign, fields []web.Field) (facts 
 		}
 		facts = append(facts, web.Fact{Label: fields[i].Label, Value: web.Text(value)})
 	}
-	return facts
+	return append(facts, c.FromFile.facts(ctx)...)
 }

@@ -37,6 +37,7 @@ func label(ctx context.Context, value string) string {
 		Draft: web.Mark("Draft"), Sending: web.Mark("Sending"), Done: web.Mark("Finished"), Cancelled: web.Mark("Cancelled"),
 		"email": web.Mark("E-mail"), "sms": "SMS", "telegram": "Telegram",
 		"active": web.Mark("Active"), "unpaid": web.Mark("Unpaid"), "barred": web.Mark("Barred"), "terminated": web.Mark("Terminated"),
+		"suspended": web.Mark("Suspended for debt"), "paused": web.Mark("Paused"),
 		"negative": web.Mark("Negative"), "zero": web.Mark("Zero"), "positive": web.Mark("Positive"),
 		"individual": web.Mark("Individual"), "company": web.Mark("Company"),
 	}[value], value))
@@ -69,7 +70,7 @@ func campaignPage(r *console.Request) error {
 	if err != nil {
 		return err
 	}
-	fields, err := audienceFields(r, c.Audience.Offering)
+	fields, err := audienceFields(r, c.Audience.Offering, c.Audience.Status)
 	if err != nil {
 		return err
 	}

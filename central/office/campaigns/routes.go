@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/clause"
+	"meridian/central/office/internal/customers/idfile"
 	"meridian/central/office/internal/readtx"
 	"meridian/central/office/jobs"
 	"meridian/central/office/notify"
@@ -32,7 +33,7 @@ type campaignChange struct {
 
 // CampaignPreview is who would get a campaign now, and what they would read.
 type CampaignPreview struct {
-	Matching   int64  `doc:"Customers who match the filters." json:"matching"`
+	Matching   int64  `doc:"Customers who match the filters, and are in the file if there is one." json:"matching"`
 	Recipients int64  `doc:"Those of them who have agreed to marketing on the channel. One without an address is skipped later." json:"recipients"`
 	Control    int64  `doc:"About so many of the recipients are held back as the control group." json:"control,omitempty"`
 	Minutes    int64  `doc:"The least time that sending takes." json:"minutes"`
@@ -47,10 +48,15 @@ func (s *service) routes() {
 			Permission: access.CampaignsSend, Scope: api.National,
 		}
 	}
+	withFile := func(op api.Op) api.Op {
+		op.MaxBody, op.Unpacks = idfile.MaxBody, true
+		return op
+	}
 	readtx.Report(s.Env, op("", "list-campaigns", "List campaigns, newest first", ""), s.list)
-	api.Post(s.API, op("", "create-campaign", "Create a draft of a campaign", "Nothing is sent until it is started."), s.create)
+	api.Post(s.API, withFile(op("", "create-campaign", "Create a draft of a campaign",
+		"Nothing is sent until it is started.")), s.create)
 	readtx.Get(s.Env, op("/{id}", "get-campaign", "Get a campaign with the counts of its messages", ""), s.get)
-	api.Post(s.API, op("/{id}", "change-campaign", "Replace a draft of a campaign", ""), s.change)
+	api.Post(s.API, withFile(op("/{id}", "change-campaign", "Replace a draft of a campaign", "")), s.change)
 	readtx.Report(s.Env, op("/{id}/preview", "preview-campaign", "Count a campaign's recipients and show its message", ""),
 		s.preview)
 	api.Post(s.API, op("/{id}/start", "start-campaign", "Start sending a campaign", ""), s.start)
@@ -70,8 +76,11 @@ func (s *service) create(ctx context.Context, tx store.Tx, call *api.Call, in Ca
 	if err := in.check(call.User); err != nil {
 		return Campaign{}, err
 	}
-	c := Campaign{ID: s.NewID(), CampaignDraft: in, State: Draft, CreatedBy: call.User.Login, CreatedAt: s.Now().UTC()}
+	c := Campaign{ID: s.NewID(), State: Draft, CreatedBy: call.User.Login, CreatedAt: s.Now().UTC()}
 	call.Object = "campaign/" + c.ID
+	if err := c.setDraft(ctx, tx, call.User, in); err != nil {
+		return c, err
+	}
 	return c, save(ctx, tx, &c)
 }
 
@@ -103,7 +112,9 @@ func (s *service) change(ctx context.Context, tx store.Tx, call *api.Call, in ca
 	if err := in.check(call.User); err != nil {
 		return c, err
 	}
-	c.CampaignDraft = in.CampaignDraft
+	if err := c.setDraft(ctx, tx, call.User, in.CampaignDraft); err != nil {
+		return c, err
+	}
 	return c, save(ctx, tx, &c)
 }
 

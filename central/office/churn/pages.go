@@ -9,6 +9,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/console"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/customers/idfile"
 	"meridian/internal/logit"
 	"meridian/internal/web"
 )
@@ -110,7 +111,8 @@ func scoresPage(r *console.Request) error {
 		return r.RedirectWith(homePath, web.Warn, web.T(r, "Your role shows the risk groups, but not their customers."))
 	}
 	title := web.T(r, "Customers by risk")
-	return console.List[ChurnScore]{
+	ids := func(x ChurnScore) []string { return []string{x.Customer} }
+	return idfile.WithIDs(ids, console.List[ChurnScore]{
 		Title: title, Path: route + "/scores", Personal: true, Above: notices(&m),
 		Header:  web.Header(web.Head{Title: title, Back: web.Action{Label: web.T(r, "Churn risk"), Href: homePath}}),
 		Filters: []web.Field{{Name: "group", Label: web.T(r, "Group"), Options: GroupOptions(r)}, {Name: "region", Label: web.T(r, "Region")}},
@@ -129,5 +131,5 @@ func scoresPage(r *console.Request) error {
 				return web.Cell{Text: strings.Join(texts, "; "), Content: lines(texts)}
 			}},
 		},
-	}.Serve(r)
+	}).Serve(r)
 }

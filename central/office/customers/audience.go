@@ -17,6 +17,8 @@ type Audience struct {
 	Region     string    `doc:"The home region." json:"region,omitempty" maxLength:"200"`
 	Offering   string    `doc:"The id of a plan." json:"offering,omitempty" maxLength:"200"`
 	Status     string    `enum:"active,unpaid,barred,terminated" json:"status,omitempty"`
+	State      string    `doc:"Unlike status, it knows pauses and suspensions for debt." enum:"active,unpaid,suspended,paused,barred,terminated" json:"state,omitempty"`
+	Branch     string    `doc:"The id of the acquired branch that an account came from." json:"branch,omitempty" maxLength:"200"`
 	Balance    string    `enum:"negative,zero,positive" json:"balance,omitempty"`
 	MinBalance string    `json:"min_balance,omitempty"`
 	MaxBalance string    `json:"max_balance,omitempty"`
@@ -27,6 +29,9 @@ type Audience struct {
 	Risk       string    `doc:"A risk group of the churn model." enum:"high,medium,low" json:"risk,omitempty"`
 	From       time.Time `doc:"Only customers created at or after this time." json:"from,omitzero"`
 	To         time.Time `doc:"Only customers created before this time." json:"to,omitzero"`
+
+	// FileOf keeps only the customers in the file of the campaign with this id.
+	FileOf string `json:"-"`
 }
 
 // Recipient is a customer of an Audience.
@@ -40,12 +45,14 @@ const (
 
 func (a *Audience) query(user access.Principal) *query {
 	f := customerFilter{
-		Listing: Listing{From: a.From, To: a.To}, ServiceFilter: ServiceFilter{Region: a.Region, Offering: a.Offering, Status: a.Status},
+		Listing: Listing{From: a.From, To: a.To}, Branch: a.Branch,
+		ServiceFilter: ServiceFilter{Region: a.Region, Offering: a.Offering, Status: a.Status, State: a.State},
 		BalanceFilter: BalanceFilter{Balance: a.Balance, MinBalance: a.MinBalance, MaxBalance: a.MaxBalance}, Kind: a.Kind, Segment: a.Segment, Tag: a.Tag,
 	}
 	q := f.query(user)
 	q.Filter(languageSQL+" = ?", a.Language)
 	q.Filter(riskSQL+" = ?", a.Risk)
+	q.Filter("c.id IN (SELECT customer FROM published.campaign_files WHERE campaign = ?)", a.FileOf)
 	q.And(`p.details::JSONB ->> 'erased_at' IS NULL`)
 	q.And(notMergedSQL)
 	return q

@@ -14,6 +14,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
+	"meridian/central/office/internal/customers/idfile"
 	"meridian/central/office/internal/outages/impact"
 	"meridian/internal/uptime"
 	"meridian/internal/web"
@@ -157,9 +158,10 @@ func linesPage(r *console.Request, o Outage) error {
 	for _, state := range []string{impact.Down, impact.Back, impact.Unseen, impact.Stopped, impact.Affected} {
 		filter.Options = append(filter.Options, web.Option{Value: state, Label: lineTag(r, state).Text})
 	}
-	return console.List[impact.OutageLine]{Title: head.Title, Header: web.Header(head), Personal: true,
+	ids := func(x impact.OutageLine) []string { return []string{x.Customer, x.Account, x.Subscription} }
+	return idfile.WithIDs(ids, console.List[impact.OutageLine]{Title: head.Title, Header: web.Header(head), Personal: true,
 		Path: web.Path(apiPath, o.ID, "lines"), Filters: []web.Field{filter}, Columns: lineColumns(r, o),
-		Empty: web.T(r, "No line matches. Check the NAS, the prefix and the tag.")}.Serve(r)
+		Empty: web.T(r, "No line matches. Check the NAS, the prefix and the tag.")}).Serve(r)
 }
 
 func measureButton(r *console.Request) error {

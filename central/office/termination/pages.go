@@ -7,6 +7,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/customers/idfile"
 	"meridian/internal/web"
 )
 
@@ -27,7 +28,8 @@ func listPage(r *console.Request) error {
 	states := db.Column([]string{Ending, Invoicing, Equipment, Refund, Closed}, func(s string) web.Option {
 		return web.Option{Value: s, Label: stateTag(r, s).Text}
 	})
-	return console.List[Listed]{
+	ids := func(x Listed) []string { return []string{x.Customer, x.Account} }
+	return idfile.WithIDs(ids, console.List[Listed]{
 		Title: web.T(r, "Terminations"), Path: route, Personal: true, Empty: web.T(r, "There are no terminations. Start one on the customer's page."),
 		Filters: []web.Field{
 			{Name: "state", Label: web.T(r, "Status"), Options: states},
@@ -40,7 +42,7 @@ func listPage(r *console.Request) error {
 			{Title: web.T(r, "Reason"), Cell: func(t Listed) web.Cell { return web.Text(ReasonLabel(r, t.Reason)) }},
 			{Title: web.T(r, "Status"), Cell: func(t Listed) web.Cell { return stateTag(r, t.State).WithNote(web.T(r, t.Problem)) }},
 		},
-	}.Serve(r)
+	}).Serve(r)
 }
 
 // newPage leads an old address to the flow on the customer's page.

@@ -7,6 +7,7 @@ import (
 	"meridian/central/office/collections"
 	"meridian/central/office/console"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/customers/idfile"
 	"meridian/internal/web"
 )
 
@@ -26,7 +27,8 @@ func debtorsPage(r *console.Request) error {
 	if err != nil {
 		return err
 	}
-	list := console.List[row]{
+	ids := func(x row) []string { return []string{x.Customer, x.Account} }
+	list := idfile.WithIDs(ids, console.List[row]{
 		Title: web.T(r, "Debtors"), Path: "/v1/collections/debtors", Header: top(r), Personal: true, Empty: web.T(r, "Nothing is overdue."),
 		Filters: []web.Field{
 			class, {Name: "stage", Label: web.T(r, "Stage"), Options: actionOptions(r, web.T(r, "All"))},
@@ -42,7 +44,7 @@ func debtorsPage(r *console.Request) error {
 			{Title: web.T(r, "Stage"), Cell: func(d row) web.Cell { return stageCell(r, d.Stage) }},
 			{Title: web.T(r, "Next step"), Cell: func(d row) web.Cell { return outlook(r, &d) }},
 		},
-	}
+	})
 	if !active {
 		list.Above = web.Notice(web.Warn, "", web.T(r, "No policy is on, so debtors are neither reminded nor restricted."),
 			web.Action{Label: web.T(r, "Policies"), Href: policiesPath})

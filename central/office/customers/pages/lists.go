@@ -9,6 +9,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
+	"meridian/central/office/internal/customers/idfile"
 	"meridian/central/office/internal/ownfields"
 	"meridian/internal/feed"
 	"meridian/internal/web"
@@ -65,11 +66,12 @@ func accountsPage(r *console.Request) error {
 			Cell: func(a row) web.Cell { return web.MoneyCell(r, a.Available, a.Currency) }},
 		{Title: web.T(r, "Created"), Sort: "created", Cell: func(a row) web.Cell { return dayCell(r, a.CreatedAt) }},
 	}...)
-	return serveSelectable(r, func(a *row) (string, string) { return a.ID, a.Number }, console.List[row]{
+	ids := func(x row) []string { return []string{x.Customer, x.ID} }
+	return serveSelectable(r, func(a *row) (string, string) { return a.ID, a.Number }, idfile.WithIDs(ids, console.List[row]{
 		Title: web.T(r, "Accounts"), Path: "/v1/accounts", Filters: ofCustomer(filters...), Columns: columns,
 		ExportColumns: withCurrency(r, columns, func(a *row) string { return a.Currency }),
 		Empty:         web.T(r, "There are no accounts yet. Each new customer gets one."),
-	})
+	}))
 }
 
 func subscriptionsPage(r *console.Request) error {
@@ -94,6 +96,7 @@ func subscriptionsPage(r *console.Request) error {
 	if err := withOwnFields(r, &list, ownfields.Service, ofService); err != nil {
 		return err
 	}
+	list = idfile.WithIDs(func(s row) []string { return []string{s.Customer, s.Account, s.ID} }, list)
 	return serveSelectable(r, func(s *row) (string, string) { return s.ID, s.Login }, list)
 }
 
@@ -130,11 +133,12 @@ func paymentsPage(r *console.Request) error {
 			{Title: web.T(r, "Amount"), Sort: "amount", Numeric: true, Cell: func(p row) web.Cell { return web.MoneyCell(r, p.Amount, p.Currency) }},
 			{Title: web.T(r, "Reversed"), Numeric: true, Cell: func(p row) web.Cell { return web.MoneyCell(r, p.Reversed, p.Currency) }},
 		})
-	return serve(r, console.List[row]{
+	ids := func(x row) []string { return []string{x.Customer, x.Account} }
+	return serve(r, idfile.WithIDs(ids, console.List[row]{
 		Title: web.T(r, "Payments"), Path: "/v1/payments", Filters: ofCustomer(filters...), Columns: columns,
 		ExportColumns: withCurrency(r, columns, func(p *row) string { return p.Currency }),
 		Empty:         web.T(r, "There are no payments yet. Open a customer to take one."),
-	})
+	}))
 }
 
 func ordersPage(r *console.Request) error {
@@ -168,7 +172,8 @@ func ordersPage(r *console.Request) error {
 			{Title: web.T(r, "Amount"), Numeric: true, Hide: !r.Can(access.MoneyRead),
 				Cell: func(o row) web.Cell { return web.MoneyCell(r, o.Amount, o.Currency) }},
 		})
-	return serve(r, console.List[row]{
+	ids := func(x row) []string { return []string{x.Customer, x.Account, x.Subscription} }
+	return serve(r, idfile.WithIDs(ids, console.List[row]{
 		Title: web.T(r, "Service changes"), Path: "/v1/orders", Columns: columns,
 		ExportColumns: withCurrency(r, columns, func(o *row) string { return o.Currency }),
 		Filters: ofCustomer(choices.region(), web.Field{Name: "action", Label: web.T(r, "Service change"), Options: actions},
@@ -176,5 +181,5 @@ func ordersPage(r *console.Request) error {
 			web.Field{Name: "no_scheduled", Type: "hidden"},
 			dateField(web.T(r, "From date"), "from"), dateField(web.T(r, "Until date"), "to")),
 		Empty: web.T(r, "There are no service changes yet. Plan changes, barring and terminations appear here."),
-	})
+	}))
 }

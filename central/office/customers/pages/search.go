@@ -18,6 +18,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
+	"meridian/central/office/internal/customers/idfile"
 	"meridian/central/office/internal/ownfields"
 	"meridian/internal/feed"
 	"meridian/internal/web"
@@ -169,6 +170,7 @@ func listCustomers(r *console.Request, others []web.Cell) error {
 	if err := withOwnFields(r, &list, ownfields.Customer, values); err != nil {
 		return err
 	}
+	list = idfile.WithIDs(func(c customers.Summary) []string { return []string{c.ID} }, list)
 	return serveSelectable(r, func(c *customers.Summary) (string, string) { return c.ID, c.Name }, list)
 }
 

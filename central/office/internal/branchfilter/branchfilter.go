@@ -11,7 +11,8 @@ import (
 // Field is hidden if the user sees no branch. A link can still set it.
 func Field(r *console.Request, label string) web.Field {
 	var known api.List[struct{ ID, Name string }]
-	if !r.Can(access.CustomersRead) || r.Get("/v1/branch-names", &known) != nil || len(known.Items) == 0 {
+	allowed := r.Can(access.CustomersRead) || r.Can(access.CampaignsSend)
+	if !allowed || r.Get("/v1/branch-names", &known) != nil || len(known.Items) == 0 {
 		return web.Field{Name: "branch", Type: "hidden"}
 	}
 	field := web.Field{Name: "branch", Label: label}

@@ -91,6 +91,17 @@ func (a *Action) missing(user access.Principal) access.Permission {
 // PerService reports whether each row is a service.
 func (a *Action) PerService() bool { return a.unit == corerows.BySubscription }
 
+// IDs returns the ids of a row, from its customer down to what the action changes.
+func (a *Action) IDs(r MassRow) []string {
+	switch a.unit {
+	case corerows.ByCustomer:
+		return []string{r.Customer}
+	case corerows.ByAccount:
+		return []string{r.Customer, r.Account}
+	}
+	return []string{r.Customer, r.Account, r.Subscription}
+}
+
 // Requires reports whether a field of MassTerms must be given.
 func (a *Action) Requires(field string) bool {
 	return slices.Contains(strings.Fields(a.required), field)

@@ -16,6 +16,7 @@ import (
 	"meridian/central/internal/corerows"
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/customers/idfile"
 	"meridian/central/store"
 )
 
@@ -68,24 +69,21 @@ func (w *worker) nextKeys(ctx context.Context, after string) (keys []key, next s
 
 // holdings is what some keys name, with all that those customers have.
 type holdings struct {
-	owners   map[[2]string]corerows.Owner // by kind and key
+	owners   idfile.Matches
 	accounts map[string][]customers.Account
 	services map[string][]customers.Subscription
 }
 
 func readHoldings(ctx context.Context, tx store.Tx, keys []key) (holdings, error) {
-	h := holdings{map[[2]string]corerows.Owner{}, map[string][]customers.Account{}, map[string][]customers.Subscription{}}
-	byKind, people := map[string][]string{}, map[string]bool{}
-	for _, k := range keys {
-		byKind[k.Kind] = append(byKind[k.Kind], k.Value)
+	owners, err := idfile.Find(ctx, tx, db.Column(keys, key.lookup))
+	if err != nil {
+		return holdings{}, err
 	}
-	for kind, values := range byKind {
-		found, err := corerows.Owners(ctx, tx, kind, values)
-		if err != nil {
-			return h, err
-		}
+	h := holdings{owners, map[string][]customers.Account{}, map[string][]customers.Subscription{}}
+	people := map[string]bool{}
+	for _, found := range owners {
 		for _, o := range found {
-			h.owners[[2]string{kind, o.Key}], people[o.Customer] = o, true
+			people[o.Customer] = true
 		}
 	}
 	ids := slices.Sorted(maps.Keys(people))
@@ -165,10 +163,10 @@ func (w *worker) narrow(ctx context.Context, customer string, rows []row) ([]row
 
 // rowsOf returns at least one row for a key, so that nothing is left out in silence.
 func (w *worker) rowsOf(ctx context.Context, h holdings, k key) (rows []row, err error) {
-	o, found := h.owners[[2]string{k.Kind, k.Value}]
-	if !found || !h.visible(w.user, o) {
+	o, reason := h.owners.One(k.lookup())
+	if reason != "" {
 		unit := fmt.Sprintf("line %07d", k.Line)
-		return []row{{Unit: unit, Line: k.Line, State: Skipped, Note: "it was not found in your regions"}}, nil
+		return []row{{Unit: unit, Line: k.Line, State: Skipped, Note: reason}}, nil
 	}
 	rows = w.units(h, o)
 	several := len(h.accounts[o.Customer]) > 1 || len(h.services[o.Customer]) > 1
@@ -196,6 +194,10 @@ func (w *worker) expand(ctx context.Context, keys []key) (all []row, _ error) {
 	if err != nil {
 		return nil, err
 	}
+	// A key stays ambiguous if the user sees only one of its owners, because the file may mean the other.
+	maps.DeleteFunc(h.owners, func(_ idfile.Key, found []corerows.Owner) bool {
+		return !slices.ContainsFunc(found, func(o corerows.Owner) bool { return h.visible(w.user, o) })
+	})
 	for _, k := range keys {
 		rows, err := w.rowsOf(ctx, h, k)
 		if err != nil {

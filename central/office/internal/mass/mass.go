@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/customers/idfile"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/jobs"
 	"meridian/central/office/notify"
@@ -66,6 +67,8 @@ type MassChange struct {
 	Number int64     `json:"number"`
 	State  string    `enum:"previewing,ready,running,paused,done,cancelling,cancelled,failed" json:"state"`
 	Terms  MassTerms `json:"terms"`
+
+	FromFile *idfile.Summary `doc:"How the file of the selection was read." json:"from_file,omitempty"`
 
 	Customers int64     `doc:"Those with a row that the preview did not skip." json:"customers"`
 	Regions   []string  `doc:"The regions of a user with a region limit." json:"regions,omitempty"`

@@ -10,6 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/internal/corerows"
+	"meridian/central/office/internal/customers/idfile"
 	"meridian/central/office/internal/readtx"
 	"meridian/central/office/internal/settings"
 	"meridian/central/office/internal/tz"
@@ -42,7 +43,7 @@ func (s *service) routes() {
 		return op
 	}
 	create := write("", "preview-mass-change", "Select customers and preview a mass change")
-	create.MaxBody, create.Unpacks = 12<<20, true
+	create.MaxBody, create.Unpacks = idfile.MaxBody, true
 	start := write("/{id}/start", "start-mass-change", "Start a mass change as it was previewed")
 	start.MayWait = true
 	api.Post(s.API, create, s.create)

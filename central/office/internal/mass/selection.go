@@ -10,6 +10,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/customers/idfile"
 	"meridian/central/store"
 )
 
@@ -19,16 +20,18 @@ type MassSelection struct {
 	IDs    []string `doc:"Of that list." json:"ids,omitempty" maxItems:"10000"`
 	All    bool     `doc:"In place of ids: everything that the filter matches." json:"all,omitempty"`
 	Filter string   `doc:"The list's query, as region=north&offering=home." json:"filter,omitempty" maxLength:"2000"`
-	File   string   `doc:"CSV or XLSX in base64, with a column login or account." form:"-" json:"file,omitempty"`
+	File   string   `doc:"CSV or XLSX in base64, with a column subscription, login, account, contract_number or customer." form:"-" json:"file,omitempty"`
 	RowsOf string   `doc:"An earlier mass change. Its rows that took effect are selected." json:"rows_of,omitempty"`
 }
 
 // key is one line of a file, or one id.
 type key struct {
 	Line        int64
-	Kind, Value string // see corerows.Owners
+	Kind, Value string // of an idfile.Key
 	Target      string // the row's own new plan
 }
+
+func (k key) lookup() idfile.Key { return idfile.Key{Kind: k.Kind, Value: k.Value} }
 
 const allLines = 1 << 62
 
@@ -81,10 +84,12 @@ func (s *service) storeSelection(ctx context.Context, tx store.Tx, user access.P
 		return errNoPlan()
 	}
 	if in.File != "" {
-		keys, err := readFile(ctx, in.File, user.Can(access.PersonalRead))
+		file, err := idfile.Read(ctx, in.File, user.Can(access.PersonalRead))
 		if err != nil {
 			return err
 		}
+		c.FromFile = &file.Summary
+		keys := db.Column(file.Rows, func(r idfile.Row) key { return key{Line: r.Line, Kind: r.Kind, Value: r.Value} })
 		return insertKeys(ctx, tx, c.ID, keys)
 	}
 	if err := s.checkFilter(in.List, in.Filter); err != nil {

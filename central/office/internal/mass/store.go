@@ -23,7 +23,7 @@ type change struct {
 }
 
 const selectChanges = `SELECT id, number, terms::JSONB AS terms, list, filter, regions, actor, job, problem, customers,
-	created_by, created_at, `
+	created_by, created_at, from_file::JSONB AS from_file, `
 
 // shownState finds the state Done. Jobs read the stored state, so that they do not conflict over each other's rows.
 const shownState = `CASE WHEN state = 'running' AND NOT EXISTS (SELECT 1 FROM mass_rows AS r
@@ -54,12 +54,16 @@ func saveChange(ctx context.Context, tx store.Tx, c *change) error {
 	if err != nil {
 		return fmt.Errorf("encode mass change %s: %w", c.ID, err)
 	}
+	file, err := json.Marshal(c.FromFile)
+	if err != nil {
+		return fmt.Errorf("encode the file of mass change %s: %w", c.ID, err)
+	}
 	_, err = db.Exec(ctx, tx, "save a mass change", `INSERT INTO mass_changes
-		(id, state, list, filter, actor, job, problem, customers, number, terms, regions, created_by, created_at)
-		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11::TEXT[], $12, $13) ON CONFLICT (id)
+		(id, state, list, filter, actor, job, problem, customers, number, terms, regions, created_by, created_at, from_file)
+		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11::TEXT[], $12, $13, $14) ON CONFLICT (id)
 		DO UPDATE SET state = $2, list = $3, filter = $4, actor = $5, job = $6, problem = $7, customers = $8`,
 		c.ID, c.State, c.List, c.Filter, c.Actor, c.Job, c.Problem, c.Customers,
-		c.Number, string(terms), append([]string{}, c.Regions...), c.CreatedBy, c.CreatedAt)
+		c.Number, string(terms), append([]string{}, c.Regions...), c.CreatedBy, c.CreatedAt, string(file))
 	return err
 }
 

@@ -96,7 +96,7 @@ func (s *service) explainWait(ctx context.Context, tx store.Tx, c *MassChange) e
 type MassRow struct {
 	State string `enum:"previewing,ready,skipped,held,sent,scheduled,done,failed,cancelled" json:"state"`
 	Note  string `doc:"Why it was skipped or has failed, or a warning." json:"note,omitempty"`
-	Line  int64  `doc:"The line of the file, or the position among ids, that named nothing." json:"line,omitempty"`
+	Line  int64  `doc:"The line of the file, or the position among ids, that named nothing or was ambiguous." json:"line,omitempty"`
 
 	Customer      string `json:"customer,omitempty"`
 	Name          string `json:"name,omitempty" needs:"personal:read"`

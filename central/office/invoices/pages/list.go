@@ -6,6 +6,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
+	"meridian/central/office/internal/customers/idfile"
 	"meridian/central/office/invoices"
 	"meridian/internal/web"
 )
@@ -21,7 +22,8 @@ func listPage(r *console.Request) error {
 		}
 	}
 	filters := append([]web.Field{{Name: "number", Label: web.T(r, "Number"), Code: true}}, commonFilters(r)...)
-	return console.List[summary]{
+	ids := func(x summary) []string { return []string{x.Customer, x.Account} }
+	return idfile.WithIDs(ids, console.List[summary]{
 		Title: web.T(r, "Invoices"), Path: apiPath, Columns: columns(r, true), ExportColumns: exportColumns(r, r.Can(access.CustomersExport)),
 		Personal: r.Can(access.CustomersExport),
 		Filters:  append(filters, entity, web.Field{Name: "run", Type: "hidden"}, web.Field{Name: "account", Type: "hidden"}),
@@ -30,7 +32,7 @@ func listPage(r *console.Request) error {
 			{Label: web.T(r, "Print batch"), Href: web.URL(listPath+"/print", "run", r.Query("run")),
 				Hide: !r.CanOpen(listPath+"/print") || !r.Can(access.CustomersExport)},
 		},
-	}.Serve(r)
+	}).Serve(r)
 }
 
 func customerTab(r *console.Request) error {

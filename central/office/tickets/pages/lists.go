@@ -14,6 +14,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
+	"meridian/central/office/internal/customers/idfile"
 	"meridian/central/office/tickets"
 	"meridian/central/office/tickets/sla"
 	"meridian/internal/web"
@@ -122,7 +123,8 @@ func listPage(r *console.Request) error {
 		{Value: tickets.Waiting, Label: tickets.StateTag(r, tickets.Waiting).Text},
 		{Value: tickets.Closed, Label: web.T(r, "Closed tickets")}, {Value: "all", Label: web.T(r, "All tickets")},
 	}}
-	return console.List[ticket]{
+	ids := func(x ticket) []string { return []string{x.Customer} }
+	return idfile.WithIDs(ids, console.List[ticket]{
 		Title: web.T(r, "Tickets"), Personal: true, Live: refresh, Columns: columns(r, list, false), Above: home(r),
 		Empty:   web.T(r, "No ticket needs an answer. Use New ticket to record a call."),
 		Filters: []web.Field{show, list.field(r, tickets.Queue, ""), priorityField(r), {Name: "number", Label: web.T(r, "Number"), Type: "numeric"}},
@@ -135,7 +137,7 @@ func listPage(r *console.Request) error {
 			err = r.Get("/v1/tickets?"+query.Encode(), &page)
 			return page, err
 		},
-	}.Serve(r)
+	}).Serve(r)
 }
 
 func customerPage(r *console.Request) error {

@@ -12,6 +12,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
+	"meridian/central/office/internal/customers/idfile"
 	"meridian/central/office/internal/mass"
 	"meridian/central/office/internal/outages/impact"
 	"meridian/internal/web"
@@ -44,7 +45,7 @@ func changePage(r *console.Request) (err error) {
 	if v.is(mass.Previewing, mass.Running, mass.Cancelling) || v.Proposal != "" {
 		list.Live = 2 * time.Second
 	}
-	return list.Serve(r)
+	return idfile.WithIDs(mass.ActionNamed(v.Terms.Action).IDs, list).Serve(r)
 }
 
 func (v *view) is(states ...string) bool { return slices.Contains(states, v.State) }

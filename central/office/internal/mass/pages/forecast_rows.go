@@ -10,6 +10,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/customers/idfile"
 	"meridian/central/office/internal/mass"
 	"meridian/central/office/internal/mass/retire"
 	"meridian/internal/web"
@@ -35,7 +36,8 @@ func servicesPage(r *console.Request) error {
 		return web.Option{Value: state, Label: serviceTag(r, state).Text}
 	})
 	title := web.T(r, "Services")
-	return console.List[retire.ForecastRow]{
+	ids := func(x retire.ForecastRow) []string { return []string{x.Customer, x.Account, x.Subscription} }
+	return idfile.WithIDs(ids, console.List[retire.ForecastRow]{
 		Title: title, Path: web.Path(retire.Route, v.ID, "rows"), Personal: true,
 		Header: web.Header(web.Head{Title: title, Back: v.back(),
 			Details: []string{web.T(r, "Bills of an average month, with tax")}}),
@@ -51,7 +53,7 @@ func servicesPage(r *console.Request) error {
 			{Name: "target", Type: "hidden"}, {Name: "reason", Type: "hidden"}, {Name: "wave", Type: "hidden"},
 			{Name: "note", Type: "hidden"},
 		},
-	}.Serve(r)
+	}).Serve(r)
 }
 
 func (v *forecastView) rowColumns(file bool) []web.Column[retire.ForecastRow] {

@@ -3,13 +3,12 @@ package pages
 import (
 	"cmp"
 	"context"
-	"encoding/base64"
-	"io"
 	"slices"
 
 	"github.com/a-h/templ"
 
 	"meridian/central/office/console"
+	"meridian/central/office/internal/customers/idfile"
 	"meridian/central/office/internal/mass"
 	"meridian/central/office/internal/taxcodes"
 	"meridian/central/office/termination"
@@ -44,7 +43,7 @@ func newPage(r *console.Request) error {
 	fromFile := in.List == "" && in.RowsOf == "" && !ofBranch
 	if r.Submitted() {
 		if in.MassTerms = readTerms(r, action.Name); fromFile {
-			in.File = readFile(r)
+			in.File = idfile.Uploaded(r)
 		}
 		var made mass.MassChange
 		if r.Submit(mass.Route, in, &made) {
@@ -73,18 +72,6 @@ func readTerms(r *console.Request, action string) mass.MassTerms {
 		r.Form.Fail("day", web.T(r, "Choose “On a day” above, or clear this field."))
 	}
 	return t
-}
-
-func readFile(r *console.Request) string {
-	file, _, err := r.HTTP.FormFile("file")
-	if err != nil {
-		r.Form.Fail("file", web.T(r, "Choose a file."))
-		return ""
-	}
-	defer func() { _ = file.Close() }()
-	data, err := io.ReadAll(file)
-	r.Check(err)
-	return base64.StdEncoding.EncodeToString(data)
 }
 
 // termInputs returns the inputs of an action's own fields. The form opens with the values of an earlier change, if any.

@@ -30,6 +30,7 @@ type ForecastRow struct {
 	Login         string `json:"login,omitempty" needs:"personal:read"`
 	Customer      string `json:"customer"`
 	Name          string `json:"name,omitempty" needs:"personal:read"`
+	Account       string `json:"account"`
 	AccountNumber string `json:"account_number,omitempty"`
 	Offering      string `json:"offering"`
 	Target        string `json:"target,omitempty"`
@@ -99,7 +100,8 @@ func (s *service) listRows(
 
 func (r *row) view(names mass.Names) ForecastRow {
 	out := ForecastRow{Subscription: r.Subscription, Login: names.Logins[r.Subscription], Customer: r.Customer,
-		Name: names.People[r.Customer], AccountNumber: names.Numbers[r.Account], Offering: r.Offering, Target: r.Target,
+		Name: names.People[r.Customer], Account: r.Account, AccountNumber: names.Numbers[r.Account],
+		Offering: r.Offering, Target: r.Target,
 		State: r.State, Reason: r.Reason, Note: r.Note, Overruled: r.Chosen != "", AtRisk: r.Risky && r.Band > 0,
 		OldBill: r.OldBill.String(), NewBill: r.NewBill.String()}
 	if r.Target == "" {
