@@ -178,6 +178,12 @@ func (l *loader) write(ctx context.Context, tx store.Tx, units []unit, records *
 		db.Column(units, func(u unit) int64 { return int64(u.Balance) })); err != nil {
 		return err
 	}
+	if err := l.storeDates(ctx, tx, units); err != nil {
+		return err
+	}
+	if err := l.storeServices(ctx, tx, units); err != nil {
+		return err
+	}
 	return l.insertHistory(ctx, tx, units, 0)
 }
 

@@ -199,5 +199,8 @@ func (l *loader) catchUp(ctx context.Context, tx store.Tx, r *Run, m mode, units
 		db.Column(changed, func(u unit) int64 { return int64(effect(u.entries...)) })); err != nil {
 		return nil, err
 	}
+	if err := l.assignLateCharges(ctx, tx, changed, behind); err != nil {
+		return nil, err
+	}
 	return lines, l.insertHistory(ctx, tx, changed, r.Number)
 }

@@ -37,6 +37,7 @@ type unit struct {
 	people        []pack.Customer
 	subscriptions []oldSubscription
 	extracted     []oldSubscription // before convert has changed them
+	closed        []oldSubscription // they are only history
 	entries       []oldEntry
 	sessions      []pack.Session
 	answers       []parity.Old
@@ -47,6 +48,7 @@ type unit struct {
 	profile  billing.KeptProfile
 	personal customers.Personal
 	fields   []imports.FieldValues
+	services []*pastService
 }
 
 func (u *unit) note(severity string, o pack.Origin, message, remedy string) {
@@ -112,6 +114,7 @@ func (l *loader) convert(u *unit) {
 	}
 	u.target.Credit = l.credit(u)
 	u.limitOpenInvoices()
+	l.convertHistory(u)
 	u.profile = l.keepProfile(u)
 	u.target.Due = dueDates(-u.Balance, u.entries, u.termDays(), u.DueDate, l.Now(), l.pack.Location())
 }
@@ -195,7 +198,7 @@ func (l *loader) convertSubscription(u *unit, i int) (out imports.MigratedSubscr
 func (l *loader) paidUntil(u *unit, sub *oldSubscription) int64 {
 	until := sub.PaidUntil
 	for i := 0; sub.PaidUntil.IsZero() && i < len(u.entries); i++ {
-		if e := &u.entries[i]; e.Side == charge && e.Kind == "fee" && e.Amount > 0 && cmp.Or(e.Subscription, sub.ID) == sub.ID {
+		if e := &u.entries[i]; e.isFee() && e.Amount > 0 && cmp.Or(e.Subscription, sub.ID) == sub.ID {
 			end := e.At
 			if !sub.Terms.Arrears {
 				end = periodEnd(e.At.In(l.pack.Location()), sub.Period)

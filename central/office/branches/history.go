@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"meridian/central/api"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/branches/internal/changes"
 	"meridian/central/office/db"
 	"meridian/central/store"
@@ -15,20 +16,20 @@ import (
 )
 
 // insertHistory stores the accounts' entries and sessions. bookedWave is the wave that has booked the entries one by
-// one, or 0 if they are part of the opening balance.
+// one, or 0 if they are part of the opening balance. It notes the accounts as changed for the reports.
 func (l *loader) insertHistory(ctx context.Context, tx store.Tx, units []unit, bookedWave int64) error {
 	type row struct {
 		*oldEntry
-		account, offering string
+		account string
 	}
 	var history, records []row
 	for i := range units {
 		u := &units[i]
 		for k := range u.entries {
 			if e := &u.entries[k]; e.Side == payment || e.Side == charge {
-				history = append(history, row{e, u.target.ID, l.chargedFor(u, e)})
+				history = append(history, row{e, u.target.ID})
 			} else {
-				records = append(records, row{e, u.target.ID, ""})
+				records = append(records, row{e, u.target.ID})
 			}
 		}
 	}
@@ -39,12 +40,16 @@ func (l *loader) insertHistory(ctx context.Context, tx store.Tx, units []unit, b
 			db.Column(rows, func(r row) string { return r.Reference })}, more...)
 	}
 	for rows := range slices.Chunk(history, batchRows) {
-		const columns = `account, side, source_id, source, at, amount, reference, kind, offering, employee, note`
+		const columns = `account, side, source_id, source, at, amount, reference, kind, offering, employee, note,
+			subscription, covers_until`
 		if _, err := db.Exec(ctx, tx, "store imported history", `INSERT INTO branch_history (`+columns+`, branch, currency, booked_wave)
-			SELECT `+columns+`, $12::TEXT, $13::TEXT, $14::INT8 FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::TEXT[], $5::TIMESTAMPTZ[], $6::INT8[],
-				$7::TEXT[], $8::TEXT[], $9::TEXT[], $10::TEXT[], $11::TEXT[]) AS t (`+columns+`)`, args(rows,
+			SELECT `+columns+`, $14::TEXT, $15::TEXT, $16::INT8 FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::TEXT[], $5::TIMESTAMPTZ[], $6::INT8[],
+				$7::TEXT[], $8::TEXT[], $9::TEXT[], $10::TEXT[], $11::TEXT[], $12::TEXT[], $13::TIMESTAMPTZ[])
+			AS t (`+columns+`)`, args(rows,
 			db.Column(rows, func(r row) string { return r.Kind }), db.Column(rows, func(r row) string { return r.offering }),
 			db.Column(rows, func(r row) string { return r.Employee }), db.Column(rows, func(r row) string { return r.Note }),
+			db.Column(rows, func(r row) string { return r.service }),
+			db.Column(rows, func(r row) *time.Time { return optional(r.coversUntil) }),
 			l.branch.ID, l.pack.Branch.Currency, bookedWave)...); err != nil {
 			return err
 		}
@@ -59,20 +64,10 @@ func (l *loader) insertHistory(ctx context.Context, tx store.Tx, units []unit, b
 			return err
 		}
 	}
-	if err := l.storeDates(ctx, tx, units); err != nil {
+	if err := corerows.NoteChanges(ctx, tx, targets(units), corerows.ServicesChanged); err != nil {
 		return err
 	}
 	return l.insertSessions(ctx, tx, units)
-}
-
-// chargedFor returns the offering of a charge's subscription, if that is known.
-func (l *loader) chargedFor(u *unit, e *oldEntry) string {
-	for i := 0; e.Side == charge && i < len(u.subscriptions); i++ {
-		if sub := &u.subscriptions[i]; (sub.ID == e.Subscription || e.Subscription == "" && len(u.subscriptions) == 1) && l.offeringOf[sub.Key] != nil {
-			return l.offeringOf[sub.Key].ID
-		}
-	}
-	return ""
 }
 
 func (l *loader) insertSessions(ctx context.Context, tx store.Tx, units []unit) error {

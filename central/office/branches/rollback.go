@@ -200,6 +200,7 @@ func (w *worker) reverse(ctx context.Context, tx store.Tx, r *Run, b *waveBatch)
 	}
 	if err := execAll(ctx, tx, b.ids, `DELETE FROM branch_history WHERE account = ANY($1::TEXT[])`,
 		`DELETE FROM branch_records WHERE account = ANY($1::TEXT[])`,
+		`DELETE FROM branch_services WHERE account = ANY($1::TEXT[])`,
 		`DELETE FROM branch_sessions WHERE account = ANY($1::TEXT[])`); err != nil {
 		return err
 	}

@@ -31,6 +31,10 @@ type oldEntry struct {
 	Side, ID, Subscription, Kind, Reference, Employee, Note string
 	At, Due                                                 time.Time
 	Amount, Open                                            money.Amount
+
+	// What a charge was for, in Meridian's ids.
+	service, offering string
+	coversUntil       time.Time
 }
 
 // oldSubscription is a subscription with the key of its terms, which is empty if its plan is unknown.
@@ -43,6 +47,10 @@ type oldSubscription struct {
 	HadAddress         bool         // even if it loses it
 	Steps              steps
 	Attributes         []string // of its own, in Meridian
+
+	// A closed subscription's plan, without its own price and speed.
+	ListKey   string
+	ListPrice money.Amount
 }
 
 // source is a package, joined by account. Accounts are known by their position in it.
@@ -51,8 +59,7 @@ type source struct {
 	file    *spoolFile
 	past    *past
 	network *network
-	numbers map[string]int    // accounts by contract number
-	ended   map[int]time.Time // when the last closed service of an account ended
+	numbers map[string]int // accounts by contract number
 
 	positions map[string]int32   // by account id
 	owned     map[string][]int32 // by customer id
@@ -63,6 +70,7 @@ type source struct {
 	accounts      spool[pack.Account]
 	people        spool[pack.Customer]
 	subscriptions spool[oldSubscription]
+	closed        spool[oldSubscription]
 	entries       spool[oldEntry]
 	sessions      spool[pack.Session]
 	problems      spool[Problem]
@@ -135,7 +143,7 @@ func (s *source) join(ctx context.Context, filter *WaveRequest) error {
 	}
 	for _, read := range []func(context.Context) error{s.readCustomers, s.readEntries, s.readSessions, s.readAnswers, s.readProblems} {
 		if err := errors.Join(s.accounts.flush(s.file), s.subscriptions.flush(s.file), s.people.flush(s.file),
-			s.entries.flush(s.file), s.sessions.flush(s.file)); err != nil {
+			s.closed.flush(s.file), s.entries.flush(s.file), s.sessions.flush(s.file)); err != nil {
 			return err
 		}
 		if err := read(ctx); err != nil {
@@ -205,7 +213,6 @@ func (s *source) readSubscriptions(ctx context.Context, closed []bool, wanted ma
 	onPlan = make([]bool, len(closed))
 	addresses, former := map[string]bool{}, map[string]bool{} // former: logins that only closed subscriptions have
 	firstMAC := map[string]string{}
-	s.ended = map[int]time.Time{}
 	return onPlan, each(ctx, s.pack, func(sub pack.Subscription, bad *pack.RowError) (err error) {
 		i, known := s.positions[sub.Account]
 		mac := loginrule.ParseMAC(strings.TrimSpace(sub.MAC))
@@ -218,8 +225,10 @@ func (s *source) readSubscriptions(ctx context.Context, closed []bool, wanted ma
 		case bad != nil:
 			return s.report(ctx, sub.Account, badRow(Error, sub.Origin, bad))
 		case statusOf(&sub) == statusClosed || known && closed[i]:
-			if known && sub.EndsAt.After(s.ended[int(i)]) {
-				s.ended[int(i)] = sub.EndsAt
+			if known {
+				if err := s.closed.add(s.file, i, s.closedSubscription(&sub, plans)); err != nil {
+					return err
+				}
 			}
 			if known && !taken {
 				s.logins[login], former[login] = i, true
@@ -259,6 +268,18 @@ func (s *source) readSubscriptions(ctx context.Context, closed []bool, wanted ma
 		onPlan[i] = onPlan[i] || wanted[sub.Plan] || wanted[row.Key]
 		return errors.Join(err, s.subscriptions.add(s.file, i, row))
 	})
+}
+
+// closedSubscription adds the terms that the history needs. Its plan may be unknown, and need not be mapped.
+func (s *source) closedSubscription(sub *pack.Subscription, plans *oldPlans) oldSubscription {
+	row := oldSubscription{Subscription: *sub}
+	if p := plans.of(sub); p != nil {
+		listed := plans.of(&pack.Subscription{Plan: sub.Plan})
+		row.Key, row.Period, row.Terms = p.Key, p.Period, p.terms
+		row.ListKey, row.ListPrice = listed.Key, listed.terms.Price
+		row.Pays = sub.OldFee(p.terms, time.Time{}, s.pack.Branch.Currency)
+	}
+	return row
 }
 
 func (s *source) readCustomers(ctx context.Context) error {
@@ -349,6 +370,7 @@ func (s *source) units(n int) ([]unit, error) {
 		s.accounts.read(s.file, n, units, func(u *unit, a pack.Account) { u.Account = a }),
 		s.people.read(s.file, n, units, func(u *unit, c pack.Customer) { u.people = append(u.people, c) }),
 		s.subscriptions.read(s.file, n, units, func(u *unit, sub oldSubscription) { u.subscriptions = append(u.subscriptions, sub) }),
+		s.closed.read(s.file, n, units, func(u *unit, sub oldSubscription) { u.closed = append(u.closed, sub) }),
 		s.entries.read(s.file, n, units, func(u *unit, e oldEntry) { u.entries = append(u.entries, e) }),
 		s.sessions.read(s.file, n, units, func(u *unit, row pack.Session) { u.sessions = append(u.sessions, row) }),
 		s.access.answers.read(s.file, n, units, func(u *unit, a parity.Old) { u.answers = append(u.answers, a) }),

@@ -93,7 +93,37 @@ func (r *liveReader) read(ctx context.Context, tx store.Tx, wave *Run, after str
 			FROM analytics.payments WHERE account = ANY($1::TEXT[]) AND source = 'meridian'`, b.ids); err != nil {
 		return nil, err
 	}
-	return b, r.readServices(ctx, tx, b)
+	if err := r.readServices(ctx, tx, b); err != nil {
+		return nil, err
+	}
+	return b, r.readFormerServices(ctx, tx, b)
+}
+
+func (r *liveReader) readFormerServices(ctx context.Context, tx store.Tx, b *liveBatch) error {
+	type row struct {
+		Account, Offering string
+		Monthly           money.Amount
+		Began, Ended      int64
+		AddOn             bool
+	}
+	rows, err := db.Rows[row](ctx, tx, "read the former services of moved accounts", `
+		SELECT account, offering, monthly, began, ended, add_on FROM published.former_services
+		WHERE account = ANY($1::TEXT[])`, b.ids)
+	if err != nil {
+		return err
+	}
+	for _, row := range rows {
+		terms, err := r.termsOf(ctx, tx, row.Offering)
+		if err != nil {
+			return err
+		}
+		a := b.byID[row.Account]
+		a.Services = append(a.Services, acquisition.Service{
+			Price: row.Monthly, Period: acquisition.Month, TaxPercent: terms.TaxPercent, AddOn: row.AddOn,
+			Since: time.UnixMicro(row.Began).Unix(), Ended: time.UnixMicro(row.Ended).Unix(), Closed: true,
+		})
+	}
+	return nil
 }
 
 func (r *liveReader) readServices(ctx context.Context, tx store.Tx, b *liveBatch) error {
@@ -104,14 +134,14 @@ func (r *liveReader) readServices(ctx context.Context, tx store.Tx, b *liveBatch
 		PaidBefore                                          int64
 	}
 	rows, err := db.Rows[row](ctx, tx, "read the services of moved accounts",
-		`SELECT coalesce(v.subscription, '') AS subscription, v.account, v.state, v.since, v.closed_at, v.paid_until,
-			coalesce(v.offering, '') AS offering, coalesce(s.login, '') AS login, coalesce(s.address, '') AS address,
-			coalesce(s.paid_until, 0) AS paid_before, (SELECT name FROM published.customers WHERE id = v.customer) AS name,
+		`SELECT v.subscription, v.account, v.state, v.since, v.closed_at, v.paid_until,
+			v.offering, s.login, s.address,
+			s.paid_until AS paid_before, (SELECT name FROM published.customers WHERE id = v.customer) AS name,
 			coalesce((SELECT value::JSONB ->> 'mac' FROM region_settings WHERE kind = $2 AND key = s.id AND value <> ''), '') AS mac,
 			(SELECT max(last_seen) FROM session_times WHERE subscription = s.id) AS seen,
 			(SELECT max(coalesce(o.stopped_at, v.created_at)) FROM branch_sessions AS o WHERE o.account = v.account
 				AND strpos(lower(s.login), lower(o.login)) = 1) AS seen_before
-		FROM analytics.subscriptions AS v LEFT JOIN published.subscriptions AS s ON s.id = v.subscription
+		FROM analytics.subscriptions AS v JOIN published.subscriptions AS s ON s.id = v.subscription
 		WHERE v.account = ANY($1::TEXT[])`, b.ids, string(loginrule.KindBinding))
 	if err != nil {
 		return err

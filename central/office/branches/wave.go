@@ -330,7 +330,7 @@ func (l *loader) pass(ctx context.Context, m mode) error {
 				if err := l.compareAccess(u); err != nil {
 					return err
 				}
-				fresh, rows = append(fresh, *u), rows+12+8*len(u.subscriptions)+len(u.entries)+len(u.sessions)
+				fresh, rows = append(fresh, *u), rows+12+8*len(u.subscriptions)+len(u.closed)+len(u.entries)+len(u.sessions)
 			case l.moved[u.position] && m != rehearsal:
 				u.numberEntries()
 				u.target.ID = l.past.moved[u.ID]
