@@ -43,7 +43,8 @@ func (l *loader) insertHistory(ctx context.Context, tx store.Tx, units []unit, b
 		const columns = `account, side, source_id, source, at, amount, reference, kind, offering, employee, note,
 			subscription, covers_until`
 		if _, err := db.Exec(ctx, tx, "store imported history", `INSERT INTO branch_history (`+columns+`, branch, currency, booked_wave)
-			SELECT `+columns+`, $14::TEXT, $15::TEXT, $16::INT8 FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::TEXT[], $5::TIMESTAMPTZ[], $6::INT8[],
+			SELECT `+columns+`, $14::TEXT, $15::TEXT, $16::INT8
+			FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::TEXT[], $5::TIMESTAMPTZ[], $6::INT8[],
 				$7::TEXT[], $8::TEXT[], $9::TEXT[], $10::TEXT[], $11::TEXT[], $12::TEXT[], $13::TIMESTAMPTZ[])
 			AS t (`+columns+`)`, args(rows,
 			db.Column(rows, func(r row) string { return r.Kind }), db.Column(rows, func(r row) string { return r.offering }),

@@ -25,7 +25,11 @@ func TestHistoryForTheReports(t *testing.T) {
 	}{
 		{"leavers", formerServices}, {"fees", coveredDays}, {"released", historyOfAnOldRelease},
 		{"sample", leaversOfTheSample}, {"file", fileImports},
-		{"discounts", importedDiscounts}, // last, because a roll-back would wait for the region that responds here
+		{"discounts", func(f *branch) { // last, because a roll-back would wait for a region that responds
+			w.Settle("north", fixture.Watermark(time.Now().Add(-time.Hour)))
+			f.respondAtLevel(8)
+			importedDiscounts(f)
+		}},
 	} {
 		t.Run(test.id, func(t *testing.T) { test.run(newBranch(t, w.Centre, test.id)) })
 	}
@@ -217,8 +221,6 @@ func fileImports(f *branch) {
 
 func importedDiscounts(f *branch) {
 	type sub = pack.Subscription
-	f.Settle("north", fixture.Watermark(time.Now().Add(-time.Hour)))
-	f.respondAtLevel(8)
 	paid, ended := time.Now().AddDate(0, 0, 10), time.Now().AddDate(0, 0, -45)
 	f.take(time.Now(), []any{pack.Plan{ID: "tv", Price: 5 * eur, AddOn: true}},
 		openAccount("half", sub{ID: "half", Plan: "p", PaidUntil: paid, DiscountPercent: "50"}),
