@@ -35,9 +35,10 @@ func reportFlags(cmd *cobra.Command) func() map[string]string {
 		"from":   "the first `day`, as YYYY-MM-DD", "through": "the last `day`, included (default: the end of the first day's month)",
 		"by": "the `dimensions` to group by, such as region,month", "sort": "the `column` to sort by; a leading - reverses the order",
 		"nonzero": "only the rows where this `measure` is not zero",
+		"fields":  "only these `values` of own fields, such as floor=3&port=7",
 	}
 	for name := range strings.FieldsSeq("region branch offering old-offering service kind channel method nas " +
-		"promotion partner employee queue category priority reason cohort customer currency source") {
+		"promotion partner employee queue category priority reason cohort customer currency source town") {
 		usage[name] = "only this `" + name + "`"
 	}
 	for name, text := range usage {

@@ -48,6 +48,7 @@ func (c *client) reportRows(path string) (rows, totals []reportRow) {
 type reportRow struct {
 	Currency, Offering, Kind                         string
 	Revenue, Charged, Closing, Discounts, Tax, Gross amount
+	Earned, Deferred                                 amount
 }
 
 // compareRevenue checks each plan's fees and refunds at their prices, and each currency's revenue against the documents
@@ -116,21 +117,91 @@ func (c *client) compareRecurringRevenue(accounts []*account, days string) {
 	}
 	for _, a := range accounts {
 		for _, s := range a.services {
-			for _, f := range s.feesOn(a.today) {
-				whole := &charge{plan: s.plan, code: s.plan.code, exact: f.price}
-				if whole.divide(); whole.parts == nil {
-					whole.parts = []*charge{whole}
-				}
-				for _, x := range whole.parts {
-					net := x.exact - a.taxIn(x.exact, a.taxes.on(x.code, a.today))*amount(count(!x.net()))
-					want.add(s.plan.id(), f.perYear()*net/12, a.coin*max(f.perYear()/12, 1))
-					off, slack := s.lastFees[s.plan.id()+f.name].discountOf(f.perYear()*net/12, f.price, a)
-					want.add(s.plan.id()+" discounts", off, slack)
-				}
+			price, off := s.lastBilled().monthly()
+			unpaidDays := (a.today - s.unpaidSince.day()) * day(count(s.unpaidSince != 0))
+			if unpaidDays > leftAfterDays+1 && !s.disturbed {
+				continue
 			}
+			if unpaidDays >= leftAfterDays { // the model knows neither the hour, nor what a pause does to the count
+				price.slack += price.sum
+			}
+			want.add(s.plan.id(), price.sum, price.slack)
+			want.add(s.plan.id()+" discounts", off.sum, off.slack)
 		}
 	}
 	c.compareFigures("recurring revenue", got, want)
+}
+
+// leftAfterDays is how long a prepaid service is unpaid until it counts as left.
+const leftAfterDays = 60
+
+// lastBilled is the service as it was before an operator's move, until the centre has the first fee after that.
+func (s *service) lastBilled() *service {
+	if !s.freeSetUp {
+		return s
+	}
+	for _, f := range s.feesOn(s.owner.today) {
+		for l := s.lastFees[s.plan.id()+f.name]; l != nil && l.on >= s.planSince.day(); l = l.previous {
+			if !slices.Contains(s.owner.written, l.charge) {
+				return s
+			}
+		}
+	}
+	return s.beforeMove
+}
+
+// monthly returns the service's list price and its discount.
+func (s *service) monthly() (price, off estimate) {
+	a, sums := s.owner, figures{}
+	for _, f := range s.feesOn(a.today) {
+		whole := &charge{plan: s.plan, code: s.plan.code, exact: f.price}
+		if whole.divide(); whole.parts == nil {
+			whole.parts = []*charge{whole}
+		}
+		for _, x := range whole.parts {
+			net := x.exact - a.taxIn(x.exact, a.taxes.on(x.code, a.today))*amount(count(!x.net()))
+			sums.add("price", f.perYear()*net/12, a.coin*max(f.perYear()/12, 1))
+			off, slack := s.lastFees[s.plan.id()+f.name].discountOf(f.perYear()*net/12, f.price, a)
+			sums.add("off", off, slack)
+		}
+	}
+	return sums["price"], sums["off"]
+}
+
+// checkMonthlyRows starts the roll-ups, which must change no report. All that is not deferred must have been earned.
+func (w *world) checkMonthlyRows() {
+	c := w.client()
+	months := "?from=" + w.launched.firstOfMonth().String() + "&limit=1000&through=" +
+		(dayOf(w.now).firstOfMonth().plusMonths(1) - 1).String()
+	read := func() (all []object) {
+		for _, name := range []string{"arpu", "customer-base", "recurring-revenue"} {
+			for _, by := range []string{"month,region", "month,customer"} {
+				var report struct{ Items []object }
+				c.get("/v1/reports/"+name+months+"&by="+by, &report)
+				all = append(all, report.Items...)
+			}
+		}
+		return all
+	}
+	source := read()
+	w.run("analytics", "login", "test")
+	rolled := read()
+	c.same("the number of rows from the roll-ups", len(rolled), len(source))
+	for i := range min(len(rolled), len(source)) {
+		c.same("a row from the roll-ups", rolled[i], source[i])
+	}
+	got, want := map[string]amount{}, figures{}
+	_, earnings := c.reportRows("/v1/reports/arpu" + months)
+	for _, r := range earnings {
+		want.add(r.Currency, r.Revenue-r.Earned, 0)
+	}
+	_, deferrals := c.reportRows("/v1/reports/deferred-revenue" + months)
+	for _, r := range deferrals {
+		got[r.Currency] = r.Deferred
+	}
+	if c.compareFigures("deferred revenue", got, want); c.err != nil {
+		w.t.Error(c.err)
+	}
 }
 
 // compareTax checks the invoiced tax, and the amounts that it is in.

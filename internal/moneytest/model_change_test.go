@@ -78,6 +78,7 @@ func (s *service) changeTime() instant {
 func (s *service) change(p *plan, deal *promotion) { s.changeBy(false, p, deal) }
 
 func (s *service) changeBy(provider bool, p *plan, deal *promotion) {
+	s.beforeMove = new(*s)
 	s.freeSetUp = provider
 	at := s.changeTime()
 	begins, kept := max(s.runsOnUntil(p), at), s.kept()

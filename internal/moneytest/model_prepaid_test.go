@@ -1,6 +1,9 @@
 package moneytest
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // A prepaid service pays all that is due at one instant, or lapses. It then starts again as soon as the money covers
 // the rest of the period: after a credit, or on the first day on which that rest is cheap enough.
@@ -60,6 +63,9 @@ func (s *service) lapses() bool {
 	}
 	was := s.lapsed
 	s.lapsed = s.dueNow() > s.owner.money()
+	if s.unpaidSince = cmp.Or(s.unpaidSince, s.owner.now); !s.lapsed {
+		s.unpaidSince, s.disturbed = 0, false
+	}
 	if was && !s.lapsed {
 		s.restartFees()
 	}

@@ -30,6 +30,10 @@ type service struct {
 	lastFees  map[string]*lastFee // by plan and name
 	planSince instant
 	freeSetUp bool // the provider has decided its last plan change
+
+	beforeMove  *service // as it was before that change
+	unpaidSince instant  // of its present lapse
+	disturbed   bool     // that lapse has had a pause
 }
 
 // term is a contract's minimum term, with its fee for leaving before the last day.
@@ -212,6 +216,7 @@ func (s *service) suspend() {
 		s.chargeUsedDays(f, s.owner.now)
 		f.refund = cmp.Or(s.refundFee(f, f.dayStart(s.owner.now)), f.refund)
 	}
+	s.disturbed = s.unpaidSince != 0
 	s.paused, s.carried, s.withheld = true, s.carried+s.withheld, 0
 }
 

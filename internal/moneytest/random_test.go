@@ -297,6 +297,9 @@ func TestRandomSequences(t *testing.T) {
 
 func runBatch(t *testing.T, c calendar, all []*sequence, lastRound int) {
 	w := play(t, c, all, lastRound)
+	if len(all) > 1 {
+		w.checkMonthlyRows()
+	}
 	w.checkMonths()
 	w.wantNoWrongFees()
 	w.verify()

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"meridian/central/office/internal/invoices/charged"
 	"meridian/central/office/internal/valuedate"
 	"meridian/internal/journal"
 )
@@ -88,27 +89,7 @@ func (e DayEnd) IncludedTaxes() string {
 //
 // A refund ends its fee. One at the very start of a fee belongs to the fee before, if that covers the instant. A row with
 // several fees of one day loses the refunds between them.
-func (e DayEnd) RunningFees() string {
-	same := func(row string) string {
-		return strings.ReplaceAll(`@.account = c.account AND @.subscription = c.subscription AND @.offering = c.offering
-			AND @.component = c.component`, "@", row)
-	}
-	refunds := ` FROM daily_charges AS r WHERE ` + same(`r`) + ` AND r.kind = 'fee_refund' AND r.day BETWEEN c.day AND ` + e.Day
-	return `(SELECT c.account, c.day, c.subscription, c.kind, c.offering, c.component, c.currency, c.invoice, c.tax_code,
-			c.first_at, c.last_at, c.period_start, c.period_end, c.line_rate, coalesce(n.net, 0) AS credited,
-			c.amount + CASE WHEN c.first_at = c.last_at THEN 0 ELSE coalesce((SELECT sum(r.amount)` + refunds + `
-				AND r.period_start > c.first_at AND r.period_end <= c.last_at), 0)::INT8 END AS amount
-		FROM daily_charges AS c LEFT JOIN (SELECT v.corrects, l.account, l.subscription, l.offering, l.component,
-				l.period_from, 0 - sum(l.net) AS net
-			FROM invoices AS v JOIN invoice_lines AS l ON l.invoice = v.id
-			WHERE v.kind = 'credit_note' AND v.state <> 'draft' AND NOT v.booked AND v.issue_date <= ` + e.Day + `
-				AND l.kind = 'fee' AND l.period_to > ` + e.Day + ` GROUP BY 1, 2, 3, 4, 5, 6) AS n
-			ON n.corrects = c.invoice AND n.period_from = c.day AND ` + same(`n`) + `
-		WHERE c.kind = 'fee' AND c.amount > 0 AND c.day <= ` + e.Day + ` AND c.period_end > ` + e.Instant + `
-			AND NOT EXISTS (SELECT 1` + refunds + ` AND r.period_start < c.period_end AND (r.period_end > c.last_at
-				OR r.period_end = c.last_at AND NOT EXISTS (SELECT 1 FROM daily_charges AS b WHERE ` + same(`b`) + `
-					AND b.kind = 'fee' AND b.first_at < c.last_at AND b.period_end > c.last_at))))`
-}
+func (e DayEnd) RunningFees() string { return charged.RunningFees(e.Day, e.Instant, `TRUE`) }
 
 // UnbilledAccounts is a subquery with the accounts that have a charge on no document.
 const UnbilledAccounts = `(SELECT account FROM daily_charges WHERE invoice = '' AND amount <> 0

@@ -52,8 +52,11 @@ func (b *board) movements() (out []movement) {
 	for i, m := range [][2]string{
 		{"opening", web.Mark("Start of the month")}, {"new", web.Mark("New customers")},
 		{"expansion", web.Mark("Dearer plans, ended discounts")}, {"contraction", web.Mark("Cheaper plans, new discounts")},
-		{"churn", web.Mark("Customers who left")},
+		{"churn", web.Mark("Customers who left")}, {"imported", web.Mark("Imported from a file")},
 	} {
+		if m[0] == "imported" && b.sum(now, m[0]).Sign() == 0 {
+			continue
+		}
 		running.Add(running, b.sum(now, m[0]))
 		rounded, _ := new(big.Rat).SetString(running.FloatString(b.places()))
 		amount := b.change(difference(rounded, shown), b.places(), "", 1)
@@ -64,6 +67,16 @@ func (b *board) movements() (out []movement) {
 	}
 	today := web.Text(b.number(b.sum(now, "closing"), b.places()))
 	return append(out, movement{web.Link(web.T(b.r, "Today"), b.link(now, "closing")), today})
+}
+
+// unpaid is the part of today's recurring revenue that is not being paid. It is empty if there is none.
+func (b *board) unpaid() web.Cell {
+	now := b.recurring(b.branch, b.month(0))
+	amount := b.sum(now, "unpaid")
+	if amount.Sign() == 0 {
+		return web.Cell{}
+	}
+	return web.Link(web.T(b.r, "Of which unpaid: {amount}", b.number(amount, b.places())), b.link(now, "unpaid"))
 }
 
 func (b *board) branchColumns() []web.Column[string] {
@@ -92,7 +105,7 @@ func (b *board) branchColumns() []web.Column[string] {
 }
 
 func (b *board) arpu(s slice) string {
-	revenue, served := b.sum(s, "revenue"), b.sum(s, "customers")
+	revenue, served := b.sum(s, "earned"), b.sum(s, "customers")
 	if served.Sign() == 0 {
 		return web.None
 	}

@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"time"
@@ -38,10 +39,14 @@ func (s *Service) readCatalog(ctx context.Context, tx store.Tx) (catalog, error)
 // addLookups adds the parameters that describe offerings. A component's key is its offering, a space and its name.
 func (c catalog) addLookups(to parameters, at time.Time) {
 	services, speeds, shared := map[string]string{}, map[string]int64{}, map[[2]string]bool{}
-	var referrals, components, partners, lines []string
+	var referrals, components, partners, lines, withFee []string
+	longest := 0 // days of a fee's period
 	for id, versions := range c.offerings {
 		if versions[len(versions)-1].Access() {
 			lines = append(lines, id)
+		}
+		if len(versions[0].Recurring) > 0 {
+			withFee = append(withFee, id)
 		}
 		share := func(component string, shares []tariff.Share) {
 			for _, s := range shares {
@@ -59,6 +64,7 @@ func (c catalog) addLookups(to parameters, at time.Time) {
 				}
 			}
 			for _, r := range o.BookedFees() {
+				longest = max(longest, mostDays(r.Every))
 				if share(r.Name, r.Shares); o.Part(r.Name) != nil {
 					services[id+" "+r.Name] = o.Part(r.Name).Service
 				}
@@ -76,9 +82,16 @@ func (c catalog) addLookups(to parameters, at time.Time) {
 	for pair := range shared {
 		components, partners = append(components, pair[0]), append(partners, pair[1])
 	}
-	to["access_plans"] = texts(lines)
+	to["access_plans"], to["fee_plans"] = texts(lines), texts(withFee)
+	to["fee_codes"] = parameter{"JSONB", jsonOf(c.feeCodes())}
+	to["longest_fee"] = parameter{"INT4", longest + 31}
 	to["services"], to["speeds"] = parameter{"JSONB", jsonOf(services)}, parameter{"JSONB", jsonOf(speeds)}
 	to["referral_promotions"], to["shared_components"], to["partners"] = texts(referrals), texts(components), texts(partners)
+}
+
+// mostDays is at least the length of a period.
+func mostDays(p tariff.Period) int {
+	return p.Count * cmp.Or(map[tariff.PeriodUnit]int{tariff.Day: 1, tariff.Week: 7, tariff.Year: 366}[p.Unit], 31)
 }
 
 // secondBefore returns the Unix second of the last moment before an instant.

@@ -3,11 +3,13 @@ package reports
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"meridian/central/office/db"
 	"meridian/internal/money"
 	"meridian/internal/web"
 )
@@ -49,7 +51,7 @@ func (v *view) charts(ctx context.Context, title string, c ReportColumn) (charts
 	scale := cmp.Or(map[kind]float64{bytesKind: 1e9, speedKind: 1e6, secondsKind: 3600}[c.Type], 1)
 	unit := map[kind]string{bytesKind: web.T(ctx, "GB"), speedKind: web.T(ctx, "Mbit/s"), secondsKind: web.T(ctx, "hours"), percentKind: "%"}[c.Type]
 	for _, t := range v.Totals {
-		chart := web.Chart{Title: web.Join(ctx, title, t["currency"], unit), Axis: web.T(ctx, v.column(key).Title)}
+		chart := web.Chart{Title: web.Join(ctx, title, t["currency"], unit), Axis: dimensionTitle(ctx, v.fields, key)}
 		series := web.Series{Name: title}
 		if isImported(t) {
 			series.Name = label(ctx, "source", t)
@@ -76,26 +78,96 @@ func (v *view) charts(ctx context.Context, title string, c ReportColumn) (charts
 func (v *view) mainCharts(ctx context.Context) []web.Chart {
 	d, _ := find(v.Name)
 	c := v.column(strings.TrimPrefix(cmp.Or(v.query.Sort, d.sort), "-"))
+	if v.Name == arpuName && v.query.Sort == "" {
+		c = v.column("earned_arpu")
+	}
 	if c.Name == "" || c.Type == textKind {
 		c = v.column(d.measures[0].name)
 	}
-	return v.charts(ctx, web.T(ctx, c.Title), c)
+	return append(v.charts(ctx, web.T(ctx, c.Title), c), v.movements(ctx)...)
+}
+
+// movements draws the gains and the losses of recurring revenue: by month, or else for the whole period.
+func (v *view) movements(ctx context.Context) (charts []web.Chart) {
+	if v.Name != recurringName || v.later {
+		return nil
+	}
+	for _, t := range v.Totals {
+		chart := func(title string, names ...string) web.Chart {
+			c := v.monthChart(ctx, web.Join(ctx, title, t["currency"]))
+			for _, name := range names {
+				s := v.trend(ctx, t["currency"], name, "")
+				s.Name, s.Values = web.T(ctx, v.column(name).Title), db.Column(s.Values, math.Abs)
+				c.Series = append(c.Series, s)
+			}
+			return c
+		}
+		if v.byMonth() {
+			charts = append(charts, chart(web.T(ctx, "Gained"), "new", "expansion", "imported"),
+				chart(web.T(ctx, "Lost revenue"), "churn", "contraction"))
+			continue
+		}
+		title := web.Join(ctx, web.T(ctx, "Movements"), t["currency"])
+		charts = append(charts, v.across(ctx, title, t, "new", "expansion", "contraction", "churn", "imported"))
+	}
+	return charts
+}
+
+// across draws the sizes of those of a row's measures that have a value.
+func (v *view) across(ctx context.Context, title string, r row, names ...string) web.Chart {
+	c, s := web.Chart{Title: title, Axis: web.T(ctx, "Kind")}, web.Series{}
+	for _, name := range names {
+		if height, err := strconv.ParseFloat(r[name], 64); err == nil { // it only places the mark
+			c.Labels = append(c.Labels, web.T(ctx, v.column(name).Title))
+			s.Values, s.Texts = append(s.Values, math.Abs(height)), append(s.Texts, figure(ctx, v.column(name), r, ""))
+		}
+	}
+	c.Series = []web.Series{s}
+	return c
+}
+
+// retention draws the share of all customers who stay by age, and for each age that of the cohorts that have reached it.
+func (v *view) retention(ctx context.Context) (charts []web.Chart) {
+	if !v.has("after_30") || len(v.Totals) == 0 || v.later {
+		return nil
+	}
+	ages := db.Column(cohortAges(), func(age [2]string) string { return "after_" + age[0] })
+	if all := v.across(ctx, web.Join(ctx, web.T(ctx, v.Title), "%"), v.Totals[0], ages...); len(all.Labels) > 1 {
+		charts = append(charts, all)
+	}
+	if !slices.Equal(v.groups(), []string{"cohort"}) {
+		return charts
+	}
+	for _, age := range ages {
+		reached := *v.ReportResult
+		reached.Items = slices.DeleteFunc(slices.Clone(v.Items), func(r row) bool { return r[age] == "" })
+		slices.SortFunc(reached.Items, func(a, b row) int { return strings.Compare(a["cohort"], b["cohort"]) })
+		c := v.column(age)
+		charts = append(charts, (&view{ReportResult: &reached}).charts(ctx, web.T(ctx, c.Title), c)...)
+	}
+	return charts
+}
+
+// byMonth reports whether the rows are all of several months.
+func (v *view) byMonth() bool {
+	return len(v.axis("month", "")) > 1 && slices.Equal(v.groups(), []string{"month"}) && !v.later && v.Next == ""
+}
+
+func (v *view) monthChart(ctx context.Context, title string) web.Chart {
+	labels := db.Column(v.axis("month", ""), func(month row) string { return label(ctx, "month", month) })
+	return web.Chart{Title: title, Axis: web.T(ctx, "Month"), Labels: labels}
 }
 
 // trends draws revenue, ARPU and churn over the same months, for each currency. It is empty unless the rows are those of
 // arpu by month.
 func (v *view) trends(ctx context.Context) (out [][]web.Chart) {
-	if !v.has("arpu") || len(v.axis("month", "")) < 2 || !slices.Equal(v.groups(), []string{"month"}) || v.later ||
-		v.Next != "" {
+	if v.Name != arpuName || !v.byMonth() {
 		return nil
 	}
 	for _, t := range v.Totals {
 		currency := t["currency"]
 		chart := func(name, unit string) web.Chart {
-			c := web.Chart{Title: web.Join(ctx, web.T(ctx, v.column(name).Title), unit), Axis: web.T(ctx, "Month")}
-			for _, month := range v.axis("month", currency) {
-				c.Labels = append(c.Labels, label(ctx, "month", month))
-			}
+			c := v.monthChart(ctx, web.Join(ctx, web.T(ctx, v.column(name).Title), unit))
 			c.Series = []web.Series{v.trend(ctx, currency, name, "")}
 			return c
 		}
@@ -105,7 +177,7 @@ func (v *view) trends(ctx context.Context) (out [][]web.Chart) {
 				v.trend(ctx, currency, "imported", "")}
 			revenue.Series[0].Name, revenue.Series[1].Name = "Meridian", web.T(ctx, "Imported from the old system")
 		}
-		out = append(out, []web.Chart{revenue, chart("arpu", currency), chart("churn_rate", "%")})
+		out = append(out, []web.Chart{revenue, chart("earned_arpu", currency), chart("churn_rate", "%")})
 	}
 	return out
 }

@@ -4,17 +4,20 @@ import "meridian/internal/web"
 
 func baseReport() definition {
 	return definition{name: "customer-base", title: web.Mark("Customer base"),
-		text: web.Mark("Customers with a service that is not terminated. " +
+		text: web.Mark("Customers with a service that is neither terminated nor prepaid and long unpaid. " +
 			"An addition had none at the start, and a churned customer has none at the end. " +
 			"The churn rate is the share of the starting customers who left."),
-		dimensions: "region branch offering month", by: "region", sort: "-closing", per: "customer", byService: true, facts: []fact{allServices()},
+		dimensions: "region branch offering month", by: "region", sort: "-closing", per: "customer", byService: true,
+		facts: []fact{allServices(), arrivalFacts()}, users: arrivedAccounts(),
 		measures: []measure{
 			customers("opening", web.Mark("At the start"), `opening > 0`),
-			customers("additions", web.Mark("Additions"), `opening = 0`),
+			customers("additions", web.Mark("Additions"), `opening = 0 AND from_file = 0`),
 			customers("churn", web.Mark("Churn"), `closing = 0`),
 			sumOf("net_change", web.Mark("Net change"), countKind, oneIf(`closing > 0`)+` - `+oneIf(`opening > 0`)),
 			customers("closing", web.Mark("At the end"), `closing > 0`),
 			churnRate(), importedChurn(),
+			customers("imported", web.Mark("Imported from a file"), `opening = 0 AND from_file > 0`),
+			customers("returned", web.Mark("Of the new: returned"), `opening = 0 AND from_file = 0 AND came_back > 0`),
 		},
 	}
 }
@@ -94,7 +97,8 @@ func planChangesReport() definition {
 		text:       web.Mark("Changes of plan that a region carried out in the period."),
 		dimensions: "old_offering offering region branch day month", by: "old_offering offering", per: "customer",
 		facts: []fact{{from: planChanges(allAccounts) + ` AS x`, where: inMicros(`x.done_at`), columns: columns{
-			"day": dayOfMicros(`x.done_at`), "region": `x.region`, "offering": `x.offering`, "old_offering": `x.old_offering`, "changes": `1`}}},
+			"day": dayOfMicros(`x.done_at`), "region": `x.region`, "offering": `x.offering`, "old_offering": `x.old_offering`,
+			"subscription": `x.subscription`, "changes": `1`}}},
 		measures: []measure{total("changes", web.Mark("Changes"), countKind), customers("customers", web.Mark("Customers"), `TRUE`)},
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/store"
 	"meridian/internal/web"
 )
 
@@ -40,7 +41,8 @@ type fact struct {
 	services    bool // the rows are those of serviceFacts
 	imported    bool // the rows are a branch's history, and x.region is the region of an account without a home
 
-	daily []string // the daily roll-ups that together have these rows
+	stored storedPart // which numbers of the monthly rows can stand for these
+	daily  []string   // the daily roll-ups that together have these rows
 	// rolled returns the fact from the roll-up of services. rows is a subquery; see rolledServices.
 	rolled func(rows func(crowdedSince string) string) fact
 }
@@ -162,7 +164,8 @@ func dimensionTitles() map[string]string {
 		"service": web.Mark("Service"), "kind": web.Mark("Kind"), "channel": web.Mark("Channel"), "method": web.Mark("Method"), "nas": web.Mark("NAS"),
 		"promotion": web.Mark("Promotion"), "partner": web.Mark("Partner"), "employee": web.Mark("Employee"), "cohort": web.Mark("Cohort"),
 		"queue": web.Mark("Queue"), "category": web.Mark("Category"), "priority": web.Mark("Priority"), "reason": web.Mark("Reason"),
-		"day": web.Mark("Day"), "month": web.Mark("Month"), "customer": web.Mark("Customer"), "currency": web.Mark("Currency"), "source": web.Mark("Source"),
+		"town": web.Mark("Town"),
+		"day":  web.Mark("Day"), "month": web.Mark("Month"), "customer": web.Mark("Customer"), "currency": web.Mark("Currency"), "source": web.Mark("Source"),
 	}
 }
 
@@ -216,11 +219,17 @@ type ReportInfo struct {
 	Measures   []string `json:"measures"`
 }
 
-func listReports(_ context.Context, c *api.Call, _ struct{}) (api.List[ReportInfo], error) {
+func (s *Service) listReports(ctx context.Context, c *api.Call, _ struct{}) (api.List[ReportInfo], error) {
 	out := api.List[ReportInfo]{Items: []ReportInfo{}}
+	labels, err := store.Read(ctx, s.env.DB, "reports.labels", readLabels)
+	if err != nil {
+		return out, err
+	}
 	for _, d := range definitions() {
 		if d.lacks(c.User, d.by == "customer") == "" {
-			out.Items = append(out.Items, ReportInfo{d.name, d.title, d.text, d.allDimensions(), strings.Fields(d.by), measureNames(d.measures)})
+			dimensions := append(d.allDimensions(), labels.of(&d)...)
+			out.Items = append(out.Items,
+				ReportInfo{d.name, d.title, d.text, dimensions, strings.Fields(d.by), measureNames(d.measures)})
 		}
 	}
 	return out, nil

@@ -4,6 +4,7 @@ import (
 	"maps"
 
 	"meridian/central/internal/corerows"
+	"meridian/central/office/internal/invoices/charged"
 	"meridian/central/office/internal/valuedate"
 	"meridian/central/office/invoices"
 	"meridian/central/office/vouchers"
@@ -27,6 +28,8 @@ const (
 
 	withSubscription = ` LEFT JOIN published.subscriptions AS s ON s.id = x.subscription`
 	homeRegion       = `coalesce(s.home, '')`
+	planService      = `coalesce(@services ->> x.offering, '')`
+	componentService = `coalesce(@services ->> (x.offering || ' ' || x.component), ` + planService + `)`
 	forever          = `9000000000000000000`
 )
 
@@ -52,8 +55,8 @@ func chargeFacts() fact {
 	return fact{from: `daily_charges AS x` + withSubscription + withTaxRate(chargeTaxBasis()), where: inDays + ` AND x.amount <> 0`,
 		daily: []string{corerows.FeesChanged, corerows.UsageChanged}, columns: columns{
 			"day": `x.day`, "region": homeRegion, "currency": `x.currency`, "offering": `x.offering`, "kind": `x.kind`, "component": `x.component`,
-			"booked": `x.amount`, "revenue": `x.amount - ` + taxOf(`t.rate > 0`), "charged": `x.amount + ` + taxOf(`t.rate < 0`),
-			"service": `coalesce(@services ->> (x.offering || ' ' || x.component), @services ->> x.offering, '')`}}
+			"booked": `x.amount`, "revenue": netAmount(), "charged": `x.amount + ` + taxOf(`t.rate < 0`),
+			"service": componentService, "subscription": `x.subscription`}}
 }
 
 // movementFacts are the centre's own bookings of some kinds.
@@ -74,6 +77,29 @@ func revenueFacts() []fact {
 	)
 }
 
+// planRevenueFacts are revenueFacts, with the centre's own bookings moved to the plans and services that they name.
+func planRevenueFacts() []fact {
+	notes := fact{from: charged.PlanNoteLines + ` AS x`, where: inTimes(`x.created_at`),
+		columns: columns{"day": dayOf(`x.created_at`), "currency": `x.currency`, "kind": `x.kind`}}
+	takenBack := fact{from: `daily_charges AS x`, where: inDays + ` AND x.invoice = '` + invoices.TakenBack + `'`,
+		columns: columns{"day": `x.day`, "currency": `x.currency`, "kind": `'refund_reduced'`}}
+	manual := manualTaxFacts()
+	manual.where = inTimes(`x.created_at`) + ` AND x.offering <> ''`
+	return append(revenueFacts(),
+		notes.movedToPlan(componentService, `x.net`, `x.net + x.tax`),
+		takenBack.movedToPlan(componentService, `0 - x.amount`, `0 - x.amount`),
+		manual.movedToPlan(planService, netAmount(), `x.amount + `+taxOf(`t.rate < 0`)))
+}
+
+// movedToPlan adds amounts to each row's plan, and takes them from the row without a plan. No other sum changes.
+func (f fact) movedToPlan(service, revenue, withTax string) fact {
+	target := func(value string) string { return `CASE WHEN e.sign > 0 THEN ` + value + ` ELSE '' END` }
+	return f.join(` CROSS JOIN (VALUES (1), (-1)) AS e (sign)`).with(columns{
+		"offering": target(`x.offering`), "subscription": target(`x.subscription`), "service": target(service),
+		"revenue": `e.sign * (` + revenue + `)`, "charged": `e.sign * (` + withTax + `)`,
+	})
+}
+
 // cardFacts are the journals of hotspot cards, which have no customer.
 func cardFacts(condition string, more columns) fact {
 	return fact{from: vouchers.CardEntries + ` AS x`, where: inDays + ` AND ` + condition,
@@ -90,10 +116,17 @@ func cardRevenue() fact {
 func historyFacts(side string) fact {
 	return fact{from: `branch_entries AS x`, imported: true, where: inTimes(`x.at`) + ` AND x.side = '` + side + `'`, columns: columns{
 		"day": dayOf(`x.at`), "source": importedSource, "branch": `x.branch`, "currency": `x.currency`, "kind": `x.kind`, "offering": `x.offering`,
-		"service": `coalesce(@services ->> x.offering, '')`, "employee": `x.employee`}}
+		"service": planService, "employee": `x.employee`}}
 }
 
-func importedCharges() fact { return historyFacts("charge").with(untaxed(`x.amount`)) }
+func importedCharges() fact {
+	f := historyFacts("charge").with(columns{
+		"booked": `x.amount`, "revenue": netAmount(), "charged": `x.amount`,
+		"subscription": `x.subscription`, "employee": "",
+	})
+	f.from, f.where = withImportedTax(`published.imported_charges`, `x.region`, dayOf(`x.at`)), inTimes(`x.at`)
+	return f
+}
 
 // documentFacts are the invoices and notes, by their date.
 func documentFacts() fact {

@@ -1,6 +1,11 @@
 package reports
 
 import (
+	"fmt"
+	"math/big"
+	"slices"
+	"strings"
+
 	"meridian/central/access"
 	"meridian/central/office/invoices"
 	"meridian/internal/journal"
@@ -13,7 +18,7 @@ func revenueReport() definition {
 			"credits. Revenue is without tax. Charged is with tax, and without expired balances. " +
 			"Partners' shares are not deducted. A fee counts on the day it fell due, and usage on the day it began."),
 		dimensions: "region branch offering service kind day month", by: "region",
-		facts:    append(revenueFacts(), cardRevenue(), importedCharges()),
+		facts:    append(planRevenueFacts(), cardRevenue(), importedCharges()),
 		measures: []measure{total("revenue", web.Mark("Revenue"), moneyKind), total("charged", web.Mark("Charged"), moneyKind)},
 	}
 }
@@ -43,18 +48,44 @@ func ledgerReport() definition {
 	}
 }
 
-func arpuReport() definition {
-	return definition{name: "arpu", title: web.Mark("Average revenue per user"),
-		text: web.Mark("The period's revenue divided by the customers who had a service at any time in it. " +
-			"A branch's imported history counts too. Group by month to see revenue, ARPU and churn before and after a takeover."),
+const arpuName = "arpu"
+
+// earningFacts are the revenue from customers, with imported history, and its deferral.
+func earningFacts() []fact {
+	imported := importedCharges().with(columns{"source": "", "imported": netAmount()})
+	return slices.Concat(planRevenueFacts(), []fact{imported}, deferralFacts())
+}
+
+func arpuReport() definition { return arpuOf(allServices(), oneIf(`served > 0`)) }
+
+// monthlyARPU divides by the customers of each month of a long period. A part of a month counts by its days.
+func (s *Service) monthlyARPU(whole period) definition {
+	served, terms := columns{}, []string{`0`}
+	for i, m := range s.months(whole) {
+		name := fmt.Sprint("served_", i)
+		opens, closes := s.midnight(m.first).UnixMicro(), s.midnight(m.end).UnixMicro()
+		served[name] = oneIf(fmt.Sprintf(`x.began < %d AND x.ended >= %d`, closes, opens))
+		share := big.NewRat(int64(m.days()), int64(monthOf(m.first).AddDate(0, 1, -1).Day()))
+		terms = append(terms, only(name+` > 0`, share.FloatString(9)+`::DECIMAL`))
+	}
+	return arpuOf(serviceFacts("", func(f fact) fact { return f.with(served) }), strings.Join(terms, ` + `))
+}
+
+func arpuOf(services fact, users string) definition {
+	return definition{name: arpuName, title: web.Mark("Average revenue per user"),
+		text: web.Mark("Earned revenue divided by the customers who had a service at any time in the period. " +
+			"A fee in advance is earned over its days. A period of over 31 days gives the monthly average. " +
+			"A branch's imported history counts too."),
 		dimensions: "region branch offering month", by: "region", per: "customer", byService: true,
-		facts: append(revenueFacts(), allServices(), importedCharges().with(columns{"source": "", "imported": `x.amount`})),
+		facts: append(earningFacts(), services),
 		measures: []measure{
-			ratio("arpu", web.Mark("ARPU"), moneyKind, `revenue`, oneIf(`served > 0`)),
+			ratio("arpu", web.Mark("ARPU by date of charge"), moneyKind, `revenue`, users),
 			customers("customers", web.Mark("Customers"), `served > 0`),
 			total("revenue", web.Mark("Revenue"), moneyKind),
 			total("imported", web.Mark("Of which imported"), moneyKind),
 			customers("churn", web.Mark("Churn"), `served > 0 AND closing = 0`), churnRate(), importedChurn(),
+			sumOf("earned", web.Mark("Earned revenue"), moneyKind, earned),
+			ratio("earned_arpu", web.Mark("ARPU"), moneyKind, earned, users),
 		},
 	}
 }
@@ -146,7 +177,8 @@ func adjustmentsReport() definition {
 
 func promotionFacts() fact {
 	return fact{from: `daily_promotions AS x` + withSubscription, where: inDays, columns: columns{"day": `x.day`, "region": homeRegion,
-		"promotion": `x.promotion`, "offering": `coalesce(nullif(x.offering, ''), s.offering, '')`, "discounts": `x.discount`, "bonuses": `x.bonus`}}
+		"subscription": `x.subscription`,
+		"promotion":    `x.promotion`, "offering": `coalesce(nullif(x.offering, ''), s.offering, '')`, "discounts": `x.discount`, "bonuses": `x.bonus`}}
 }
 
 func promotionsReport() definition {

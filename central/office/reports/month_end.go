@@ -9,7 +9,6 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/internal/monthend"
-	"meridian/central/office/internal/reports/deferral"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/journal"
@@ -47,18 +46,7 @@ func balancesReport() definition {
 const deferredName = "deferred-revenue"
 
 func deferredReport() definition {
-	charged := func(rows string, amounts columns) fact {
-		return fact{from: rows + ` AS x` + withSubscription + withTaxRate(chargeTaxBasis()), where: `TRUE`,
-			columns: columns{"region": homeRegion, "currency": `x.currency`, "offering": `x.offering`}}.with(amounts)
-	}
-	const until = `(x.period_end AT TIME ZONE coalesce(@plan_zones ->> x.offering, @zone))::DATE`
-	net := `greatest(x.amount - ` + taxOf(`t.rate > 0`) + ` - x.credited, 0)`
-	unearned := `div(` + net + ` * greatest(` + until + ` - @through - 1, 0), greatest(` + until + ` - x.day, 1)::DECIMAL)`
-	untouched := charged(periodEnd().RunningFees(), columns{monthend.Deferred: unearned}).
-		and(`NOT EXISTS (SELECT 1 FROM unnest(@reduced_services) AS d (id) WHERE d.id = x.subscription)`)
-	netShare := `div((x.amount - ` + taxOf(`t.rate > 0`) + `)::DECIMAL * x.unearned::DECIMAL, x.amount::DECIMAL)`
-	reduced := charged(deferral.Rows(`@reduced_fees`),
-		columns{monthend.Deferred: `greatest(` + netShare + `::INT8 - x.credited, 0)`})
+	untouched, reduced := unearnedFees(periodEnd().RunningFees(), `@through`)
 	manual := manualTaxFacts().with(columns{monthend.Accrued: taxOf(`t.rate > 0`)})
 	manual.where = `x.created_at < @end
 		AND NOT EXISTS (SELECT 1 FROM published.invoices AS v WHERE v.id = x.invoice AND v.issue_date <= @through)`
@@ -66,20 +54,12 @@ func deferredReport() definition {
 		text:       web.Mark("At the period's end: fees in advance for later days, without tax, and the tax that was not invoiced yet."),
 		dimensions: "region branch offering", by: "region",
 		facts: []fact{manual, untouched, reduced,
-			charged(periodEnd().UnbilledCharges(), columns{monthend.Accrued: `x.sign * ` + taxOf(`t.rate > 0`)})},
+			taxedCharges(periodEnd().UnbilledCharges(), columns{monthend.Accrued: `x.sign * ` + taxOf(`t.rate > 0`)})},
 		measures: []measure{
 			total(monthend.Deferred, web.Mark("Deferred revenue"), moneyKind),
 			total(monthend.Accrued, web.Mark("Accrued tax"), moneyKind),
 		},
 	}
-}
-
-// addReducedFees adds the parameters of deferredReport.
-func (s *Service) addReducedFees(ctx context.Context, tx store.Tx, p period, known parameters) error {
-	services, fees, err := deferral.Read(ctx, tx, s.env, p.last(), s.midnight(p.end))
-	known["reduced_services"] = texts(services)
-	known["reduced_fees"] = parameter{"JSONB", jsonOf(fees)}
-	return err
 }
 
 // zones has the time zone of each offering.

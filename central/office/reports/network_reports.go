@@ -7,11 +7,11 @@ import (
 )
 
 func trafficFacts() fact {
-	return fact{from: `(SELECT t.day, t.bytes_in, t.bytes_out, t.seconds, s.account, s.home, s.offering
+	return fact{from: `(SELECT t.day, t.subscription, t.bytes_in, t.bytes_out, t.seconds, s.account, s.home, s.offering
 			FROM daily_traffic AS t JOIN published.subscriptions AS s ON s.id = t.subscription) AS x`, where: inDays, daily: []string{corerows.TrafficChanged},
 		columns: columns{
 			"day": `x.day`, "region": `x.home`, "offering": `x.offering`, "download": `x.bytes_out`,
-			"upload": `x.bytes_in`, "online": `x.seconds`,
+			"upload": `x.bytes_in`, "online": `x.seconds`, "subscription": `x.subscription`,
 		}}
 }
 
@@ -21,21 +21,36 @@ func unixOf(instant string) string { return `date_part('epoch', ` + instant + `)
 const (
 	sessionFirst = `greatest(x.started_at, @start)`
 	sessionLast  = `least(x.last_seen, @end)`
+	sessionWhole = `(x.started_at >= @start AND x.last_seen <= @end)`
 )
 
 // sessionsIn has the sessions that touch the period. The counters of one that crosses its edge are divided by time.
 func sessionsIn(from string) fact {
 	inside := `(` + unixOf(sessionLast) + ` - ` + unixOf(sessionFirst) + `)`
 	share := func(counter string) string {
-		return `CASE WHEN x.started_at >= @start AND x.last_seen <= @end THEN ` + counter + ` ELSE div(` + counter + `::DECIMAL * ` + inside +
+		return `CASE WHEN ` + sessionWhole + ` THEN ` + counter + ` ELSE div(` + counter + `::DECIMAL * ` + inside +
 			`::DECIMAL, greatest(` + unixOf(`x.last_seen`) + ` - ` + unixOf(`x.started_at`) + `, 1)::DECIMAL)::INT8 END`
 	}
 	return fact{from: from, where: `x.started_at < @end AND x.last_seen >= @start`, columns: columns{"nas": `x.nas`, "day": dayOf(sessionFirst),
 		"sessions": `1`, "download": share(`x.bytes_out`), "upload": share(`x.bytes_in`), "online": `greatest(` + inside + `, 0)`}}
 }
 
+// sessionFacts gives the sessions that cross the period's edge what is left of their service's daily traffic.
 func sessionFacts() fact {
 	f := sessionsIn(`network_sessions AS x`)
+	counted := func(name, counter string) string {
+		sum := func(condition string) string {
+			return `sum(` + only(condition, f.columns[name]) + `) OVER (PARTITION BY x.subscription)`
+		}
+		daily := `(SELECT sum(t.` + counter + `) FROM daily_traffic AS t
+			WHERE t.subscription = x.subscription AND t.day BETWEEN @from AND @through)`
+		left := `greatest(` + daily + ` - ` + sum(sessionWhole) + `, 0)`
+		share := `div(` + left + ` * ` + f.columns[name] + `, greatest(` + sum(`NOT `+sessionWhole) + `, 1))::INT8`
+		return `least(x.` + counter + `, CASE WHEN NOT ` + sessionWhole + ` THEN ` + share + ` END) AS ` + name
+	}
+	f.from = `(SELECT x.*, ` + counted("download", "bytes_out") + `, ` + counted("upload", "bytes_in") + `
+		FROM ` + f.from + ` WHERE ` + f.where + `) AS x`
+	f = f.with(columns{"download": `x.download`, "upload": `x.upload`, "subscription": `x.subscription`})
 	return f.with(columns{"region": `x.region`, "sessions": oneIf(projection.IsConnection), "online": only(projection.IsConnection, f.columns["online"])})
 }
 
@@ -64,7 +79,7 @@ func trafficReport() definition {
 	}
 	return definition{name: "traffic", title: web.Mark("Traffic and peak sessions"),
 		text: web.Mark("The sessions of the period, their traffic, and the most that were open at once. " +
-			"A session that crosses the period's edge is divided by time. An open session counts up to its last usage record."),
+			"Traffic counts on the day it was used. An open session counts up to its last usage record."),
 		dimensions: "region nas branch", by: "region nas", per: "instant", facts: facts,
 		measures: append(trafficMeasures(), total("sessions", web.Mark("Sessions"), countKind),
 			measure{name: "peak_sessions", title: web.Mark("Peak sessions"), kind: countKind, sql: `max(level)`}),
@@ -89,9 +104,10 @@ func qualityReport() definition {
 	f.from, f.where = f.from+withSubscription, f.where+` AND `+projection.NotFlows
 	f = f.with(columns{"offering": offering, "drops": oneIf(`x.last_seen < @end AND x.cause IN (` + dropCauses + `) AND ` + projection.IsConnection),
 		"plan_bits": speed + ` * ` + f.columns["online"] + `::DECIMAL`, "plan_download": only(`(@speeds ->> s.offering) IS NOT NULL`, f.columns["download"])})
-	refusals := fact{from: `(SELECT x.day, x.region, x.nas, x.refusals, s.account, ` + offering + ` AS offering
+	refusals := fact{from: `(SELECT x.day, x.region, x.nas, x.refusals, x.subscription, s.account, ` + offering + ` AS offering
 		FROM login_refusals AS x` + withSubscription + `) AS x`,
-		where: inDays, columns: columns{"region": `x.region`, "nas": `x.nas`, "offering": `x.offering`, "refusals": `x.refusals`}}
+		where: inDays, columns: columns{"region": `x.region`, "nas": `x.nas`, "offering": `x.offering`, "refusals": `x.refusals`,
+			"subscription": `x.subscription`}}
 	return definition{name: "connection-quality", title: web.Mark("Connection quality"),
 		text: web.Mark("A drop is a session that ended by a lost carrier or service, or by a fault of the " +
 			"port or NAS. Refusals are sampled from the login logs, and may be too few. " +

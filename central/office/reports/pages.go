@@ -14,6 +14,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/console"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/ownfields"
 	"meridian/internal/web"
 )
 
@@ -55,6 +56,9 @@ func requested(r *console.Request) (info ReportInfo, q *ReportQuery, err error) 
 	values := map[string]string{}
 	for name := range r.HTTP.URL.Query() {
 		values[name] = r.Query(name)
+	}
+	if second := values["then"]; second != "" {
+		values["by"] = cmp.Or(values["by"], strings.Join(list.Items[i].By, ",")) + "," + second
 	}
 	err = json.Unmarshal([]byte(jsonOf(values)), &q)
 	return list.Items[i], q, err
@@ -123,6 +127,10 @@ func reportPage(r *console.Request) error {
 		return r.Relay(q.url(route, "format", format))
 	}
 	v := &view{ReportResult: &ReportResult{}, query: q, later: r.Query("after") != ""}
+	var own api.List[ownfields.OwnField]
+	if slices.ContainsFunc(info.Dimensions, fieldDimension.MatchString) && r.Get(ownfields.Route, &own) == nil {
+		v.fields = own.Items
+	}
 	problem := ""
 	switch err := r.Get(q.url(route, "limit", pageRows, "after", r.Query("after")), v.ReportResult); {
 	case fault.Is(err, fault.Invalid):
@@ -139,7 +147,7 @@ func reportPage(r *console.Request) error {
 		}
 		head.Actions = append(head.Actions, web.Action{Label: web.T(r, "Save"), Href: q.url(web.Path(indexPath, info.Name, "save")), Primary: true})
 	}
-	return r.Render(head.Title, web.Header(head), reportView(v, web.T(r, info.Definition), filterFields(r, &info, q, v.Branches), problem))
+	return r.Render(head.Title, web.Header(head), reportView(v, web.T(r, info.Definition), v.filterFields(r, &info), problem))
 }
 
 func formatOptions() []web.Option {
@@ -153,24 +161,33 @@ func (info *ReportInfo) grouping(q *ReportQuery) []string {
 	return strings.Split(q.By, ",")
 }
 
-func groupingOptions(r *console.Request, info *ReportInfo, q *ReportQuery) []web.Option {
-	label := func(keys []string) string {
-		return web.Join(r, db.Column(keys, func(key string) string { return web.T(r, cmp.Or(dimensionTitles()[key], web.Mark("Total"))) })...)
+// groupingFields choose the first and the second dimension.
+func (v *view) groupingFields(r *console.Request, info *ReportInfo) (first, second web.Field) {
+	label := func(keys ...string) string {
+		return web.Join(r, db.Column(keys, func(key string) string { return dimensionTitle(r, v.fields, key) })...)
 	}
-	options := []web.Option{{Label: label(info.By)}}
+	first = web.Field{Name: "by", Label: web.T(r, "Group by"), Options: []web.Option{{Label: label(info.By...)}}}
+	second = web.Field{Name: "then", Label: web.T(r, "Then by"), Options: []web.Option{{Label: web.T(r, "None")}}}
 	for _, key := range info.Dimensions {
-		if key != "currency" && key != "source" && !slices.Equal(info.By, []string{key}) && (key != "customer" || r.Can(access.CustomersRead)) {
-			options = append(options, web.Option{Value: key, Label: label([]string{key})})
+		if key == "currency" || key == "source" || key == "customer" && !r.Can(access.CustomersRead) {
+			continue
+		}
+		option := web.Option{Value: key, Label: label(key)}
+		second.Options = append(second.Options, option)
+		if !slices.Equal(info.By, []string{key}) {
+			first.Options = append(first.Options, option)
 		}
 	}
-	if labelOf(options, q.By) == "" {
-		options = append(options, web.Option{Value: q.By, Label: label(info.grouping(q))})
+	if by := r.Query("by"); labelOf(first.Options, by) == "" {
+		first.Options = append(first.Options, web.Option{Value: by, Label: label(strings.Split(by, ",")...)})
 	}
-	return options
+	return first, second
 }
 
 // filterFields has the region, the branch if there is one, and every filter that is set. Others are set by a click on a row.
-func filterFields(r *console.Request, info *ReportInfo, q *ReportQuery, branches map[string]string) []web.Field {
+func (v *view) filterFields(r *console.Request, info *ReportInfo) []web.Field {
+	q, branches := v.query, v.Branches
+	first, second := v.groupingFields(r, info)
 	values, unnamed := q.values(), web.T(r, "This month")
 	if q.From+q.Through != "" {
 		unnamed = web.T(r, "These dates")
@@ -181,13 +198,13 @@ func filterFields(r *console.Request, info *ReportInfo, q *ReportQuery, branches
 			{Value: "last_30_days", Label: web.T(r, "Last 30 days")},
 			{Value: "this_year", Label: web.T(r, "This year")}, {Value: "last_12_months", Label: web.T(r, "Last 12 months")}}},
 		{Name: "from", Label: web.T(r, "Or from"), Type: "date"}, {Name: "through", Label: web.T(r, "Through"), Type: "date"},
-		{Name: "by", Label: web.T(r, "Group by"), Options: groupingOptions(r, info, q)},
+		first, second,
 		{Name: "compare", Label: web.T(r, "Compare with"),
 			Options: []web.Option{{Label: web.T(r, "No comparison")}, {Value: "previous", Label: web.T(r, "Previous period")}}},
 	}
 	var known struct{ Regions []struct{ Name string } }
 	for _, key := range info.Dimensions {
-		field := web.Field{Name: key, Label: web.T(r, dimensionTitles()[key])}
+		field := web.Field{Name: key, Label: dimensionTitle(r, v.fields, key)}
 		if key == "region" && q.Region != emptyValue && r.Get("/v1/regions", &known) == nil {
 			field.Options = web.Options(db.Column(known.Regions, func(x struct{ Name string }) string { return x.Name })...)
 		}
@@ -201,6 +218,9 @@ func filterFields(r *console.Request, info *ReportInfo, q *ReportQuery, branches
 			fields = append(fields, field)
 		}
 	}
+	if q.Fields != "" {
+		fields = append(fields, web.Field{Name: "fields", Label: web.T(r, "Own fields")})
+	}
 	return fields
 }
 
@@ -208,7 +228,7 @@ func filterFields(r *console.Request, info *ReportInfo, q *ReportQuery, branches
 func (v *view) chosen(ctx context.Context, fields []web.Field) (texts []string) {
 	values := v.query.values()
 	for _, f := range fields {
-		if value := values[f.Name]; value != "" && dimensionTitles()[f.Name] != "" {
+		if value := values[f.Name]; value != "" && (isDimension(f.Name) || f.Name == "fields") {
 			texts = append(texts, f.Label+": "+web.Isolate(ctx, cmp.Or(labelOf(f.Options, value), value)))
 		}
 	}

@@ -13,6 +13,13 @@ type period struct{ first, end time.Time }
 func (p period) last() time.Time { return p.end.AddDate(0, 0, -1) }
 func (p period) days() int       { return int((p.end.Unix() - p.first.Unix()) / 86400) }
 
+// monthLayout is the form of a month in rows and keys.
+const monthLayout = "2006-01"
+
+func (p period) month() string { return p.first.Format(monthLayout) }
+
+func (p period) wholeMonths() bool { return p.first.Day() == 1 && p.end.Day() == 1 }
+
 func dateOf(t time.Time) time.Time {
 	return time.Date(t.Year(), t.Month(), t.Day(), 0, 0, 0, 0, time.UTC)
 }
@@ -22,6 +29,13 @@ func mondayOf(day time.Time) time.Time { return day.AddDate(0, 0, -(int(day.Week
 
 func earlier(a, b time.Time) time.Time {
 	if b.Before(a) {
+		return b
+	}
+	return a
+}
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
 		return b
 	}
 	return a
@@ -86,7 +100,7 @@ func (q *ReportQuery) period(today time.Time) (period, error) {
 // previous is as many whole months, or else days, just before p. While p is under way, it is cut to the days so far.
 func (p period) previous(today time.Time) period {
 	out := period{p.first.AddDate(0, 0, -p.days()), p.first}
-	if p.first.Day() == 1 && p.end.Day() == 1 {
+	if p.wholeMonths() {
 		out.first = p.first.AddDate(p.first.Year()-p.end.Year(), int(p.first.Month()-p.end.Month()), 0)
 	}
 	if !today.Before(p.first) && today.Before(p.last()) {

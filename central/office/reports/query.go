@@ -44,6 +44,8 @@ type ReportQuery struct {
 	Customer    string `json:"customer,omitempty" maxLength:"300" query:"customer"`
 	Currency    string `json:"currency,omitempty" maxLength:"300" query:"currency"`
 	Source      string `json:"source,omitempty" maxLength:"300" query:"source"`
+	Town        string `json:"town,omitempty" maxLength:"300" query:"town"`
+	Fields      string `doc:"Values of own fields, as a URL's query: floor=3&port=7." json:"fields,omitempty" maxLength:"4000" query:"fields"`
 }
 
 // emptyValue is the filter that selects the rows without a value.
@@ -75,6 +77,7 @@ type plan struct {
 	compare       bool
 	rowsOnly      bool // nobody reads the totals
 	limit, offset int
+	scope         []string // the accounts of scoped facts; nil if there are no such facts
 }
 
 func (p *plan) byCustomer() bool { return p.uses("customer") }
@@ -100,7 +103,8 @@ func newPlan(name string, q *ReportQuery, user access.Principal, today time.Time
 	faults.Need(len(by) <= maxGroups, "by", q.By, "there are too many dimensions", "name at most four")
 	for _, key := range append(by, d.apart()...) {
 		if key != "none" && !slices.Contains(p.keys, key) {
-			faults.Need(slices.Contains(known, key), "by", key, "this report cannot be grouped by that", remedy)
+			faults.Need(slices.Contains(known, key) || isLabel(key), "by", key,
+				"this report cannot be grouped by that", remedy)
 			p.keys = append(p.keys, key)
 		}
 	}
@@ -109,9 +113,10 @@ func newPlan(name string, q *ReportQuery, user access.Principal, today time.Time
 	}
 	values := q.values()
 	values["currency"] = strings.ToUpper(q.Currency)
-	for _, key := range slices.Sorted(maps.Keys(dimensionTitles())) {
-		if value := values[key]; value != "" {
-			faults.Need(slices.Contains(known, key), key, value, "this report has no such filter", remedy)
+	faults.Add(addFieldFilters(values, q.Fields))
+	for _, key := range slices.Sorted(maps.Keys(values)) {
+		if value := values[key]; value != "" && isDimension(key) {
+			faults.Need(slices.Contains(known, key) || isLabel(key), key, value, "this report has no such filter", remedy)
 			if p.filters[key] = []string{value}; value == emptyValue || key == "branch" && value == noBranch {
 				p.filters[key] = []string{""}
 			}
@@ -120,10 +125,13 @@ func newPlan(name string, q *ReportQuery, user access.Principal, today time.Time
 	if need := d.lacks(user, p.byCustomer()); need != "" {
 		return nil, forbidden(need)
 	}
+	if p.uses("town") && p.byCustomer() && !user.Can(access.PersonalRead) {
+		return nil, forbidden(access.PersonalRead)
+	}
 	if q.Region != "" && !user.InRegion(q.Region) {
 		return nil, fault.New(fault.Forbidden, "region", "", "this region is not one of yours", "choose one of your regions")
 	}
-	if p.byCustomer() || p.uses("branch") { // the general ledger's sums know neither
+	if p.needsCustomers() || p.uses("branch") { // the general ledger's sums know neither
 		p.facts = slices.DeleteFunc(p.facts, func(f fact) bool { return f.books })
 		p.measures = slices.DeleteFunc(p.measures, func(m measure) bool { return m.books })
 	}

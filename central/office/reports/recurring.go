@@ -15,26 +15,31 @@ import (
 
 const recurringName = "recurring-revenue"
 
-// recurringReport sums list prices as opening and closing, and what discounts take off them.
+// recurringReport sums list prices at both ends of the period, and what discounts take off them.
 func recurringReport() definition {
-	const before, after = `(opening - opening_off)`, `(closing - closing_off)`
+	const before, after = `(opening_price - opening_off)`, `(closing_price - closing_off)`
+	const joined, stayed = `opening_price = 0 AND from_file = 0`, `opening_price > 0 AND closing_price > 0`
 	moved := func(name, title, condition string) measure {
 		return sumOf(name, title, moneyKind, only(condition, after+` - `+before))
 	}
 	return definition{name: recurringName, title: web.Mark("Monthly recurring revenue"),
 		text: web.Mark("The recurring fees of all services for one month, after discounts and without tax. " +
-			"Unpaid and paused services count. The movements lead from the start to the end."),
+			"Paused services count, and unpaid ones until they count as left. " +
+			"The movements lead from the start to the end."),
 		dimensions: "region branch offering month", by: "region", sort: "-closing", per: "customer", byService: true,
-		facts: []fact{serviceFacts(withFees("fee"), atListPrices), discountFacts(), formerFeeFacts()},
-		users: discountedAccounts,
+		facts: append(formerFeeFacts(), serviceFacts(withFees("fee"), ownListPrices), reductionFacts(), arrivalFacts()),
+		users: reducedAccounts + ` UNION ALL ` + arrivedAccounts(),
 		measures: []measure{
 			sumOf("opening", web.Mark("At the start"), moneyKind, before),
-			moved("new", web.Mark("New"), `opening = 0`),
-			moved("expansion", web.Mark("Expansion"), `opening > 0 AND closing > 0 AND `+after+` > `+before),
-			moved("contraction", web.Mark("Contraction"), `opening > 0 AND closing > 0 AND `+after+` < `+before),
-			moved("churn", web.Mark("Churn"), `closing = 0`),
+			moved("new", web.Mark("New"), joined),
+			moved("expansion", web.Mark("Expansion"), stayed+` AND `+after+` > `+before),
+			moved("contraction", web.Mark("Contraction"), stayed+` AND `+after+` < `+before),
+			moved("churn", web.Mark("Churn"), `closing_price = 0`),
 			sumOf("closing", web.Mark("At the end"), moneyKind, after),
 			sumOf("discounts", web.Mark("Discounts at the end"), moneyKind, `closing_off`),
+			total("unpaid", web.Mark("Unpaid at the end"), moneyKind),
+			moved("imported", web.Mark("Imported from a file"), `opening_price = 0 AND from_file > 0`),
+			moved("returned", web.Mark("Of the new: returned"), joined+` AND came_back > 0`),
 		},
 	}
 }
@@ -46,48 +51,94 @@ const (
 	inPeriod   = `x.began < p.closes AND x.ended >= p.opens`
 )
 
-func atListPrices(f fact) fact {
-	f.where = inPeriod
+// atPrices makes the fact's rows count with these amounts at both ends of each period p.
+func (f fact) atPrices(opening, closing string) fact {
+	f.where, f.columns, f.stored = inPeriod, ofService(), counts
 	return f.with(columns{
-		"month": `p.name`, "opening": only(whenOpened, `p.opening`), "closing": only(whenClosed, `p.closing`),
+		"month": `p.name`, "opening_price": only(whenOpened, opening), "closing_price": only(whenClosed, closing),
 	})
 }
 
-// formerFeeFacts are the accounts that had left a branch before its takeover, on the plan of their last charge.
-func formerFeeFacts() fact {
-	rows := `(SELECT f.account, f.home, f.began, f.ended, 0::INT8 AS taken, (SELECT h.offering FROM branch_entries AS h
-			WHERE h.account = f.account AND h.side = 'charge' AND h.offering <> '' ORDER BY h.at DESC LIMIT 1) AS offering
-		FROM ` + formerServices(allAccounts) + ` AS f WHERE f.ended >= @start_us OFFSET 0) AS x`
-	return atListPrices(fact{from: rows + withFees("fee"), columns: columns{"region": `x.home`, "offering": `x.offering`}})
+func ownListPrices(f fact) fact { return f.atPrices(`p.opening`, `p.closing`).and(`NOT x.imported`) }
+
+// formerFeeFacts are the services that ended before a takeover, at their old price, or else at that of their plan.
+func formerFeeFacts() []fact {
+	const rows = `(SELECT f.account, f.subscription, f.home, f.offering, f.began, f.ended, 0::INT8 AS taken,
+			f.monthly AS amount, o.currency, 'fee'::TEXT AS kind
+		FROM published.former_services AS f JOIN published.accounts AS o ON o.id = f.account
+		WHERE f.ended >= @start_us AND ` + allAccounts + ` OFFSET 0)`
+	parts := strings.Replace(withParts, ` AS m `, ` AS p `, 1)
+	priced := fact{from: withImportedTax(rows, `x.home`, dayOfMicros(`x.ended`)) + parts}
+	listed := fact{from: rows + ` AS x` + withFees("fee")}
+	return []fact{
+		priced.atPrices(netAmount(), netAmount()).and(`x.amount > 0`),
+		listed.atPrices(`p.opening`, `p.closing`).and(`x.amount = 0 AND NOT EXISTS (SELECT 1
+			FROM published.imported_discounts AS free WHERE free.account = x.account AND free.subscription = x.subscription)`),
+	}
 }
 
 const (
 	// discountDays is how long the discount of a fee counts if no other fee follows. It covers a yearly fee.
-	discountDays       = `400`
-	discountedAccounts = `SELECT account FROM ` + projection.DiscountedDays + ` AS d
-		WHERE day >= least(@from, @as_of) - ` + discountDays + ` AND day <= @through + 1`
+	discountDays   = `400`
+	discountMicros = discountDays + ` * 86400000000`
+
+	movedAccounts = `SELECT account FROM published.operator_changes
+		WHERE done_at >= @start_us - ` + discountMicros + ` AND done_at < @end_us AND ` + allAccounts
+	reducedAccounts = `SELECT account FROM ` + projection.DiscountedDays + ` AS d
+			WHERE day >= least(@from, @as_of) - ` + discountDays + ` AND day <= @through + 1 AND ` + allAccounts + `
+		UNION ALL SELECT account FROM published.imported_discounts WHERE ` + allAccounts + `
+		UNION ALL ` + movedAccounts
+	unpaidAccounts = `SELECT account FROM published.unpaid_spells
+		WHERE began < @end_us AND coalesce(left_at, ended, @end_us) >= @start_us AND ` + allAccounts
 )
 
-// discountFacts take from each list price the share that discounts took from that fee when it was last charged.
-func discountFacts() fact {
-	off := func(price, instant string) string {
-		unit, day := minorUnit(`c.currency`), `least(`+dayOfMicros(instant)+`, @as_of)`
-		last := `(SELECT c.currency, c.price, c.discount FROM ` + projection.PricedFees + ` AS c
-			WHERE c.account = x.account AND c.day > ` + day + ` - ` + discountDays + ` AND c.day <= ` + day + ` + 1
-				AND c.subscription = x.subscription AND c.offering = x.offering
-				AND c.component = p.component AND c.first_at < ` + instantOf(instant) + `
-			ORDER BY c.day DESC LIMIT 1) AS c`
-		whole := `c.price::DECIMAL * ` + unit + `::DECIMAL`
-		units := `div(2 * ` + price + `::DECIMAL * (c.price - c.discount)::DECIMAL + ` + whole + `, 2 * ` + whole + `)::INT8`
-		return `coalesce((SELECT greatest(` + price + ` - ` + units + ` * ` + unit + `, 0)
-			FROM ` + last + ` WHERE c.discount > 0), 0)`
-	}
-	return fact{from: serviceRows(`account IN (`+discountedAccounts+`)`) + ` AS x` + withFees("part"), where: inPeriod,
-		columns: columns{
-			"region": `x.home`, "offering": `x.offering`, "month": `p.name`,
-			"opening_off": only(whenOpened, off(`p.opening`, `p.opens`)),
-			"closing_off": only(whenClosed, off(`p.closing`, `p.closes`)),
-		}}
+// unbilledMoves keeps a service that the operator has moved at its old price, until the new plan's first fee shows
+// what it pays. For that time it has a row that adds the old plan, and one that takes the new plan back.
+func unbilledMoves() string {
+	scope := among(movedAccounts)
+	firstFee := `(SELECT ` + microsOf(`min(f.first_at)`) + ` FROM ` + projection.PricedFees + ` AS f
+		WHERE f.account = r.account AND f.subscription = r.subscription AND f.offering = r.offering
+			AND f.day >= ` + dayOfMicros(`c.done_at`) + ` - 1)`
+	return `SELECT r.account, r.subscription, r.home, r.offering,
+			CASE WHEN e.sign > 0 THEN c.old_offering ELSE r.offering END,
+			CASE WHEN e.sign > 0 THEN greatest(s.created_at, c.old_at) ELSE r.taken END, r.began,
+			greatest(r.began, least(r.ended, ` + firstFee + `, c.done_at + ` + discountMicros + `)), e.sign, e.sign
+		FROM ` + serviceRows(scope) + ` AS r
+			JOIN ` + planChanges(scope) + ` AS c ON c.subscription = r.subscription AND c.done_at = r.taken
+			JOIN published.operator_changes AS o ON o.subscription = c.subscription AND o.done_at = c.done_at
+			JOIN published.subscriptions AS s ON s.id = r.subscription CROSS JOIN (VALUES (1), (-1)) AS e (sign)
+		WHERE r.offering = ANY(@fee_plans)`
+}
+
+// discountAt takes from a list price the share that discounts took from that fee when it was last charged, here or
+// else in the old system.
+func discountAt(price, instant string) string {
+	const same = `c.account = x.account AND c.subscription = x.subscription AND c.offering = x.offering`
+	unit, day := minorUnit(`o.currency`), `least(`+dayOfMicros(instant)+`, @as_of)`
+	whole := `nullif(c.price, 0)::DECIMAL * ` + unit + `::DECIMAL`
+	units := `div(2 * ` + price + `::DECIMAL * (c.price - c.discount)::DECIMAL + ` + whole + `, 2 * ` + whole + `)::INT8`
+	off := `SELECT greatest(` + price + ` - ` + units + ` * ` + unit + `, 0) FROM `
+	last := `(SELECT c.price, c.discount FROM ` + projection.PricedFees + ` AS c
+		WHERE ` + same + ` AND c.day > ` + day + ` - ` + discountDays + ` AND c.day <= ` + day + ` + 1
+			AND c.component = p.component AND c.first_at < ` + instantOf(instant) + `
+		ORDER BY c.day DESC LIMIT 1) AS c`
+	return `coalesce((` + off + last + `), (` + off + `published.imported_discounts AS c WHERE ` + same + `), 0)`
+}
+
+// reductionFacts have what the list prices leave out: discounts, unbilledMoves, and the fees that are unpaid.
+func reductionFacts() fact {
+	rows := `(SELECT account, subscription, home, offering AS plan, offering, taken, began, ended, 1 AS sign, 0 AS listed
+		FROM ` + serviceRows(among(reducedAccounts+` UNION ALL `+unpaidAccounts)) + ` AS r WHERE NOT imported
+		UNION ALL ` + unbilledMoves() + ` OFFSET 0) AS x JOIN published.accounts AS o ON o.id = x.account`
+	const unpaid = `EXISTS (SELECT 1 FROM published.unpaid_spells AS u WHERE u.account = x.account
+		AND u.subscription = x.subscription AND u.began < p.closes AND coalesce(u.ended, p.closes) >= p.closes)`
+	closingOff := discountAt(`p.closing`, `p.closes`)
+	return fact{from: rows + withFees("part")}.atPrices(`x.listed * p.opening`, `x.listed * p.closing`).with(columns{
+		"offering":    `x.plan`,
+		"opening_off": only(whenOpened, `x.sign * `+discountAt(`p.opening`, `p.opens`)),
+		"closing_off": only(whenClosed, `x.sign * `+closingOff),
+		"unpaid":      only(whenClosed+` AND `+unpaid, `x.sign * (p.closing - `+closingOff+`)`),
+	})
 }
 
 // fee is a monthly list price at both ends of a period, for those who took the offering from since until upto.
@@ -117,15 +168,11 @@ func (known parameters) addFeeTable(table string, fees []fee) {
 
 // addFees adds the tables fee, of whole offerings, and part, of their components.
 func (s *Service) addFees(to parameters, p *plan, c catalog) {
-	periods := []period{p.period}
-	if p.uses("month") {
-		periods = s.months(p.period)
-	}
 	var wholes, parts []fee
-	for _, x := range periods {
+	for _, x := range s.parts(p) {
 		for _, versions := range c.offerings {
 			for _, f := range c.fees(versions, s.midnight(x.first), s.midnight(x.end), s.env.Now()) {
-				f.month = x.first.Format("2006-01")
+				f.month = x.month()
 				if f.component == "" {
 					wholes = append(wholes, f)
 				} else {

@@ -56,7 +56,8 @@ func Register(env *feature.Env, n *notify.Service) *Service {
 		"The parameter format chooses JSON or a file. JSON has columns, items, totals, incomplete and next; every value is a string. "+
 			"A filter with the value - selects the rows where it is empty.")
 	run.Refs = api.Refs{"region": api.RegionRef}
-	api.Get(env.API, op("/v1/reports", "list-reports", "List the reports", "Only those that the user may run."), listReports)
+	api.Get(env.API, op("/v1/reports", "list-reports", "List the reports", "Only those that the user may run."),
+		s.listReports)
 	api.GetFile(env.API, run, "application/json", s.serve)
 	api.Get(env.API, op("/v1/dashboard", "get-dashboard", "Get the user's dashboard",
 		"Figures that are slow to compute are kept, and renewed in the background."), s.dashboard)

@@ -11,6 +11,7 @@ import (
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/agenda"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/internal/rollup"
 	"meridian/central/store"
@@ -26,6 +27,7 @@ const (
 	sellersBatch = 100
 	recheckEvery = 24 * time.Hour
 	recheckDays  = 40
+	refreshEvery = 5 * time.Minute
 )
 
 // roller is the state of the loops that keep the roll-ups current.
@@ -33,6 +35,9 @@ type roller struct {
 	wake loop.Signal
 	mu   sync.Mutex // held for a round of the days
 	days map[string]*dayPace
+
+	months sync.Mutex // held for a batch of the monthly rows
+	rested time.Time  // when the next refresh of those may begin
 }
 
 // dayPace is what a server remembers of a changed day.
@@ -52,6 +57,8 @@ func (p *dayPace) due(changes int64, now time.Time) bool {
 func (s *Service) startRoller() {
 	s.roller.wake, s.roller.days = loop.NewSignal(), map[string]*dayPace{}
 	const services = `'` + corerows.ServicesChanged + `'`
+	const months = `'` + corerows.MonthsChanged + `'`
+	topics := append(db.Column(dailies(), func(d rollup.Daily) string { return d.Name }), corerows.SellerChanged)
 	// The server that loses a race leaves the work to the other.
 	yielding := func(step loop.Step) loop.Step {
 		return func(ctx context.Context) error {
@@ -63,11 +70,17 @@ func (s *Service) startRoller() {
 	}
 	loop.Start(s.env, loop.Loop{Name: "roll up days for reports", RealTime: true, Every: rollEvery, AtOnce: true, Wake: s.roller.wake,
 		FirstOnly: true, Step: yielding(func(ctx context.Context) error { return s.rollDays(ctx, false) }),
-		When: feature.Probe{Due: []string{rollup.Due(`topic < ` + services), rollup.Due(`topic > ` + services),
+		When: feature.Probe{Due: []string{rollup.Due(`topic IN (` + list(each(topics, `'%s'`)) + `)`),
 			fmt.Sprintf(`SELECT 1 FROM %s AS c WHERE topic > '' LIMIT 1 OFFSET %d`, corerows.Changes, maxUnwanted)}}})
 	loop.Start(s.env, loop.Loop{Name: "roll up services for reports", RealTime: true, Every: rollEvery, FirstOnly: true,
 		Step: yielding(loop.Drain(s.rollServices)),
 		When: feature.Probe{Due: []string{rollup.Due(`topic = ` + services), rollup.Walking}}})
+	loop.Start(s.env, loop.Loop{Name: "roll up months for reports", RealTime: true, Every: rollEvery, FirstOnly: true,
+		Step: yielding(s.followMonths), When: feature.Probe{Due: []string{rollup.Due(`topic = ` + months), rollup.Walking,
+			`SELECT 1 FROM ` + corerows.Changes + ` AS c WHERE topic = '` + rollup.Requested + `'`}}})
+	loop.Start(s.env, loop.Loop{Name: "refresh the months for reports", RealTime: true, Every: refreshEvery,
+		FirstOnly: true, Step: yielding(s.refreshWhenRested)})
+	s.env.Agenda.Add(agenda.Task{Name: "roll up for reports", Arrive: s.catchUp})
 	loop.Start(s.env, loop.Loop{Name: "check the reports' roll-ups", RealTime: true, Every: recheckEvery, FirstOnly: true,
 		Step: yielding(s.RecheckRollUps)})
 }
@@ -79,13 +92,60 @@ func (s *Service) RollUp(ctx context.Context) error {
 		if err == nil {
 			err = loop.Drain(s.rollServices)(ctx)
 		}
+		if err == nil {
+			err = s.refreshMonths(ctx)
+		}
 		if !errors.Is(err, rollup.ErrOvertaken) {
 			return err
 		}
 	}
 }
 
+// catchUp is RollUp for an installation that has roll-ups.
+func (s *Service) catchUp(ctx context.Context) error {
+	v, err := store.Read(ctx, s.env.DB, "reports.rollups", rollup.Read)
+	if err != nil {
+		return err
+	}
+	if len(v.States) == 0 {
+		return nil
+	}
+	return s.RollUp(ctx)
+}
+
+// followMonths takes in changes, and serves rollup.Request. A sandbox's advance catches up when it has arrived.
+func (s *Service) followMonths(ctx context.Context) error {
+	if !s.env.Agenda.Begin() {
+		return nil
+	}
+	defer s.env.Agenda.End()
+	requests, err := rollup.Requests(ctx, s.env.DB)
+	if err != nil {
+		return err
+	}
+	if len(requests) == 0 {
+		return loop.Drain(s.rollMonths)(ctx)
+	}
+	if err := s.RollUp(ctx); err != nil {
+		return err
+	}
+	return s.env.DB.Do(ctx, "reports.served", func(ctx context.Context, tx store.Tx) error {
+		return rollup.Forget(ctx, tx, requests)
+	})
+}
+
+func (s *Service) refreshWhenRested(ctx context.Context) error {
+	began := s.env.Wall()
+	if began.Before(s.roller.rested) {
+		return nil
+	}
+	err := s.refreshMonths(ctx)
+	s.roller.rested = began.Add(min(busyFactor*s.env.Wall().Sub(began), recheckEvery))
+	return err
+}
+
 // renew begins the roll-ups that are missing or outdated, and reports whether the installation has any.
+// A small one has them once a BI tool has a login.
 func (s *Service) renew(ctx context.Context, always bool) (wanted bool, _ error) {
 	var v rollup.View
 	var settings map[string]string
@@ -95,7 +155,8 @@ func (s *Service) renew(ctx context.Context, always bool) (wanted bool, _ error)
 		}
 		if wanted = always || len(v.States) > 0; !wanted {
 			wanted, err = db.Value[bool](ctx, tx, "size the base", `SELECT EXISTS (SELECT 1 FROM published.accounts
-				WHERE id > '' LIMIT 1 OFFSET $1)`, rollFrom-1)
+				WHERE id > '' LIMIT 1 OFFSET $1) OR EXISTS (SELECT 1 FROM pg_catalog.pg_roles
+				WHERE left(rolname::TEXT, 3) = 'bi_' AND has_schema_privilege(oid, 'analytics', 'USAGE'))`, rollFrom-1)
 		}
 		if err != nil || !wanted {
 			return err
@@ -112,6 +173,7 @@ func (s *Service) renew(ctx context.Context, always bool) (wanted bool, _ error)
 		}
 	}
 	begin(corerows.ServicesChanged, renewServices)
+	begin(corerows.MonthsChanged, renewMonths)
 	for _, d := range dailies() {
 		begin(d.Name, d.Renew)
 	}

@@ -67,8 +67,12 @@ func rolledServices(crowdedSince, users string, changed bool) string {
 	return `(` + strings.Join(parts, ` UNION ALL `) + `)`
 }
 
+// serviceRules numbers the definitions of serviceRows and of the monthly rows. Raising it restarts their roll-ups.
+const serviceRules = 1
+
 // serviceSettings is what the roll-up depends on besides its source.
 type serviceSettings struct {
+	Rules     int
 	Zone      string
 	Versions  []int64 // when each later version of an offering begins, in order
 	Histories string  // where each branch's history begins
@@ -297,6 +301,13 @@ func (s *Service) rollServices(ctx context.Context) (more bool, _ error) {
 			return err
 		}
 		if err := diff.write(ctx, tx, state.Edition); err != nil {
+			return err
+		}
+		changed := rollup.Keys(changes)
+		if state.Ready { // a first walk finds every account changed
+			changed = append(changed, diff.accounts()...)
+		}
+		if err := rollup.NoteAllMonths(ctx, tx, changed); err != nil {
 			return err
 		}
 		return rollup.Forget(ctx, tx, changes)

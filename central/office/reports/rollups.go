@@ -115,7 +115,7 @@ func (s *Service) settings(ctx context.Context, tx store.Tx, c catalog) (map[str
 	slices.SortFunc(tax.Spans, func(a, b taxSpan) int {
 		return cmp.Or(cmp.Compare(a.Entity, b.Entity), cmp.Compare(a.Code, b.Code), a.From.Compare(b.From), a.Until.Compare(b.Until))
 	})
-	services := serviceSettings{Zone: s.zone.String()}
+	services := serviceSettings{Zone: s.zone.String(), Rules: serviceRules}
 	for _, versions := range c.offerings {
 		for _, turn := range tariff.Turns(versions) {
 			services.Versions = append(services.Versions, time.Unix(turn, 0).UnixMicro())
@@ -124,13 +124,20 @@ func (s *Service) settings(ctx context.Context, tx store.Tx, c catalog) (map[str
 	slices.Sort(services.Versions)
 	var err error
 	services.Histories, err = historyStarts(ctx, tx)
-	return map[string]string{corerows.FeesChanged: jsonOf(tax), corerows.UsageChanged: jsonOf(tax), corerows.ServicesChanged: jsonOf(services)}, err
+	if err != nil {
+		return nil, err
+	}
+	months, err := s.monthSettings(ctx, tx, c, tax, services)
+	return map[string]string{
+		corerows.FeesChanged: jsonOf(tax), corerows.UsageChanged: jsonOf(tax),
+		corerows.ServicesChanged: jsonOf(services), corerows.MonthsChanged: jsonOf(months),
+	}, err
 }
 
 // useRollUps replaces those of the plan's facts that a roll-up can answer, and adds their parameters. The other facts
 // keep reading their source.
 func (s *Service) useRollUps(ctx context.Context, tx store.Tx, p *plan, c catalog, known parameters) error {
-	if p.byCustomer() || !slices.ContainsFunc(p.facts, func(f fact) bool { return f.daily != nil || f.rolled != nil }) {
+	if !slices.ContainsFunc(p.facts, func(f fact) bool { return f.daily != nil || f.rolled != nil }) {
 		return nil
 	}
 	v, err := rollup.Read(ctx, tx)
@@ -145,6 +152,14 @@ func (s *Service) useRollUps(ctx context.Context, tx store.Tx, p *plan, c catalo
 		if v.Outdated(name, settings[name]) {
 			s.roller.wake.Poke()
 		}
+	}
+	if v.Usable(corerows.MonthsChanged, settings[corerows.MonthsChanged]) {
+		if err := p.useMonths(ctx, tx, v.States[corerows.MonthsChanged], known); err != nil {
+			return err
+		}
+	}
+	if p.needsCustomers() {
+		return nil
 	}
 	var facts []fact
 	for _, f := range p.facts {

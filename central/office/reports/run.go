@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"math/big"
@@ -68,6 +69,9 @@ func (s *Service) run(ctx context.Context, p *plan) (*ReportResult, error) {
 	return store.Read(ctx, s.env.Replica, "reports.run", func(ctx context.Context, tx store.Tx) (_ *ReportResult, err error) {
 		out := &ReportResult{Name: p.name, Title: p.title, Definition: p.text, ComputedAt: s.env.Now().UTC(), Columns: p.columns(),
 			From: p.period.first.Format(time.DateOnly), Through: p.period.last().Format(time.DateOnly)}
+		if err := p.checkLabels(ctx, tx); err != nil {
+			return nil, err
+		}
 		if out.Items, out.Totals, err = s.read(ctx, tx, p, c, nil); err != nil {
 			return nil, err
 		}
@@ -107,7 +111,8 @@ func (s *Service) parameters(p *plan, c catalog) parameters {
 	c.addLookups(out, asOf)
 	out["plan_zones"] = c.zones()
 	out.addTax(c.tax)
-	s.addMonths(out, p.period)
+	out["minor_units"] = minorUnits()
+	s.addParts(out, p)
 	if p.name == recurringName {
 		s.addFees(out, p, c)
 	}
@@ -129,15 +134,17 @@ func (s *Service) read(ctx context.Context, tx store.Tx, p *plan, c catalog, lis
 }
 
 func (s *Service) readOnce(ctx context.Context, tx store.Tx, p plan, c catalog, listed []string) (items, totals []row, err error) {
+	if p.name == arpuName && p.period.days() > 31 && !p.uses("month") {
+		average := s.monthlyARPU(p.period)
+		p.facts, p.measures = average.facts, average.measures
+	}
 	known := s.parameters(&p, c)
-	known["listed"], known["minor_units"] = texts(listed), minorUnits()
+	known["listed"] = texts(listed)
 	if err := s.useRollUps(ctx, tx, &p, c, known); err != nil {
 		return nil, nil, err
 	}
-	if p.name == deferredName {
-		if err := s.addReducedFees(ctx, tx, p.period, known); err != nil {
-			return nil, nil, err
-		}
+	if err := s.addDeferrals(ctx, tx, &p, known); err != nil {
+		return nil, nil, err
 	}
 	sql, args := known.bind(p.statement(listed != nil))
 	found, err := db.Rows[struct {
@@ -242,7 +249,7 @@ func (p *plan) hasName(key string) bool {
 
 func (p *plan) columns() (out []ReportColumn) {
 	for _, key := range p.keys {
-		out = append(out, ReportColumn{Name: key, Title: dimensionTitles()[key], Type: textKind})
+		out = append(out, ReportColumn{Name: key, Title: cmp.Or(dimensionTitles()[key], key), Type: textKind})
 		if p.hasName(key) {
 			out = append(out, ReportColumn{Name: key + nameSuffix, Title: web.Mark("Name"), Type: textKind})
 		}

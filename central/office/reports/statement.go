@@ -66,6 +66,8 @@ func (p *plan) statement(onlyListed bool) string {
 		where = `array_to_string(` + textArray(p.keys) + `, chr(31)) = ANY(@listed)`
 	} else if p.nonzero != "" {
 		where = "m_" + p.nonzero + " <> 0"
+	} else if slices.Contains(p.keys, "offering") { // movedToPlan can leave nothing in the row without a plan
+		where = `offering <> '' OR ` + strings.Join(each(measureNames(p.measures), `m_%s <> 0`), ` OR `)
 	}
 	values := textArray(each(measureNames(p.measures), `coalesce(m_%s::TEXT, '')`))
 	return `WITH facts AS (` + strings.Join(facts, ` UNION ALL `) + `)
@@ -102,7 +104,7 @@ func (p *plan) grain(keys []string) []string {
 
 // weighs reports whether the facts have a weight. A row without a customer then stands for so many customers, each with
 // just this row, and a million customers become a few rows before they are grouped.
-func (p *plan) weighs() bool { return p.byService && !p.byCustomer() }
+func (p *plan) weighs() bool { return p.byService && !p.needsCustomers() }
 
 // selectFact filters one fact and sums it. It joins only what the dimensions in use need.
 func (p *plan) selectFact(f fact, numbers []string) string {
@@ -169,6 +171,8 @@ func (f fact) dimension(name string) (sql, join string) {
 		return own, ""
 	case own != "":
 		return `(` + own + `)::TEXT`, ""
+	case isLabel(name):
+		return f.label(name)
 	case name == "month":
 		return `substr((` + f.columns["day"] + `)::TEXT, 1, 7)`, ""
 	case name == "source":

@@ -77,13 +77,12 @@ func satisfactionReport() definition {
 
 func terminationsReport() definition {
 	ended := fact{where: inMicros(`x.ended`), columns: columns{"day": dayOfMicros(`least(x.ended, @end_us)`), "region": `x.home`, "services": `1`}}
-	own := ended.join(lifetimes(allAccounts) + ` AS x LEFT JOIN terminated_services AS t ON t.subscription = x.id`).
-		and(`x.id IN (SELECT id FROM published.subscriptions WHERE terminated UNION SELECT subscription
-			FROM published.orders WHERE action = 'terminate' AND status = 'executed')`).
-		with(columns{"offering": `x.offering`, "reason": `coalesce(t.reason, '')`})
-	former := ended.join(formerServices(allAccounts) + ` AS x`).with(columns{"source": importedSource, "branch": `x.branch`})
+	own := ended.join(leavings() + ` AS x`).with(ofService()).with(columns{"reason": `x.reason`})
+	former := ended.join(`published.former_services AS x`).with(ofService()).
+		with(columns{"source": importedSource, "branch": `x.branch`})
 	return definition{name: "terminations", title: web.Mark("Termination reasons"),
-		text:       web.Mark("Services that ended in the period, by the reason recorded. A service ended by collections or by a direct order has no reason."),
+		text: web.Mark("Services that ended in the period, by the reason recorded. " +
+			"A prepaid service that stays unpaid counts once, on the day from which it counts as left."),
 		dimensions: "reason region branch offering day month", by: "reason", per: "customer",
 		facts:    []fact{own, former},
 		measures: []measure{total("services", web.Mark("Services"), countKind), customers("customers", web.Mark("Customers"), `TRUE`)},

@@ -1,13 +1,15 @@
 package reports
 
 import (
+	"cmp"
+	"maps"
+	"slices"
 	"time"
 
 	"meridian/central/office/billing"
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/invoices"
-	"meridian/central/office/postpaid"
 	"meridian/internal/money"
 )
 
@@ -102,6 +104,39 @@ func taxOf(condition string) string {
 		(2 * `+divisor+`)::DECIMAL)::INT8 * `+unit)
 }
 
+// netAmount is x.amount without its tax at t.rate.
+func netAmount() string { return `(x.amount - ` + taxOf(`t.rate > 0`) + `)` }
+
+// withImportedTax joins t.rate to imported rows, whose amounts include the tax that their plan's fee has here.
+func withImportedTax(rows, home, day string) string {
+	return `(SELECT h.*, ''::TEXT AS invoice FROM ` + rows + ` AS h) AS x` + withTaxRate(taxBasis{
+		home: home, day: day, code: `coalesce(@fee_codes ->> x.offering, @fee_codes ->> '')`, scheduled: `tr.rate`,
+		net: `FALSE`, known: `NULL::INT8`, invoiced: `FALSE`, line: `FALSE`,
+	})
+}
+
+// feeCodes has the tax code of each plan's first fee. The empty name stands for a plan that is not known here. It has
+// the default code, or else the commonest.
+func (c catalog) feeCodes() map[string]string {
+	codes, uses := map[string]string{}, map[string]int{}
+	for _, id := range slices.Sorted(maps.Keys(c.offerings)) {
+		fees := c.offerings[id][0].BookedFees()
+		if len(fees) == 0 {
+			continue
+		}
+		code := fees[0].Tax
+		if !slices.Contains(c.tax.Except, id) {
+			code = cmp.Or(code, c.tax.DefaultCode)
+		}
+		codes[id] = code
+		if uses[code]++; uses[code] > uses[codes[""]] {
+			codes[""] = code
+		}
+	}
+	codes[""] = cmp.Or(c.tax.DefaultCode, codes[""])
+	return codes
+}
+
 // minorUnit is the minor unit of a currency, in micro-units.
 func minorUnit(currency string) string {
 	return `coalesce((@minor_units ->> ` + currency + `)::INT8, 10000)`
@@ -128,7 +163,7 @@ func includedTaxFacts() []fact {
 // manualTaxFacts are the manual charges and credits that have tax.
 func manualTaxFacts() fact {
 	day, plans := dayOf(`x.created_at`), chargeTaxBasis()
-	return fact{from: postpaid.ManualAmounts + ` AS x LEFT JOIN buckets AS h ON h.id = x.account || '/cash'` +
+	return fact{from: `published.manual_amounts AS x LEFT JOIN buckets AS h ON h.id = x.account || '/cash'` +
 		withTaxRate(taxBasis{home: accountRegion(`h`), code: plans.code, day: `coalesce(x.last_day, ` + day + `)`,
 			net: plans.net, known: `NULL::INT8`, scheduled: `tr.rate`, invoiced: `x.invoice <> ''`, line: `l.ref = x.id`}),
 		where:   inTimes(`x.created_at`) + ` AND t.rate <> 0`,

@@ -34,6 +34,9 @@ func VerifyRollUps(ctx context.Context, database store.Runner) (checked int64, _
 			return checked, fmt.Errorf("%w: %s of %s", ErrDiffers, d.Name, wrong[0].Format(time.DateOnly))
 		}
 	}
+	if err := verifyMonthTotals(ctx, database); err != nil {
+		return checked, err
+	}
 	for after := ""; ; {
 		accounts, err := store.Read(ctx, database, "reports.verify", func(ctx context.Context, tx store.Tx) ([]string, error) {
 			return verifyServices(ctx, tx, after)
@@ -56,6 +59,9 @@ func verifyServices(ctx context.Context, tx store.Tx, after string) ([]string, e
 	settings, err := parseServiceSettings(state.Settings())
 	if err != nil {
 		return nil, err
+	}
+	if settings.Rules != serviceRules {
+		return nil, nil
 	}
 	if histories, err := historyStarts(ctx, tx); err != nil || histories != settings.Histories {
 		return nil, err
@@ -87,4 +93,32 @@ func verifyCounts(ctx context.Context, tx store.Tx) error {
 		return fmt.Errorf("%w: the number of customers on the plan %q", ErrDiffers, wrong[0])
 	}
 	return err
+}
+
+// verifyMonthTotals compares rollup_month_totals with the monthly rows, one month at a time.
+func verifyMonthTotals(ctx context.Context, database store.Runner) error {
+	return database.View(ctx, "reports.verify", func(ctx context.Context, tx store.Tx) error {
+		v, err := rollup.Read(ctx, tx)
+		if err != nil {
+			return err
+		}
+		state := v.States[corerows.MonthsChanged]
+		if !state.Ready {
+			return nil
+		}
+		kept := parseMonthSettings(state.Settings())
+		for month := kept.First; !month.After(kept.Last); month = month.AddDate(0, 1, 0) {
+			wrong, err := db.Value[bool](ctx, tx, "compare a month's totals", `SELECT EXISTS (SELECT 1 FROM (
+				SELECT `+totalColumns+`, weight FROM rollup_month_totals WHERE month = $1
+				UNION ALL `+selectTotals(`month = $1`, `-1`)+`) AS u
+				GROUP BY `+totalColumns+` HAVING sum(weight) <> 0)`, month)
+			if err != nil {
+				return err
+			}
+			if wrong {
+				return fmt.Errorf("%w: the customers of %s", ErrDiffers, month.Format(monthLayout))
+			}
+		}
+		return nil
+	})
 }

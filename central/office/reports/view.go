@@ -4,19 +4,22 @@ import (
 	"cmp"
 	"context"
 	"math/big"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"meridian/central/office/internal/ownfields"
 	"meridian/internal/web"
 )
 
 // view shows a result to a reader.
 type view struct {
 	*ReportResult
-	query *ReportQuery
-	later bool // it is not the first page
+	query  *ReportQuery
+	fields ownfields.List
+	later  bool // it is not the first page
 }
 
 func daysText(ctx context.Context, from, through string) string {
@@ -52,7 +55,7 @@ func isImported(r row) bool { return strings.HasPrefix(r["source"], importedPref
 // groups lists the dimensions that the reader chose.
 func (v *view) groups() (keys []string) {
 	for _, c := range v.Columns {
-		if dimensionTitles()[c.Name] != "" && c.Name != "currency" && c.Name != "source" {
+		if isDimension(c.Name) && c.Name != "currency" && c.Name != "source" {
 			keys = append(keys, c.Name)
 		}
 	}
@@ -69,7 +72,7 @@ func (v *view) rows() []row {
 
 func (v *view) table(ctx context.Context) (out []web.Column[row]) {
 	for i, key := range v.groups() {
-		out = append(out, web.Column[row]{Title: web.T(ctx, v.column(key).Title), Sort: key, Cell: func(r row) web.Cell {
+		out = append(out, web.Column[row]{Title: dimensionTitle(ctx, v.fields, key), Sort: key, Cell: func(r row) web.Cell {
 			switch value, item := r[key]; {
 			case !item && i == 0:
 				return web.Tag(web.Neutral, web.T(ctx, "Total"))
@@ -106,6 +109,13 @@ func (v *view) link(r row, more ...string) string {
 			more = append(more, key, cmp.Or(value, emptyValue))
 		}
 	}
+	fields, _ := url.ParseQuery(v.query.Fields) // the API has accepted it
+	for name, value := range r {
+		if key, isField := strings.CutPrefix(name, fieldPrefix); isField {
+			fields.Set(key, cmp.Or(value, emptyValue))
+		}
+	}
+	more = append(more, "fields", fields.Encode())
 	if day := r["day"]; day != "" {
 		more = append(more, "period", "", "from", day, "through", day)
 	} else if month, err := time.Parse("2006-01", r["month"]); err == nil {

@@ -55,20 +55,23 @@ func (w *reportsWorld) projected() {
 
 func (w *reportsWorld) testTakeover(t *testing.T) {
 	const span = "&branch=old&from=2024-09-01&through=2025-02-28"
+	const charged = "#month,currency,arpu,customers,revenue,imported,churn,churn_rate,imported_churn"
 	for query, want := range map[string]string{
-		"arpu?by=month" + span: `2024-09 EUR 7.50 4 30.00 30.00 0 0.00 0; 2024-10 EUR 7.50 4 30.00 30.00 1 25.00 1; 2024-11 EUR 7.50 4 30.00 30.00 0 0.00 0
+		// The total is 170.00 for 22 months of customers.
+		"arpu?by=month" + span + charged: `2024-09 EUR 7.50 4 30.00 30.00 0 0.00 0
+			2024-10 EUR 7.50 4 30.00 30.00 1 25.00 1; 2024-11 EUR 7.50 4 30.00 30.00 0 0.00 0
 			2024-12 EUR 5.00 4 20.00 20.00 1 25.00 1; 2025-01 EUR 6.67 3 20.00 20.00 0 0.00 0; 2025-02 EUR 13.33 3 40.00 0.00 1 33.33 0
-			= EUR 34.00 5 170.00 130.00 3 75.00 2`,
+			= EUR 7.73 5 170.00 130.00 3 75.00 2`,
 		// The month of the takeover has no additions, and no cohort.
-		"customer-base?by=none&month=2025-01" + span:                       `3 0 0 0 3 0.00 0; = 3 0 0 0 3 0.00 0`,
-		"customer-base?by=customer&month=2024-11&nonzero=additions" + span: `hal 0 1 0 1 1 0; = 3 1 0 1 4 0.00 0`,
+		"customer-base?by=none&month=2025-01" + span:                       `3 0 0 0 3 0.00 0 0 0; = 3 0 0 0 3 0.00 0 0 0`,
+		"customer-base?by=customer&month=2024-11&nonzero=additions" + span: `hal 0 1 0 1 1 0 0 0; = 3 1 0 1 4 0.00 0 0 0`,
 		"cohorts?by=cohort" + span:                                         `2024-11 1 1 100.00 100.00; = 1 1 100.00 100.00`,
 		"terminations?by=month" +
 			span: `2024-10 imported:old 1 1; 2024-12 imported:old 1 1; 2025-02 1 1; = 1 1; = imported:old 2 2`,
 		"charged-invoiced-collected?branch=old&from=2025-01-01": `north EUR imported:old 20.00 9.00 ` +
 			`20.00 100.00; = EUR imported:old 20.00 9.00 20.00 100.00`,
 		"receivables?by=branch" + span:        ``,
-		"customer-base?by=none&branch=(none)": `4 1 2 -1 3 50.00 0; = 4 1 2 -1 3 50.00 0`,
+		"customer-base?by=none&branch=(none)": `4 1 2 -1 3 50.00 0 0 0; = 4 1 2 -1 3 50.00 0 0 0`,
 	} {
 		expect(t, w.Client, query, want)
 	}

@@ -36,12 +36,15 @@ var figures = map[string]string{
 	"revenue-ledger?currency=EUR": `south EUR 29.00 0.00 0.00 -7.00 0.00 0.00 22.00; north EUR 27.495 0.00 1.50 2.00 0.00 3.00 27.995
 		= EUR 56.495 0.00 1.50 -5.00 0.00 3.00 49.995`,
 	"revenue-ledger?from=2025-01-01&by=none": `EUR 50.00 0.00 0.00 0.00 0.00 3.75 46.25; = EUR 50.00 0.00 0.00 0.00 0.00 3.75 46.25`,
-	"arpu": `south EUR 20.00 2 40.00 11.00 0 0.00 0; north EUR 9.17 3 27.495 0.00 2 66.67 0; north JPY 3000 1 3000 0 0 0.00 0
-		= EUR 13.50 5 67.495 11.00 2 50.00 0; = JPY 3000 1 3000 0 0 0.00 0`,
+	// Earned: cat's January fee adds 8 of 30 days. March has 6 days of dan's fee, 11 of ann's and 7 of fay's.
+	"arpu": `south EUR 20.00 2 40.00 11.00 0 0.00 0 44.20 22.10; north EUR 9.17 3 27.495 0.00 2 66.67 0 18.695 6.23
+		north JPY 3000 1 3000 0 0 0.00 0 2300 2300
+		= EUR 13.50 5 67.495 11.00 2 50.00 0 62.895 12.58; = JPY 3000 1 3000 0 0 0.00 0 2300 2300`,
 	// dan joins with 1.00 off, and ann changes from 20.00 to 30.00 with 6.00 off.
 	// 30.00 every 30 days is 30.42 a month, and 24.34 after a fifth is taken off.
-	"recurring-revenue": `south EUR 30.42 19.00 0.00 -10.42 0.00 39.00 1.00; north EUR 40.00 0.00 4.34 0.00 -20.00 24.34 6.08
-		north JPY 1000 0 1000 0 0 2000 0; = EUR 70.42 19.00 4.34 -10.42 -20.00 63.34 7.08; = JPY 1000 0 1000 0 0 2000 0`,
+	"recurring-revenue": `south EUR 30.42 19.00 0.00 -10.42 0.00 39.00 1.00 0.00 0.00 0.00
+		north EUR 40.00 0.00 4.34 0.00 -20.00 24.34 6.08 0.00 0.00 0.00; north JPY 1000 0 1000 0 0 2000 0 0 0 0
+		= EUR 70.42 19.00 4.34 -10.42 -20.00 63.34 7.08 0.00 0.00 0.00; = JPY 1000 0 1000 0 0 2000 0 0 0 0`,
 	"charged-invoiced-collected?currency=EUR": `south EUR 29.00 0.00 40.00 137.93; ` +
 		`north EUR 26.995 131.00 -5.00 -18.52; south EUR imported:acme 11.00 0.00 12.00 109.09
 		= EUR 55.995 131.00 35.00 62.51; = EUR imported:acme 11.00 0.00 12.00 109.09`,
@@ -58,9 +61,9 @@ var figures = map[string]string{
 	// 6 of the 30 days that cost dan 19.00 are in March.
 	"deferred-revenue?region=south": `south EUR 3.80 0.00; = EUR 3.80 0.00`,
 
-	"customer-base": `north 4 0 2 -2 2 50.00 0; south 1 1 0 1 2 0.00 0; = 5 1 2 -1 4 40.00 0`,
-	"customer-base?by=customer&nonzero=churn": `bob 1 0 1 -1 0 100.00 0; eve 1 0 1 -1 0 100.00 0; = 5 1 2 -1 4 40.00 0`,
-	"customer-base?by=offering&region=south":  `home 0 2 0 2 2 0; tv 1 0 1 -1 0 100.00 0; = 1 1 0 1 2 0.00 0`,
+	"customer-base": `north 4 0 2 -2 2 50.00 0 0 0; south 1 1 0 1 2 0.00 0 0 0; = 5 1 2 -1 4 40.00 0 0 0`,
+	"customer-base?by=customer&nonzero=churn": `bob 1 0 1 -1 0 100.00 0 0 0; eve 1 0 1 -1 0 100.00 0 0 0; = 5 1 2 -1 4 40.00 0 0 0`,
+	"customer-base?by=offering&region=south":  `home 0 2 0 2 2 0 0 0; tv 1 0 1 -1 0 100.00 0 0 0; = 1 1 0 1 2 0.00 0 0 0`,
 	"activity":                                `north 4 2 2 50.00; south 2 1 1 50.00; = 6 3 3 50.00`,
 	"cohorts":                                 `2024-10 3 1 100.00 100.00; 2025-01 2 2 100.00; 2025-02 1 1; = 6 4 100.00 100.00`,
 	"tickets?by=branch":                       `4 2 3 1; acme 1 1 0 0; = 5 3 3 1`,

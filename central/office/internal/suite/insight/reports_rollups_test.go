@@ -21,6 +21,7 @@ var rolledQueries = strings.Fields(`revenue?by=region,branch,offering,service re
 	arpu?by=region,branch,offering arpu?by=month&from=2024-09-01&through=2025-03-31 recurring-revenue?by=offering,branch recurring-revenue?from=2025-02-13
 	recurring-revenue?by=month,branch&from=2024-09-01&through=2025-03-31
 	customer-base?by=offering,region&compare=previous customer-base?from=2025-02-21&through=2025-02-25 customer-base?branch=-&period=this_month
+	arpu?by=branch arpu?by=customer recurring-revenue?by=customer customer-base?by=month,region&period=this_year
 	activity?by=region,branch cohorts?by=cohort,region,branch&period=this_month cohorts?from=2025-02-01&through=2025-02-12`)
 
 var computedAt = regexp.MustCompile(`"computed_at": *"[^"]*"`)
@@ -84,6 +85,7 @@ func TestBranchesAndRollUps(t *testing.T) {
 	w.takeOver()
 	t.Run("takeover", w.testTakeover)
 	t.Run("changes", w.testRolledChanges)
+	t.Run("months", w.testMonths)
 	t.Run("damage", w.testRolledDamage)
 }
 
@@ -130,6 +132,7 @@ func (w *reportsWorld) testRolledDamage(t *testing.T) {
 	}{
 		{`DELETE FROM rollup_days WHERE name = 'fees' AND day = '2025-02-10'`, "revenue-ledger?by=month", recheck},
 		{`UPDATE rollup_customers SET weight = weight + 1`, "activity?by=region,branch", rebuild},
+		{`UPDATE rollup_month_totals SET weight = weight + 1`, "arpu?by=branch", rebuild},
 		{`DELETE FROM rollup_services WHERE account = 'a-ann'`, "arpu?by=region,branch,offering", recheck},
 	} {
 		w.Exec(c.damage)

@@ -250,8 +250,10 @@ func february(query string) string {
 
 // expect compares a report's rows, and its totals after "=", with want. Rows end at a line's end or a semicolon.
 // A previous value follows a slash. Names, empty values and the source meridian are left out.
+// A query that ends in # and a list of columns shows only those.
 func expect(t *testing.T, c *officetest.Client, query, want string) (r reports.ReportResult) {
 	t.Helper()
+	query, shown, _ := strings.Cut(query, "#")
 	response := c.Do("GET", february(query), "", nil)
 	if err := json.Unmarshal([]byte(response.Body), &r); err != nil || response.Status != 200 {
 		t.Errorf("%s: %d %s", query, response.Status, response.Body)
@@ -261,6 +263,9 @@ func expect(t *testing.T, c *officetest.Client, query, want string) (r reports.R
 	for i, row := range slices.Concat(r.Items, r.Totals) {
 		line := map[bool]string{true: "="}[i >= len(r.Items)]
 		for _, column := range r.Columns {
+			if shown != "" && !slices.Contains(strings.Split(shown, ","), column.Name) {
+				continue
+			}
 			if value := row[column.Name]; value != "meridian" && !strings.HasSuffix(column.Name, "_name") {
 				line += " " + strings.TrimSuffix(value+"/"+row["previous_"+column.Name], "/")
 			}

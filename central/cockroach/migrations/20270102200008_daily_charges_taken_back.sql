@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS daily_charges_taken_back ON daily_charges (account, day) WHERE invoice = 'taken-back'
