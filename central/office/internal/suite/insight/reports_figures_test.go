@@ -73,10 +73,12 @@ var figures = map[string]string{
 		`loyal EUR 2.25 2.25 0.00 2 1.13; = EUR 10.25 7.25 3.00 4 2.56`,
 	"referrals?by=customer": `dan EUR 1 0 0.00 22.00; cat EUR 0 1 3.00 0.00; = EUR 1 1 3.00 22.00`,
 	"partner-shares":        `Hall: Co EUR 24.00 3.00 0.00; = EUR 24.00 3.00 0.00`,
-	// Half of cat's session is in January. On nas-1 one session begins as the other ends.
-	"traffic": `south nas-3 30000000000 27000000000 3000000000 1 1; north nas-1 15000000000 13500000000 1500000000 2 1
+	// cat's session began in January, and its only record is of February. Both reports of traffic count it there.
+	"top-users?region=south&source=meridian#traffic": `60000000000; = 60000000000`,
+	// On nas-1 one session begins as the other ends.
+	"traffic": `south nas-3 60000000000 54000000000 6000000000 1 1; north nas-1 15000000000 13500000000 1500000000 2 1
 		north nas-2 1000000000 900000000 100000000 1 1; south old imported:acme 100 70 30 1 1
-		= 46000000000 41400000000 4600000000 4 2; = imported:acme 100 70 30 1 1`,
+		= 76000000000 68400000000 7600000000 4 2; = imported:acme 100 70 30 1 1`,
 	"top-users?region=north": `bob 10000000000 9000000000 1000000000 7200; ` +
 		`eve 6000000000 5400000000 600000000 5400; = 16000000000 14400000000 1600000000 12600`,
 	// nas-1: 108 Gbit in 3 hours, of 2 hours at 50 Mbit/s and one at 100.
