@@ -128,6 +128,7 @@ docs: ## regenerate the pages in docs/reference from the code
 	$(GO) test ./cmd/meridian -run TestReference -update
 	$(GO) test -p 1 ./edge ./central -run MetricsAreDocumented -update
 	$(GO) test ./central/office/internal/suite/platform -run RoutesAreDocumented -update
+	$(GO) test ./central/office/internal/suite/insight -run ViewsAreDocumented -update
 	$(GO) test ./internal/sheet -run Reference -rewrite
 
 texts: ## add new texts to the catalogs in internal/lang/builtin, and remove unused ones

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Makes this machine ready to build, test and demonstrate Meridian: checks the
 # tools that a person brings, installs what is missing from Debian's packages.
+# DuckDB, which Debian lacks, comes from conda-forge through micromamba.
 # Running it again changes nothing. Exit status: 0 ready, 3 something is missing
 # that could not be installed; what to run is then the last line.
 #
@@ -38,6 +39,8 @@ want_postfix=
 postfix_root=/usr/local/lib/meridian-postfix
 want_diameter=
 diameter_root=/usr/local/lib/meridian-diameter
+want_duckdb=
+duckdb_root=/usr/local/lib/meridian-duckdb
 servers=() # packages that would start a service: only the daemon is taken out of each
 needed="initdb and postgres"
 found /usr/lib/postgresql/*/bin/initdb initdb || missing+=(postgresql)
@@ -91,13 +94,16 @@ if [[ ${1:-} != --runtime ]]; then
 	fi
 	# promtool is one program of a package whose server is not wanted here.
 	found promtool || want_promtool=1
+	needed+=", and DuckDB's command line"
+	found duckdb || want_duckdb=1
 fi
 if [[ ${1:-} == --peer ]]; then
 	[[ -e /usr/lib/freeradius/rlm_sql_postgresql.so ]] || missing+=(freeradius freeradius-postgresql)
 fi
-((${#missing[@]} + ${#servers[@]})) || [[ $want_promtool$want_postfix ]] || exit 0
+((${#missing[@]} + ${#servers[@]})) || [[ $want_promtool$want_postfix$want_duckdb ]] || exit 0
 
 wanted="${missing[*]}${want_promtool:+ promtool}${want_freeradius:+ freeradius}${want_postfix:+ postfix}${servers[*]:+ ${servers[*]}}"
+wanted+=${want_duckdb:+ duckdb}
 command_line="ops/setup.sh${1:+ $1}"
 found apt-get || fail "missing: $wanted; this is not a Debian system." \
 	"Install what provides $needed."
@@ -164,5 +170,12 @@ if [[ $want_promtool ]]; then
 	(cd "$tmp" && apt-get download -qq prometheus && dpkg-deb -x prometheus_*.deb .) ||
 		fail "could not get promtool out of Debian's package prometheus." "Run: $command_line"
 	root install -m 0755 "$tmp/usr/bin/promtool" /usr/local/bin/promtool
+fi
+if [[ $want_duckdb ]]; then
+	found micromamba || fail "missing: duckdb, which Debian does not have." \
+		"Put DuckDB's command line or micromamba into PATH, and run: $command_line"
+	root "$(command -v micromamba)" create -y -q -p "$duckdb_root" --override-channels -c conda-forge duckdb-cli ||
+		fail "could not install duckdb-cli from conda-forge." "Run: $command_line"
+	root ln -sf "$duckdb_root/bin/duckdb" /usr/local/bin/duckdb
 fi
 echo "setup: done"

@@ -304,7 +304,7 @@ func (o *wiring) insight(env *feature.Env) {
 	setup.Register(env)
 	sitemap.Register(env.Console)
 	o.Reports = reports.Register(env, o.Notify)
-	analytics.Register(env)
+	analytics.RegisterWithSources(env, o.Customers, o.Reports.RollUp)
 	assurance.Register(env)
 	churn.Register(env)
 	campaigns.Register(env, o.Customers, o.Notify)

@@ -33,6 +33,9 @@ const (
 	groupRows    = 100_000 // rows held in memory
 )
 
+// Null is a cell that is NULL in every type. No text in the database has this character.
+const Null = "\x00"
+
 // Column is a column of a file. Names must be distinct.
 type Column struct {
 	Name string
@@ -79,7 +82,7 @@ func (w *Writer) Write(cells []string) error {
 	}
 	for i, cell := range cells {
 		c := w.columns[i]
-		if cell == "" && c.Type != Text {
+		if cell == Null || cell == "" && c.Type != Text {
 			w.row[i] = parquet.NullValue().Level(0, 0, i)
 			continue
 		}

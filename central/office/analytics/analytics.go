@@ -9,8 +9,10 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/office/customers"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/hold"
+	"meridian/central/office/internal/loop"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 )
@@ -18,14 +20,46 @@ import (
 const (
 	dailyJob  = "analytics.daily"
 	exportJob = "analytics.export"
+	eraseJob  = "analytics.erase"
 	maxDays   = 366 // of one export
 )
 
-type service struct{ *feature.Env }
+type service struct {
+	*feature.Env
+	rollUp func(context.Context) error
+}
 
 // Register adds the export's jobs and its route.
+//
+// Deprecated: use RegisterWithSources. This export neither waits for the monthly rows nor follows an erasure at once.
 func Register(env *feature.Env) {
-	s := service{env}
+	service{env, func(context.Context) error { return nil }}.register()
+}
+
+// RegisterWithSources prepares the schema, and adds the export's jobs and its route. rollUp updates the monthly rows.
+func RegisterWithSources(env *feature.Env, base *customers.Service, rollUp func(context.Context) error) {
+	s := service{env, rollUp}
+	s.register()
+	if env.Analytics.ExportDir == "" {
+		return
+	}
+	erase := func(ctx context.Context, tx store.Tx) error {
+		_, err := env.Jobs.Enqueue(ctx, tx, jobs.Request{Kind: eraseJob})
+		return err
+	}
+	base.Hold(customers.Holder{Name: "warehouse",
+		Erase: func(ctx context.Context, tx store.Tx, _ string) error { return erase(ctx, tx) }})
+	// The state changes once towns or tags have been switched off and removed.
+	const inUse = `SELECT (EXISTS (SELECT 1 FROM published.customer_labels WHERE town IS NOT NULL))::TEXT ||
+		(EXISTS (SELECT 1 FROM published.customer_labels WHERE tags IS NOT NULL))::TEXT`
+	loop.Start(env, loop.Loop{Name: "clear exported towns and tags", RealTime: true, Every: 2 * time.Second,
+		When: feature.Probe{State: inUse},
+		Step: func(ctx context.Context) error { return env.DB.Do(ctx, eraseJob, erase) }})
+}
+
+func (s service) register() {
+	env := s.Env
+	s.prepareSchema()
 	api.Post(env.API, api.Op{
 		Path: "/v1/analytics/exports", ID: "export-analytics", Summary: "Start a job that writes days to the data warehouse's directory", Tag: "Jobs",
 		Permission: access.ReportsManage, Scope: api.National,
@@ -33,7 +67,8 @@ func Register(env *feature.Env) {
 	if env.Analytics.ExportDir == "" {
 		return
 	}
-	env.Holds.Add(hold.Kind{Name: hold.Exports, Jobs: []string{exportJob, dailyJob}})
+	env.Holds.Add(hold.Kind{Name: hold.Exports, Jobs: []string{exportJob, dailyJob, eraseJob}})
+	env.Jobs.Register(jobs.Kind{Name: eraseJob, Run: s.exportErasable})
 	env.Jobs.Register(jobs.Kind{Name: exportJob, Run: func(ctx context.Context, r *jobs.Run) error {
 		var days period
 		if err := r.Decode(&days); err != nil {
@@ -41,7 +76,7 @@ func Register(env *feature.Env) {
 		}
 		return s.export(ctx, r, days)
 	}})
-	env.Jobs.Schedule(jobs.Kind{Name: dailyJob, Run: func(ctx context.Context, r *jobs.Run) error {
+	env.Jobs.ScheduleChore(jobs.Kind{Name: dailyJob, Run: func(ctx context.Context, r *jobs.Run) error {
 		today := s.today()
 		return s.export(ctx, r, period{today.AddDate(0, 0, -env.Analytics.ExportDays), today})
 	}}, jobs.Every(24*time.Hour))
@@ -51,6 +86,10 @@ func (s service) today() time.Time { return s.Now().UTC().Truncate(24 * time.Hou
 
 // period is the days from From up to, but not including, To.
 type period struct{ From, To time.Time }
+
+func (p period) has(day string) bool {
+	return day >= p.From.Format(time.DateOnly) && day < p.To.Format(time.DateOnly)
+}
 
 type warehouseExportRequest struct {
 	From string `doc:"The first day."          json:"from"`

@@ -6,7 +6,7 @@ import "meridian/central/office/feature"
 type Analytics struct {
 	ReplicaURLFile string `yaml:"replica_url_file" doc:"file with the URL of a read replica, from which reports and the export read; empty means the centre's database" is:"secret file"`
 	ExportDir      string `yaml:"export_dir" doc:"directory for the daily Parquet export, the same shared one on every server; empty turns the export off"`
-	ExportDays     int    `yaml:"export_days" doc:"how many past days each daily export writes again, to include usage that arrived late" min:"1" max:"366"`
+	ExportDays     int    `yaml:"export_days" doc:"how many past days each daily export writes again even if they have not changed" min:"1" max:"366"`
 }
 
 func (l *loader) analytics(a Analytics) feature.Analytics {

@@ -1,0 +1,4 @@
+-- Each customer's risk group, and risk in parts per million, by the latest finished model.
+CREATE OR REPLACE VIEW published.churn_risks AS
+SELECT customer, risk_group, risk FROM churn_scores
+WHERE model = (SELECT max(number) FROM churn_models WHERE report IS NOT NULL)

@@ -1,0 +1,3 @@
+CREATE OR REPLACE VIEW published.likely_duplicates AS
+SELECT customer, other
+FROM customer_pairs WHERE NOT different

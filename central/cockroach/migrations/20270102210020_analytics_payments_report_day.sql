@@ -1,0 +1,17 @@
+-- An imported row has its money only in imported_amount, so the sums that agree with the books stay as they are.
+CREATE OR REPLACE VIEW analytics.payments AS
+SELECT m.payment, m.kind, (to_timestamp((m.at_us::DECIMAL * 0.000001)::FLOAT8) AT TIME ZONE 'UTC')::DATE AS day,
+	to_timestamp((m.at_us::DECIMAL * 0.000001)::FLOAT8) AS booked_at, a.region, a.customer, m.account,
+	CASE WHEN m.key LIKE 'channel:%' THEN split_part(m.key, ':', 2) ELSE 'manual' END AS channel, m.method, m.currency,
+	(m.amount::DECIMAL * 0.000001)::DECIMAL(24, 6) AS amount, a.branch, 'meridian'::TEXT AS source, 0::DECIMAL(24, 6) AS imported_amount,
+	coalesce((SELECT v.booked FROM published.value_dates AS v WHERE v.payment = m.payment AND v.claim = m.claim),
+		(to_timestamp(div(m.at_us, 1000000)::FLOAT8) AT TIME ZONE (SELECT zone FROM analytics.installation))::DATE) AS report_day
+FROM (SELECT id AS payment, 'payment' AS kind, at_us, account, key, method, currency, amount, ''::TEXT AS claim FROM payments
+	UNION ALL SELECT p.id, 'reversal', c.at_us, p.account, p.key, p.method, p.currency, 0 - c.amount, c.id
+		FROM claims AS c JOIN payments AS p ON p.id = c.payment WHERE c.kind = 'chargeback') AS m
+	JOIN analytics.balances AS a ON a.account = m.account
+WHERE split_part(m.key, '/', 1) NOT IN ('opening', 'order', 'move', 'write-off')
+UNION ALL SELECT NULL::TEXT, CASE WHEN h.amount < 0 THEN 'reversal' ELSE 'payment' END, (h.at AT TIME ZONE 'UTC')::DATE, h.at, h.region, a.customer, h.account,
+	NULL::TEXT, h.kind, h.currency, 0::DECIMAL(24, 6), h.branch, 'imported:' || h.branch, (h.amount::DECIMAL * 0.000001)::DECIMAL(24, 6),
+	(h.at AT TIME ZONE (SELECT zone FROM analytics.installation))::DATE
+FROM branch_entries AS h JOIN accounts AS a ON a.id = h.account WHERE h.side = 'payment' AND h.kind NOT IN ('bonus', 'adjustment', 'transfer')
