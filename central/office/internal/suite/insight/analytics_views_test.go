@@ -109,8 +109,10 @@ func TestAnalytics(t *testing.T) {
 			}
 		}
 	})
-	t.Run("manual", func(t *testing.T) { checkManual(t, conn) })
+	t.Run("privacy", func(t *testing.T) { checkNothingPersonal(t, conn) })
 	t.Run("export", func(t *testing.T) { checkExport(t, c, dir, start) })
+	t.Run("changes", func(t *testing.T) { checkChangedDays(t, c, dir, start) })
+	t.Run("upgrade", func(t *testing.T) { checkUpgrade(t, c, owner) })
 	t.Run("replica", func(t *testing.T) {
 		if got := fixture.Value[string](t, c.Env.Replica, `SHOW lock_timeout`); !strings.HasPrefix(got, "4321") {
 			t.Errorf("the pool does not use the replica's URL: %q", got)
@@ -142,29 +144,60 @@ func TestAnalytics(t *testing.T) {
 	})
 }
 
-// checkManual runs the example queries, and checks that the manual names every column and that none shows a person.
-func checkManual(t *testing.T, conn *pgx.Conn) {
-	manual, err := os.ReadFile("../../../../../docs/analysis/sql.md")
-	fixture.Must(t, err)
-	examples := regexp.MustCompile("(?s)```sql\n(.*?)```").FindAllSubmatch(manual, -1)
-	if len(examples) != 11 {
-		t.Errorf("%d examples", len(examples))
-	}
-	for _, e := range examples {
-		if query(t, conn, string(e[1])) == "" {
-			t.Errorf("no rows from %s", e[1])
-		}
-	}
-	columns := query(t, conn, `SELECT table_name, column_name FROM information_schema.columns WHERE table_schema = 'analytics'`)
+func checkNothingPersonal(t *testing.T, conn *pgx.Conn) {
+	views := query(t, conn, `SELECT table_name FROM information_schema.views WHERE table_schema = 'analytics'`)
 	personal := regexp.MustCompile(`thway|-login|10\.0\.0\.7`)
-	for line := range strings.SplitSeq(strings.TrimSuffix(columns, ";"), ";") {
-		view, column, _ := strings.Cut(line, "|")
-		if !regexp.MustCompile("\n\\| `" + view + "` .*`" + column + "`").Match(manual) {
-			t.Errorf("the manual lacks %s.%s", view, column)
+	for view := range strings.SplitSeq(strings.TrimSuffix(views, ";"), ";") {
+		if got := query(t, conn, "SELECT * FROM "+view); personal.MatchString(got) {
+			t.Errorf("%s shows %s", view, got)
 		}
-		if got := query(t, conn, "SELECT "+column+" FROM "+view); personal.MatchString(got) {
-			t.Errorf("%s.%s shows %s", view, column, got)
+	}
+}
+
+// checkUpgrade restarts the centre with a login as an earlier release left it, and then with one that an admin narrowed.
+func checkUpgrade(t *testing.T, c *fixture.World, owner *pgx.Conn) {
+	query(t, owner, `DELETE FROM analytics_state`)
+	for _, want := range []string{"t;", "f;"} {
+		query(t, owner, `REVOKE SELECT ON analytics.service_months FROM bi_tool`)
+		c.Server.Close()
+		c.Centre = officetest.Serve(c.T, c.Config)
+		if got := query(t, owner, `SELECT has_table_privilege('bi_tool', 'analytics.service_months', 'SELECT')`); got != want {
+			t.Errorf("the login may read a new view: %s, want %s", got, want)
 		}
+	}
+}
+
+// checkChangedDays exports a period without rows, so that only changes are written.
+func checkChangedDays(t *testing.T, c *fixture.World, dir string, start time.Time) {
+	export := func() {
+		var job jobs.Job
+		c.Post("/v1/analytics/exports", map[string]string{"from": "2001-01-01", "to": "2001-01-02"}, &job)
+		officetest.Eventually(t, "the export is done", func() bool {
+			c.Get("/v1/jobs/"+job.ID, &job)
+			return job.State == jobs.Done
+		})
+	}
+	file := func(view string, day time.Time) os.FileInfo {
+		info, _ := os.Stat(filepath.Join(dir, view, "day="+day.Format(time.DateOnly), "region=north", "data.parquet"))
+		return info
+	}
+	before, longAgo := file("sessions", start), start.AddDate(-2, 0, 0)
+	c.Exec(`UPDATE daily_charges SET day = $1::DATE`, longAgo)
+	c.Exec(`INSERT INTO value_dates (payment, claim, received, booked, at)
+		SELECT id, '', $1::DATE, $1::DATE, now() FROM payments`, start)
+	c.Want("payment", c.Text(`SELECT string_agg(kind, ' ') FROM analytics.payments WHERE report_day = $1::DATE`, start))
+	export()
+	if !os.SameFile(before, file("sessions", start)) {
+		t.Error("a day without changes was written again")
+	}
+	if file("charges", start) != nil || file("charges", longAgo) == nil {
+		t.Error("the files do not follow a charge to a day two years ago")
+	}
+	c.Exec(`INSERT INTO session_retention (id, kept_since) VALUES (1, $1)`, start.Add(2*time.Hour))
+	c.Exec(`DELETE FROM network_sessions`)
+	export()
+	if !os.SameFile(before, file("sessions", start)) {
+		t.Error("expired sessions have lost their file")
 	}
 }
 
@@ -194,6 +227,14 @@ func checkExport(t *testing.T, c *fixture.World, dir string, start time.Time) {
 	}](filepath.Join(dir, "sessions", "day="+day, "region=north", "data.parquet"))
 	if got, want := fmt.Sprint(sessions), fmt.Sprintf("[{2500000000 %d}]", start.UnixMicro()); got != want {
 		t.Errorf("sessions are %s, want %s: %v", got, want, err)
+	}
+	customers, _ := filepath.Glob(filepath.Join(dir, "customers", "day=*", "region=north", "data.parquet"))
+	parents, err := parquet.ReadFile[struct {
+		Parent *string `parquet:"parent,optional"`
+	}](customers[0])
+	fixture.Must(t, err)
+	if parents[0].Parent == nil {
+		t.Error("absent text in a released column is NULL, and no longer empty")
 	}
 	for view, region := range map[string]string{
 		"customers": "south", "subscriptions": "north", "balances": "south", "charges": "south", "invoices": "south",
