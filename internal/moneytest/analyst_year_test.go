@@ -37,7 +37,7 @@ func newAnalystYear(t *testing.T) *analystYear {
 	y := &analystYear{exportDir: t.TempDir()}
 	y.world = &world{sandbox: newSandbox(t, start), regions: 1, now: start}
 	y.c = &customer{client: y.client(), site: y.sandbox, t: t}
-	y.edit("centre.yaml", "\ndefault_zone:", "\nanalytics: {export_dir: "+y.exportDir+"}\ndefault_zone:")
+	y.edit("centre.yaml", `export_dir: ""`, "export_dir: "+y.exportDir)
 	y.connectThroughRelay()
 	y.database = strings.TrimSpace(string(y.run("analytics", "login", "analyst")))
 	return y
