@@ -78,7 +78,7 @@ func (y *analystYear) join(id, plan, town, building string, prepaid amount) {
 }
 
 func (y *analystYear) showLabels(on bool) {
-	y.post("/v1/analysis/settings", object{"town": on, "tags": on})
+	y.post("/v1/customer-base/settings", object{"town": on, "tags": on})
 }
 
 func (y *analystYear) openShop() {
