@@ -41,6 +41,7 @@ import (
 	"meridian/central/office/internal/emergency"
 	"meridian/central/office/internal/exporters"
 	"meridian/central/office/internal/launch"
+	"meridian/central/office/internal/leaving"
 	"meridian/central/office/internal/mass"
 	masspages "meridian/central/office/internal/mass/pages"
 	"meridian/central/office/internal/mass/retire"
@@ -260,6 +261,7 @@ func (o *wiring) sales(env *feature.Env) {
 	o.Termination = termination.Register(env, o.Customers, o.Billing)
 	o.Termination.Collections = o.debts
 	o.debts.TerminateWith(o.Termination.EndForDebt)
+	leaving.Register(env, o.projector, o.Billing, o.Termination)
 	advisor.Register(env, o.Billing)
 	launch.Register(env, o.Billing)
 	o.Dealers = dealers.Register(env)

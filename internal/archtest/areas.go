@@ -22,13 +22,13 @@ func Areas() []Area {
 			"regionlevel"),
 		area("staff", "roles signin inbox auditlog"),
 		area("customers", "customers care pauses warnings offerings naming bundles addons discounts selection minterm "+
-			"ownfields timeline"),
+			"ownfields timeline basesettings"),
 		area("billing", "entities invoices invoiceforms billing postpaid collections burst taxcodes charges "+
 			"valuedate monthend losttime"),
 		area("payments", "intake cashdesk vouchers bank terminals gateways books emergency"),
 		area("network", "network loginrules alerts cdrsources pools replies nocaccess realms exporters cgnat"),
 		area("support", "notify tickets mailbox outages webhooks partners"),
-		area("sales", "leads dealers advisor launch sales screening contracts equipment termination mass moves"),
+		area("sales", "leads dealers advisor launch sales screening contracts equipment termination mass moves leaving"),
 		area("takeover", "branches merging"),
 		area("selfcare", "portal selfcare"),
 		area("insight", "reports analytics assurance churn campaigns simulation setup sitemap"),

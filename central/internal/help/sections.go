@@ -163,6 +163,7 @@ var sections = []struct{ section, pages string }{
 	{"analysis/assurance#actions-during-outages", "region-actions"},
 	{"analysis/assurance#cases", "assurance-cases"},
 	{"analysis/churn", "churn"},
+	{"analysis/churn#when-a-customer-has-left", "own-fields/analysis"},
 
 	{"admin/staff#users", "users"},
 	{"admin/staff#roles", "roles"},

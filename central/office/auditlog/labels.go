@@ -50,6 +50,7 @@ func routeLabels() map[string]string { //nolint:funlen // a table
 		"/v1/subscriptions/password":         web.Mark("Subscriber's password set"),
 		"/v1/subscriptions/address":          web.Mark("Fixed address changed"),
 		"/v1/subscriptions/{id}/fields":      web.Mark("Fields of a service changed"),
+		"/v1/customer-base/settings":         web.Mark("Churn and analysis settings changed"),
 		"/v1/own-fields":                     web.Mark("Own field saved"),
 		"/v1/subscriptions/birthday":         web.Mark("Birthday set"),
 		"/v1/subscriptions/{id}/disconnect":  web.Mark("Subscriber disconnected"),

@@ -1,8 +1,7 @@
 // Package churn predicts which customers will leave, by a regression on the operator's own history. See docs/analysis/churn.md.
 //
-// A customer is active on a day if they paid, were charged or were online in the month before it, or if a fee or a holiday
-// pause covers it; and never once all their services are terminated. To leave is to be active on one day and not two
-// months later.
+// As in the reports, a customer is active while they have a service that has neither ended nor counts as left for being
+// unpaid. To leave is to be active on one day and not two months later.
 package churn
 
 import (

@@ -50,12 +50,18 @@ func (s series) sum(from day) (sum float64) {
 	return sum
 }
 
-// span is a time that has its start and not its end. Without Till, it lasts.
+// span is a time in Unix microseconds. Without Till, it lasts.
 type span struct {
-	Account string
-	Since   time.Time
-	Till    *time.Time
-	Service bool // a subscription's life; otherwise a paid period or a holiday
+	Account, Subscription string
+	Since                 int64
+	Till                  *int64
+	Away                  bool // the service counted as left for being unpaid; otherwise this is its whole life
+}
+
+// reaches uses nothing that happened on the day or later.
+func (s span) reaches(d day) bool {
+	at := d.time().UnixMicro()
+	return s.Since < at && (s.Till == nil || *s.Till >= at)
 }
 
 // history is what is known of one customer.
@@ -65,30 +71,31 @@ type history struct {
 	spans    []span
 }
 
-// active uses nothing that began on the day or later.
+// active reports whether the customer began a day with a service that had not left.
 func (h *history) active(d day) bool {
-	var covered, subscribed, terminated bool
-	for _, s := range h.spans {
-		if s.Since.Before(d.time()) {
-			lasts := s.Till == nil || !s.Till.Before(d.time())
-			covered, subscribed, terminated = covered || lasts && !s.Service, subscribed || lasts && s.Service, terminated || !lasts && s.Service
-		}
-	}
-	recent := func(source string) bool { return len(h.sources[source].between(d-31, d)) > 0 }
-	return (subscribed || !terminated) && (covered || recent(payments) || recent(charges) || recent(traffic))
+	return slices.ContainsFunc(h.spans, func(life span) bool {
+		away := func(s span) bool { return s.Away && s.Subscription == life.Subscription && s.reaches(d) }
+		return !life.Away && life.reaches(d) && !slices.ContainsFunc(h.spans, away)
+	})
 }
 
-const selectSpans = `SELECT s.account, to_timestamp(s.created_at::FLOAT8 * 0.000001) AS since, true AS service,
-		CASE WHEN s.terminated THEN to_timestamp(coalesce((SELECT min(o.done_at) FROM published.orders AS o
-			WHERE o.subscription = s.id AND o.action = 'terminate' AND o.status = 'executed'), s.closed_at)::FLOAT8 * 0.000001) END AS till
+// recorded reports whether the customer's records begin before a day. An imported service is often older than they are.
+func (h *history) recorded(d day) bool {
+	return slices.ContainsFunc([]string{payments, charges, traffic}, func(source string) bool {
+		return len(h.sources[source].between(0, d)) > 0
+	})
+}
+
+const selectSpans = `SELECT s.account, s.id AS subscription, false AS away,
+		CASE WHEN s.since > 0 OR s.cut_over <> 0 THEN s.since * 1000000 ELSE s.created_at END AS since,
+		CASE WHEN s.terminated THEN coalesce((SELECT min(o.done_at) FROM published.orders AS o
+			WHERE o.subscription = s.id AND o.action = 'terminate' AND o.status = 'executed'), s.closed_at) END AS till
 		FROM published.subscriptions AS s WHERE s.account = ANY($1::TEXT[])
-	UNION ALL SELECT account, first_at, false, period_end FROM daily_charges WHERE account = ANY($1::TEXT[]) AND kind = 'fee' AND period_end >= $2
-	UNION ALL SELECT account, to_timestamp(cut_over::FLOAT8), false, to_timestamp(paid_until::FLOAT8)
-	FROM published.subscriptions WHERE account = ANY($1::TEXT[]) AND cut_over <> 0
-	UNION ALL SELECT a.id, e.at, false, (SELECT min(z.at) FROM events AS z
-			WHERE z.customer = e.customer AND z.at >= e.at AND z.subscription = e.subscription AND z.kind = 'service.pause_ended')
-		FROM published.accounts AS a JOIN events AS e ON e.customer = a.customer AND e.account = a.id
-		WHERE a.id = ANY($1::TEXT[]) AND CASE WHEN e.kind = 'service.paused' THEN e.data::JSONB ->> 'cause' = 'holiday' END`
+			AND NOT EXISTS (SELECT 1 FROM branch_accounts AS r WHERE r.account = s.account AND r.rolled_back)
+	UNION ALL SELECT account, subscription, false, began, ended FROM published.former_services
+		WHERE account = ANY($1::TEXT[])
+	UNION ALL SELECT account, subscription, true, left_at, ended FROM published.unpaid_spells
+		WHERE account = ANY($1::TEXT[]) AND left_at IS NOT NULL`
 
 // readHistories reads what predictions from a day on need, in the order of customers.
 func readHistories(ctx context.Context, tx store.Tx, customers []string, from day) ([]*history, error) {
@@ -125,7 +132,7 @@ func readHistories(ctx context.Context, tx store.Tx, customers []string, from da
 			h.sources[source] = append(h.sources[source], point{dayOf(r.Day), r.Value})
 		}
 	}
-	spans, err := db.Rows[span](ctx, tx, "read paid periods", selectSpans, accounts, from.time())
+	spans, err := db.Rows[span](ctx, tx, "read services", selectSpans, accounts)
 	for _, s := range spans {
 		ofAccount[s.Account].spans = append(ofAccount[s.Account].spans, s)
 	}
@@ -135,7 +142,7 @@ func readHistories(ctx context.Context, tx store.Tx, customers []string, from da
 // OutcomeAt is when it is known whether a customer of an earlier time has left.
 func OutcomeAt(t time.Time) time.Time { return dayOf(t).plusMonths(horizon).time() }
 
-// Gone says of each customer whether they are inactive on the day of an instant.
+// Gone says of each customer whether they had left by the day of an instant.
 func Gone(ctx context.Context, tx store.Tx, customers []string, at time.Time) ([]bool, error) {
 	histories, err := readHistories(ctx, tx, customers, dayOf(at))
 	return db.Column(histories, func(h *history) bool { return !h.active(dayOf(at)) }), err

@@ -50,7 +50,7 @@ func ofCustomer(table, columns string) string {
 		WHERE a.id = (SELECT min(b.id) FROM published.accounts AS b WHERE b.customer = a.customer)`
 }
 
-// The sources that make a customer active. Each includes the history of migrated branches.
+// The sources that show since when a customer has records. Each includes the history of migrated branches.
 const (
 	payments = `SELECT account, to_timestamp(at_us::FLOAT8 * 0.000001), 1 FROM published.payments WHERE key NOT LIKE 'opening/%'
 		UNION ALL SELECT account, at, 1 FROM branch_history WHERE side = 'payment' AND amount > 0 AND kind NOT IN ('bonus', 'adjustment', 'transfer')`

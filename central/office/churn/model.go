@@ -54,7 +54,7 @@ func (s *sample) observe(h *history, d day) bool {
 // follow adds a customer's rows with their outcomes, for a range of months before today.
 func (s *sample) follow(h *history, today day, newest, oldest int) {
 	for ago := newest; ago <= oldest; ago++ {
-		if d, end := today.plusMonths(-ago), today.plusMonths(horizon-ago); s.observe(h, d) {
+		if d, end := today.plusMonths(-ago), today.plusMonths(horizon-ago); h.recorded(d) && s.observe(h, d) {
 			left := !h.active(end)
 			if s.Labels, s.first, s.last = append(s.Labels, left), min(s.first, d), max(s.last, end); left {
 				s.leavers[h.customer] = true
@@ -124,7 +124,7 @@ func (t *trained) group(risk float64) *RiskGroup {
 func (t *trained) score(histories []*history, today day) (out []ChurnScore) {
 	s := newSample()
 	for _, h := range histories {
-		served := slices.ContainsFunc(h.spans, func(x span) bool { return x.Service && x.Till == nil })
+		served := slices.ContainsFunc(h.spans, func(x span) bool { return !x.Away && x.Till == nil })
 		if row := len(s.rows); served && s.observe(h, today) {
 			risk := t.model.Predict(&s.Data, row)
 			g := t.group(risk)

@@ -76,7 +76,7 @@ func (s *service) histories(ctx context.Context, customers []string, from day) (
 	})
 }
 
-// checkProjections refuses during a rebuild, when every customer would seem to have left.
+// checkProjections refuses during a rebuild, when every customer would seem idle.
 func checkProjections(ctx context.Context, tx store.Tx) error {
 	rebuilding, err := projection.Rebuilding(ctx, tx)
 	if rebuilding {

@@ -12,6 +12,7 @@ import (
 
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/basesettings"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
@@ -199,6 +200,7 @@ func Register(env *feature.Env) *Service {
 	s.Hold(Holder{Name: "customers", Unlinked: s.similarCustomers})
 	scheduleBalanceOrder(env)
 	env.Jobs.Register(jobs.Kind{Name: responsesJob, Run: s.forgetResponses, Irrevocable: true, AnyOrder: true})
+	env.Jobs.Register(jobs.Kind{Name: basesettings.LabelsJob, Run: jobs.Steps(s.relabel), Irrevocable: true})
 	s.recordRoutes()
 	s.companyRoutes()
 	s.privacyRoutes()

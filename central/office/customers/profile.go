@@ -151,7 +151,11 @@ func unguardedEditOf(p *profile) edit { return edit{profile: p, before: p.Record
 func (s *Service) save(ctx context.Context, tx store.Tx, edits ...edit) error {
 	var old, fresh, first []term // first are of new customers, who have none of these terms yet
 	details := make([]string, len(edits))
+	var labelled []*profile
 	for i, e := range edits {
+		if e.mayHaveLabels() || e.before.mayHaveLabels() {
+			labelled = append(labelled, e.profile)
+		}
 		if err := s.seal(e.profile); err != nil {
 			return err
 		}
@@ -182,6 +186,9 @@ func (s *Service) save(ctx context.Context, tx store.Tx, edits ...edit) error {
 		db.Column(edits, func(e edit) []byte { return e.wrappedKey }), db.Column(edits, func(e edit) []byte { return e.sealed }),
 		db.Column(edits, func(e edit) bool { return !e.Locked }))
 	if err != nil {
+		return err
+	}
+	if err := saveLabels(ctx, tx, labelled); err != nil {
 		return err
 	}
 	if err = replaceTerms(ctx, tx, old, fresh); err == nil {

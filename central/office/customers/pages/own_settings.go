@@ -21,7 +21,7 @@ func ownOptions(ctx context.Context, codes ...string) []web.Option {
 
 func ownFieldsPage(r *console.Request) error {
 	type row = ownfields.OwnField
-	return console.List[row]{Title: web.T(r, "Own fields"), Path: ownfields.Route,
+	return console.List[row]{Title: web.T(r, "Own fields"), Path: ownfields.Route, Above: settingsTabs(r, ownFieldsPath),
 		Empty:   web.T(r, "Add a field for what you record about customers or services, such as a floor or a switch port."),
 		Actions: []web.Action{{Label: web.T(r, "Add a field"), Href: ownFieldsPath + "/edit", Primary: true}},
 		Columns: []web.Column[row]{

@@ -40,6 +40,7 @@ func Register(c *console.Console) {
 	p.Form(listPath+"/{id}/edit", access.CustomersWrite, editPage)
 	p.Form(listPath+"/{id}/service-fields", access.CustomersWrite, serviceFieldsPage)
 	p.Get(ownFieldsPath, access.SalesConfigure, ownFieldsPage)
+	p.Form(baseSettingsPath, access.SalesConfigure, baseSettingsPage)
 	p.Form(ownFieldsPath+"/edit", access.SalesConfigure, ownFieldPage)
 	p.Form(listPath+"/{id}/payers", access.CustomersWrite, payersPage)
 	p.Post(listPath+"/{id}/export", access.CustomersReveal, exportPage)

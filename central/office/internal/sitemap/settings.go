@@ -53,7 +53,7 @@ var settings = []section{
 		{label: web.Mark("Order settings"), path: "sales-processes", national: true,
 			hint: web.Mark("Steps, required fields and due times")},
 		{label: web.Mark("Own fields"), path: "own-fields", national: true,
-			hint: web.Mark("What you record about customers and services")},
+			hint: web.Mark("What you record about customers; churn of unpaid services, town and tags")},
 		{label: web.Mark("Contract text"), path: contractText, national: true,
 			hint: web.Mark("The template in each language")},
 		{label: web.Mark("Credit rules"), path: "screening/rules", national: true,

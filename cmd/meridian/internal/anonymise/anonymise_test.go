@@ -17,7 +17,7 @@ import (
 const columnsFile = "central/office/columns.txt"
 
 // replacedInGo are changed through their owners' functions.
-const replacedInGo = `customers customer_profiles customer_terms`
+const replacedInGo = `customers customer_labels customer_profiles customer_terms`
 
 // stayReal hold only what docs/admin/backup.md lists as kept in an anonymised sandbox.
 const stayReal = `card_tokens feed_pending feed_rows invoice_lines late_entries late_forks ledger_entries network_sessions
