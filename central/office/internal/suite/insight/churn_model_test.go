@@ -33,10 +33,13 @@ func newChurnWorld(t *testing.T) *churnWorld {
 
 // fill gives 480 customers a payment and traffic on the 10th of each month from January 2025, which is month 0. The first
 // six months are imported. The last month of customer n is n mod 24, and a name such as c13-37 begins with it. In their
-// last two months customers use a fifth of their traffic, and have drops and refusals.
+// last two months customers use a fifth of their traffic, and have drops and refusals. In the month after, they have left:
+// in the old system, by a termination if n is even, or else for being unpaid.
 func (w *churnWorld) fill() {
 	const (
 		people = ` FROM (SELECT n, n % 24 AS last, 'c' || (n % 24)::TEXT || '-' || n::TEXT AS id FROM generate_series(0, 479) AS g (n)) AS p`
+		left   = `('2025-02-15 12:00Z'::TIMESTAMPTZ + last * INTERVAL '1 month')`
+		leftAt = `extract(epoch FROM ` + left + `)::INT8 * 1000000`
 		months = people + `, LATERAL (SELECT m, '2025-01-10 12:00Z'::TIMESTAMPTZ + m * INTERVAL '1 month' AS at,
 			(20 + (n * 7 + m * 5) % 11)::INT8 * CASE WHEN m > last - 2 THEN 1000000000 ELSE 5000000000 END AS bytes
 			FROM generate_series(0, least(last, 12)) AS g (m)) AS h`
@@ -45,7 +48,11 @@ func (w *churnWorld) fill() {
 		`customers (id, kind, name, indexed_name, sounded_name, created_at) SELECT id, 'individual', 'Mx ' || id, 'Mx ' || id, 'Mx ' || id, 0` + people,
 		`accounts (id, customer, currency, created_at, number) SELECT id, id, 'EUR', 0, 1000 + n` + people,
 		`subscriptions (id, account, home, login, password, offering, barred, terminated, version, created_at)
-			SELECT id, id, 'north', id, '', 'home', false, false, 1, 0` + people,
+			SELECT id, id, 'north', id, '', 'home', false, false, 1, 0` + people + ` WHERE last >= 5`,
+		`branches (id, name, region, settings, revision, created_at) VALUES ('b', 'b', 'north', '{}', 1, '2025-07-01')`,
+		`branch_accounts (account, branch, wave, source_id, source_customer, number, label, opening, subscriptions, loaded_at,
+			closed_at) SELECT id, 'b', 1, id, id, id, '', 0, '[]', '2025-07-01', ` + left + people + ` WHERE last < 5`,
+		`unpaid_spells (account, subscription, began, left_at) SELECT id, id, 1, ` + leftAt + people + ` WHERE last IN (5, 7, 9, 11)`,
 		`branch_history (account, side, source_id, branch, source, at, amount, currency, kind, offering, reference, employee, note, booked_wave)
 			SELECT id, 'payment', m::TEXT, 'b', '', at, 20000000, 'EUR', 'cash', '', '', '', '', 0` + months + ` WHERE m < 6`,
 		`branch_sessions (account, started_at, line, branch, source, login, up_bytes, down_bytes, nas, address, mac)
@@ -63,6 +70,8 @@ func (w *churnWorld) fill() {
 	} {
 		w.Exec(`INSERT INTO ` + sql)
 	}
+	w.Exec(`UPDATE subscriptions AS s SET terminated = true, closed_at = ` + leftAt + people + `
+		WHERE s.id = p.id AND last IN (6, 8, 10)`)
 }
 
 func (w *churnWorld) train(in body) (m churn.ChurnModel, high []churn.ChurnScore) {
@@ -116,7 +125,7 @@ func TestChurn(t *testing.T) {
 	w.campaign(high)
 
 	// In the months that are now held out, all who seemed safe have left.
-	w.Exec(`INSERT INTO daily_traffic (subscription, day, bytes_in, bytes_out, seconds) SELECT customer, '2026-03-11', 0, 1, 1 FROM campaign_members`)
+	w.Exec(`DELETE FROM unpaid_spells WHERE account IN (SELECT customer FROM campaign_members)`)
 	if m, high := w.train(body{}); m.State != churn.Weak || !m.Invented || len(high) > 0 {
 		t.Errorf("a model that fails on the held-out months gives scores, or has lost its label: %+v", m)
 	}
@@ -161,18 +170,14 @@ func (w *churnWorld) supportInputs() {
 }
 
 func (w *churnWorld) whoHasLeft() {
-	w.Exec(`INSERT INTO daily_charges (account, day, subscription, kind, offering, component, currency, invoice,
-		amount, first_at, last_at, period_start, period_end)
-		VALUES ('c1-1', '2025-02-10', 'c1-1', 'fee', 'home', '', 'EUR', '', 1, '2025-02-10', '2025-02-10', '2025-02-10', '2026-02-10')`)
-	w.Exec(`INSERT INTO events (customer, at, id, kind, account, subscription, actor, amount, currency, data) VALUES
-		('c2-2', '2025-11-01', 'a', 'service.paused', 'c2-2', 'c2-2', '', 0, '', '{"cause":"holiday"}'),
-		('c3-3', '2025-11-01', 'b', 'service.paused', 'c3-3', 'c3-3', '', 0, '', '{"cause":"debt"}')`)
+	w.Exec(`UPDATE unpaid_spells SET ended = $1 WHERE account = 'c5-5'`, w.Env.Now().AddDate(0, 0, -2).UnixMicro())
+	w.Exec(`UPDATE unpaid_spells SET left_at = NULL WHERE account = 'c7-7'`)
 	w.Exec(`UPDATE subscriptions SET terminated = true, closed_at = $1 WHERE id = 'c20-20'`, w.Env.Now().AddDate(0, 0, -2).UnixMicro())
 	gone, err := store.Read(w.T.Context(), w.Env.Reports, "test", func(ctx context.Context, tx store.Tx) ([]bool, error) {
-		return churn.Gone(ctx, tx, []string{"c1-1", "c2-2", "c21-21", "c3-3", "c11-11", "c20-20"}, w.Env.Now())
+		return churn.Gone(ctx, tx, []string{"c5-5", "c7-7", "c21-21", "c3-3", "c11-11", "c20-20"}, w.Env.Now())
 	})
 	if fmt.Sprint(gone) != "[false false false true true true]" {
-		w.T.Errorf("paid for a year, on holiday, active, suspended, silent, terminated: %v, %v", gone, err)
+		w.T.Errorf("returned, briefly unpaid, active, former, long unpaid, terminated: %v, %v", gone, err)
 	}
 }
 
@@ -197,8 +202,8 @@ func (w *churnWorld) campaign(high []churn.ChurnScore) {
 	if e := c.Effect; e.Contacted.Customers+e.Control.Customers != 40 || e.Reduction != nil {
 		w.T.Fatalf("%+v", e)
 	}
-	w.Exec(`INSERT INTO daily_traffic (subscription, day, bytes_in, bytes_out, seconds)
-		SELECT customer, '2026-03-10', 0, 1, 1 FROM notifications WHERE key = $1`, "campaign:"+c.ID)
+	w.Exec(`INSERT INTO unpaid_spells (account, subscription, began, left_at) SELECT id, id, 2, $2::INT8 FROM subscriptions
+		WHERE id NOT IN (SELECT customer FROM notifications WHERE key = $1)`, "campaign:"+c.ID, w.Env.Now().Add(25*day).UnixMicro())
 	w.Pass(60 * day)
 	await("the effect is measured", func() bool { return c.Effect.Reduction != nil })
 	if r := c.Effect.Reduction; r.Estimate != 1 || !strings.Contains(w.Page(marketer, page).Text(), "Fewer customers left") {
