@@ -17,8 +17,8 @@ import (
 func (w *reportsWorld) testMonths(t *testing.T) {
 	w.afterChange(t, "a lapse", func() {
 		w.join("max", "north", "home", "EUR", "2024-10-05", "")
-		w.Exec(`INSERT INTO unpaid_spells (account, subscription, began, left_at, ended, judged)
-			VALUES ('a-max', 's-max', $1, $2, $3, TRUE)`,
+		w.Exec(`INSERT INTO unpaid_spells (account, subscription, began, left_at, ended)
+			VALUES ('a-max', 's-max', $1, $2, $3)`,
 			at("2024-11-05").UnixMicro(), at("01-04").UnixMicro(), at("02-10").UnixMicro())
 	})
 	w.Post("/v1/own-fields", body{"key": "port", "of": "service", "kind": "text", "name": "Switch port"}, nil)
