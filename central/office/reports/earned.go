@@ -46,7 +46,9 @@ func unearnedFees(running, day string) (untouched, reduced fact) {
 func deferralFacts() []fact {
 	const edges = `unnest(@edge_days, @edge_ends) AS e (day, instant)`
 	running := charged.RunningFees(`e.day`, `e.instant`, charged.NotesOf(allAccounts))
-	untouched, reduced := unearnedFees(edges+` CROSS JOIN LATERAL (SELECT f.*, e.day AS edge
+	untouched, reduced := unearnedFees(edges+` CROSS JOIN LATERAL (SELECT account, f.day, subscription, kind,
+			offering, component, currency, invoice, tax_code, first_at, last_at, period_start, period_end, line_rate,
+			credited, amount, e.day AS edge
 		FROM `+running+` AS f WHERE f.day > e.day - @longest_fee AND `+allAccounts+` OFFSET 0)`, `x.edge`)
 	imported := importedCharges().join(` JOIN ` + edges + ` ON x.at < e.instant AND x.covers_until > e.instant`).
 		with(untaxed("")).with(columns{

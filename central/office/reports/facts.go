@@ -124,7 +124,9 @@ func importedCharges() fact {
 		"booked": `x.amount`, "revenue": netAmount(), "charged": `x.amount`,
 		"subscription": `x.subscription`, "employee": "",
 	})
-	f.from, f.where = withImportedTax(`published.imported_charges`, `x.region`, dayOf(`x.at`)), inTimes(`x.at`)
+	const rows = `(SELECT account, subscription, branch, region, at, kind, offering, currency, amount, covers_until,
+		''::TEXT AS invoice FROM published.imported_charges)`
+	f.from, f.where = withImportedTax(rows, `x.region`, dayOf(`x.at`)), inTimes(`x.at`)
 	return f
 }
 

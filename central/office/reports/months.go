@@ -86,7 +86,8 @@ func (p *plan) selectMonths() string {
 		UNION ALL SELECT subscription, ended, '' FROM published.former_services WHERE ` + inScope + `)`
 	return `WITH served AS (SELECT DISTINCT ON (x.subscription, m.name) x.account, x.subscription, m.name AS month,
 				x.offering, x.home, x.since
-			FROM (SELECT r.*, min(began) OVER (PARTITION BY subscription) AS since
+			FROM (SELECT account, subscription, offering, home, began, ended,
+					min(began) OVER (PARTITION BY subscription) AS since
 				FROM ` + serviceRows(inScope) + ` AS r) AS x` + withParts + `
 			WHERE x.began < m.closes AND x.ended >= m.opens ORDER BY x.subscription, m.name, x.began DESC, x.ended DESC),
 		named AS (SELECT subscription AS name, account, month, subscription, offering, home, since FROM served

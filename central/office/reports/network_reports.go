@@ -48,7 +48,8 @@ func sessionFacts() fact {
 		share := `div(` + left + ` * ` + f.columns[name] + `, greatest(` + sum(`NOT `+sessionWhole) + `, 1))::INT8`
 		return `least(x.` + counter + `, CASE WHEN NOT ` + sessionWhole + ` THEN ` + share + ` END) AS ` + name
 	}
-	f.from = `(SELECT x.*, ` + counted("download", "bytes_out") + `, ` + counted("upload", "bytes_in") + `
+	f.from = `(SELECT account, subscription, region, nas, session_id, started_at, last_seen, cause,
+		` + counted("download", "bytes_out") + `, ` + counted("upload", "bytes_in") + `
 		FROM ` + f.from + ` WHERE ` + f.where + `) AS x`
 	f = f.with(columns{"download": `x.download`, "upload": `x.upload`, "subscription": `x.subscription`})
 	return f.with(columns{"region": `x.region`, "sessions": oneIf(projection.IsConnection), "online": only(projection.IsConnection, f.columns["online"])})

@@ -64,7 +64,7 @@ func ownListPrices(f fact) fact { return f.atPrices(`p.opening`, `p.closing`).an
 // formerFeeFacts are the services that ended before a takeover, at their old price, or else at that of their plan.
 func formerFeeFacts() []fact {
 	const rows = `(SELECT f.account, f.subscription, f.home, f.offering, f.began, f.ended, 0::INT8 AS taken,
-			f.monthly AS amount, o.currency, 'fee'::TEXT AS kind
+			f.monthly AS amount, o.currency, 'fee'::TEXT AS kind, ''::TEXT AS invoice
 		FROM published.former_services AS f JOIN published.accounts AS o ON o.id = f.account
 		WHERE f.ended >= @start_us AND ` + allAccounts + ` OFFSET 0)`
 	parts := strings.Replace(withParts, ` AS m `, ` AS p `, 1)
@@ -113,16 +113,17 @@ func unbilledMoves() string {
 // discountAt takes from a list price the share that discounts took from that fee when it was last charged, here or
 // else in the old system.
 func discountAt(price, instant string) string {
-	const same = `c.account = x.account AND c.subscription = x.subscription AND c.offering = x.offering`
+	const same = `c.subscription = x.subscription AND c.offering = x.offering`
 	unit, day := minorUnit(`o.currency`), `least(`+dayOfMicros(instant)+`, @as_of)`
 	whole := `nullif(c.price, 0)::DECIMAL * ` + unit + `::DECIMAL`
 	units := `div(2 * ` + price + `::DECIMAL * (c.price - c.discount)::DECIMAL + ` + whole + `, 2 * ` + whole + `)::INT8`
 	off := `SELECT greatest(` + price + ` - ` + units + ` * ` + unit + `, 0) FROM `
 	last := `(SELECT c.price, c.discount FROM ` + projection.PricedFees + ` AS c
-		WHERE ` + same + ` AND c.day > ` + day + ` - ` + discountDays + ` AND c.day <= ` + day + ` + 1
-			AND c.component = p.component AND c.first_at < ` + instantOf(instant) + `
+		WHERE c.account = x.account AND c.day > ` + day + ` - ` + discountDays + ` AND c.day <= ` + day + ` + 1
+			AND ` + same + ` AND c.component = p.component AND c.first_at < ` + instantOf(instant) + `
 		ORDER BY c.day DESC LIMIT 1) AS c`
-	return `coalesce((` + off + last + `), (` + off + `published.imported_discounts AS c WHERE ` + same + `), 0)`
+	return `coalesce((` + off + last + `), (` + off + `published.imported_discounts AS c
+		WHERE c.account = x.account AND ` + same + `), 0)`
 }
 
 // reductionFacts have what the list prices leave out: discounts, unbilledMoves, and the fees that are unpaid.

@@ -108,8 +108,9 @@ func taxOf(condition string) string {
 func netAmount() string { return `(x.amount - ` + taxOf(`t.rate > 0`) + `)` }
 
 // withImportedTax joins t.rate to imported rows, whose amounts include the tax that their plan's fee has here.
+// The rows need an empty column invoice.
 func withImportedTax(rows, home, day string) string {
-	return `(SELECT h.*, ''::TEXT AS invoice FROM ` + rows + ` AS h) AS x` + withTaxRate(taxBasis{
+	return rows + ` AS x` + withTaxRate(taxBasis{
 		home: home, day: day, code: `coalesce(@fee_codes ->> x.offering, @fee_codes ->> '')`, scheduled: `tr.rate`,
 		net: `FALSE`, known: `NULL::INT8`, invoiced: `FALSE`, line: `FALSE`,
 	})
