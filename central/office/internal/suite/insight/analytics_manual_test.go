@@ -38,7 +38,6 @@ func TestTheManualsQueriesRun(t *testing.T) {
 }
 
 func TestViewsAreDocumented(t *testing.T) {
-	t.Parallel()
 	if testdb.Cockroach(t) {
 		t.Skip("CockroachDB gets no comments")
 	}
