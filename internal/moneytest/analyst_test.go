@@ -178,7 +178,7 @@ func (y *analystYear) knownAnswers() [20]knownAnswer {
 		"(none)|EUR|8|5050|631.25 lake|EUR|4|3700|925",
 		"dan|dan|2027-06-01|EUR|30|50|2027-07-10",
 		"fay|fay|outage|2027-08-10|2027-09-10 fay|fay|ticket|2027-08-10|2027-09-10",
-		"NULL|2|2 price|1|1 quality|1|1 unpaid|1|1",
+		"NULL|2|2 price|1|1 quality|1|1 non_payment|1|1",
 		knownAnswer("hal|(none)|" + y.customerOf("hal2") + "|lake"),
 		"2027-11-01|3|7000000000|2000000000|4000000000",
 		"intro|EUR|178.5|1",
