@@ -48,7 +48,7 @@ func (w *churnWorld) fill() {
 		`customers (id, kind, name, indexed_name, sounded_name, created_at) SELECT id, 'individual', 'Mx ' || id, 'Mx ' || id, 'Mx ' || id, 0` + people,
 		`accounts (id, customer, currency, created_at, number) SELECT id, id, 'EUR', 0, 1000 + n` + people,
 		`subscriptions (id, account, home, login, password, offering, barred, terminated, version, created_at)
-			SELECT id, id, 'north', id, '', 'home', false, false, 1, 0` + people + ` WHERE last >= 5`,
+			SELECT id, id, 'north', id, '', 'home', false, last < 5, 1, 0` + people, // a former customer's only carries the signs
 		`branches (id, name, region, settings, revision, created_at) VALUES ('b', 'b', 'north', '{}', 1, '2025-07-01')`,
 		`branch_accounts (account, branch, wave, source_id, source_customer, number, label, opening, subscriptions, loaded_at,
 			closed_at) SELECT id, 'b', 1, id, id, id, '', 0, '[]', '2025-07-01', ` + left + people + ` WHERE last < 5`,
