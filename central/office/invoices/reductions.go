@@ -25,6 +25,10 @@ func (r remainder) gross() money.Amount { return r.net + r.tax }
 // remainders has one remainder for each line of a document.
 type remainders []remainder
 
+func (v *Invoice) asIssued() remainders {
+	return db.Column(v.Lines, func(l Line) remainder { return remainder{net: l.Net, tax: l.Tax} })
+}
+
 // creditable is the most that a further credit note can credit.
 func (left remainders) creditable(v *Invoice) money.Amount {
 	return min(v.Creditable(), max(sum(db.Column(left, remainder.gross)), 0))
@@ -54,7 +58,7 @@ func linesLeft(ctx context.Context, tx store.Tx, v *Invoice) (remainders, error)
 func readRemainders(ctx context.Context, tx store.Tx, docs []*Invoice, refunds []Refund) (map[string]remainders, error) {
 	out, byID := make(map[string]remainders, len(docs)), make(map[string]*Invoice, len(docs))
 	for _, v := range docs {
-		byID[v.ID], out[v.ID] = v, db.Column(v.Lines, func(l Line) remainder { return remainder{net: l.Net, tax: l.Tax} })
+		byID[v.ID], out[v.ID] = v, v.asIssued()
 	}
 	credited, err := db.Rows[struct {
 		Invoice  string
@@ -135,11 +139,14 @@ func (l *Line) covers(refund *Line) bool {
 }
 
 // netRoundedTax takes the tax that a rounding line took off the document off the line with the most tax at its rate.
-// Otherwise the other lines together could give back more tax than the document has.
+// Otherwise the other lines together could give back more tax than the document has. A fee that the same document
+// refunds in full has no tax to give.
 func (v *Invoice) netRoundedTax(left remainders) {
 	for i, l := range v.Lines {
 		if l.Kind == LineRounding && left[i].tax < 0 {
-			v.shiftTax(left, i, func(int) bool { return true })
+			issued := v.asIssued()
+			v.netOwnRefunds(issued)
+			v.shiftTax(left, i, func(n int) bool { return issued[n].tax > 0 })
 		}
 	}
 }

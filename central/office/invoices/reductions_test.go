@@ -84,3 +84,21 @@ func TestTheLastNoteOfALineReturnsOnlyTheTaxThatIsLeft(t *testing.T) {
 		t.Errorf("the note is %s with tax %s, want -0.305 with -0.018", note.Total, note.Tax)
 	}
 }
+
+func TestRoundingTakesNoTaxFromARefundedFee(t *testing.T) {
+	const yen, rate = money.Micro, 210_000
+	v := &Invoice{Kind: KindInvoice, State: Issued, Account: "a", Currency: "JPY", Lines: []Line{
+		{Kind: "fee", Exact: 768 * yen, TaxRate: rate},
+		{Kind: "fee_refund", Exact: -768 * yen, TaxRate: rate},
+		{Kind: "usage", Exact: 14_690_000, TaxRate: rate},
+	}}
+	if err := v.Round(nil); err != nil {
+		t.Fatal(err)
+	}
+	left := v.asIssued()
+	v.netOwnRefunds(left)
+	v.netRoundedTax(left)
+	if left[0].tax != 0 || left[2].tax != 2*yen {
+		t.Errorf("the fee has %s of tax left and the usage %s, want 0 and 2", left[0].tax, left[2].tax)
+	}
+}
