@@ -105,7 +105,7 @@ func (y *analystYear) export() {
 func (y *analystYear) wantExportEqualsViews() {
 	y.t.Helper()
 	y.export()
-	y.onBoth(y.postgres(`SELECT 'SELECT * FROM analytics.' || table_name FROM information_schema.views
+	y.onBoth(y.postgres(`SELECT 'TABLE analytics.' || table_name FROM information_schema.views
 		WHERE table_schema = 'analytics'`)[0].rows)
 }
 
@@ -131,7 +131,8 @@ func (y *analystYear) wantOldFilesReplaced() {
 	const file = "'" + day + "/region=main/data.parquet'"
 	const counts = `SELECT count(*), count(report_day) FROM analytics.sessions`
 	y.must(os.Remove(y.exportDir + "/" + day + "/.checksum"))
-	y.duckDB(`CREATE TABLE earlier AS SELECT * EXCLUDE (day, region, report_day) FROM `+file, `COPY earlier TO `+file)
+	y.duckDB(`CREATE TABLE earlier AS FROM read_parquet(`+file+`, hive_partitioning = false)`,
+		`ALTER TABLE earlier DROP report_day`, `COPY earlier TO `+file)
 	y.c.want("sessions in an old file", y.duckDB(counts)[0].rows, "[3|0]")
 	y.export()
 	y.c.want("sessions after the next export", y.duckDB(counts)[0].rows, "[3|3]")

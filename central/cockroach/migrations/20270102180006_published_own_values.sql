@@ -5,5 +5,6 @@ FROM customer_profiles AS p, jsonb_each_text(nullif(p.details, '')::JSONB -> 'fi
 WHERE p.details LIKE '%"fields":%'
 UNION ALL
 SELECT a.customer, f.subscription, v.key, v.value
-FROM service_fields AS f JOIN subscriptions AS s ON s.id = f.subscription JOIN accounts AS a ON a.id = s.account,
+FROM service_fields AS f JOIN published.subscriptions AS s ON s.id = f.subscription
+	JOIN published.accounts AS a ON a.id = s.account,
 	jsonb_each_text(nullif(f.plain::JSONB -> 'Plain', 'null'::JSONB)) AS v (key, value)

@@ -35,7 +35,8 @@ func (e *exporter) writeDuckDBViews(ctx context.Context, tables []table) error {
 			}
 			rows := t.duckDBColumns()
 			if len(found) > 0 { // DuckDB refuses a pattern without files
-				rows += "\n  UNION ALL BY NAME SELECT * FROM " + t.duckDBReader(pattern)
+				// Older files lack some columns, so this takes those that there are. The view then names its own.
+				rows += "\n  UNION ALL BY NAME FROM " + t.duckDBReader(pattern)
 			}
 			script = append(script, t.duckDBView(rows))
 		}

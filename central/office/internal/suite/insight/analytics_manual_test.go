@@ -20,9 +20,6 @@ var update = flag.Bool("update", false, "rewrite docs/reference/views.md")
 // TestTwentyQuestions in internal/moneytest checks the answers after a year.
 func TestTheManualsQueriesRun(t *testing.T) {
 	t.Parallel()
-	if testdb.Cockroach(t) {
-		t.Skip("the queries are written for PostgreSQL and DuckDB")
-	}
 	c := fixture.Start(t)
 	furnish(c, time.Now().Add(-2*time.Hour))
 	fixture.Must(t, c.Server.Office().Reports.RollUp(t.Context()))
@@ -38,8 +35,11 @@ func TestTheManualsQueriesRun(t *testing.T) {
 }
 
 func TestViewsAreDocumented(t *testing.T) {
-	if testdb.Cockroach(t) {
-		t.Skip("CockroachDB gets no comments")
+	if testdb.Cockroach(t) { // it gets no comments, so only the views' names can be compared
+		page := string(must(os.ReadFile(manualDir + "reference/views.md")))
+		fixture.Contains(t, page, fixture.Values[string](t, fixture.Shared(t).Env.Reports,
+			`SELECT table_name::TEXT FROM information_schema.views WHERE table_schema = 'analytics'`)...)
+		return
 	}
 	columns := fixture.Values[[]string](t, fixture.Shared(t).Env.Reports, `SELECT ARRAY[v.relname::TEXT,
 			coalesce(obj_description(v.oid, 'pg_class'), ''), a.attname::TEXT, a.atttypid::REGTYPE::TEXT,

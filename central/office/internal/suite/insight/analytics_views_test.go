@@ -148,7 +148,7 @@ func checkNothingPersonal(t *testing.T, conn *pgx.Conn) {
 	views := query(t, conn, `SELECT table_name FROM information_schema.views WHERE table_schema = 'analytics'`)
 	personal := regexp.MustCompile(`thway|-login|10\.0\.0\.7`)
 	for view := range strings.SplitSeq(strings.TrimSuffix(views, ";"), ";") {
-		if got := query(t, conn, "SELECT * FROM "+view); personal.MatchString(got) {
+		if got := query(t, conn, "TABLE "+view); personal.MatchString(got) {
 			t.Errorf("%s shows %s", view, got)
 		}
 	}
