@@ -81,6 +81,20 @@ func buyVoucher(t *turn) string {
 	return fmt.Sprintf("buy a voucher of %s for region %s", t.card.value, t.home)
 }
 
+// awaitDay waits until a node's region has reached a day. An advance does not wait for a region that is cut off, so a
+// voucher could otherwise be dated before a late fee.
+func (c *client) awaitDay(d day) {
+	for deadline := time.Now().Add(patience); c.err == nil; time.Sleep(20 * time.Millisecond) {
+		var status struct {
+			Now time.Time `json:"region_time"`
+		}
+		if c.get("/status", &status); instantOf(status.Now) >= d.start() {
+			return
+		}
+		c.same("the region's time stays behind", time.Now().After(deadline), false)
+	}
+}
+
 // redeemInRegion redeems a bound voucher at a node or through the centre, and then tries it again at the node.
 func redeemInRegion(t *turn) string {
 	c := t.card
@@ -94,6 +108,7 @@ func redeemInRegion(t *turn) string {
 	}
 	switch reachable := !t.world.cut || c.region != mainRegion; {
 	case t.service != nil && c.region == t.home && (!reachable || t.dice.IntN(3) > 0):
+		node.awaitDay(t.today)
 		t.same("the node redeems the voucher", atNode(), true)
 	case reachable && !t.offline:
 		where = "at the centre"
