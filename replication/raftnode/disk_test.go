@@ -45,6 +45,7 @@ func TestRestartRestoresEverything(t *testing.T) {
 	if err := m.Snapshot(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+	time.Sleep(time.Millisecond) // a snapshot is named by its index and its millisecond
 	if err := m.Snapshot(t.Context()); err != nil {
 		t.Fatalf("nothing new to snapshot: %v", err)
 	}
