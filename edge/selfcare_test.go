@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"meridian/edge/command"
 	"meridian/internal/feed"
 	"meridian/internal/grant"
 	"meridian/internal/local"
@@ -23,6 +24,7 @@ const annsCard, disputedCard, phonedCard = "1111-2222-3333-4444-5555", "9999-888
 // 25.00, and may lend 12.00 to an account.
 func helpingRegion(t *testing.T, nodes int) *nocRegion {
 	r := newNOCRegion(t, nodes)
+	r.until("the level allows actions", func() bool { return r.leader().regionLevel() >= command.LevelActions })
 	r.put(feed.KindOffering, feed.OfferingKey("paid", 1), &tariff.Offering{ID: "paid", Version: 1, Name: "paid", Currency: "EUR", Service: "internet",
 		Overrun: tariff.Absorbed, Recurring: tariff.EachDays(10e6, 30), Profile: tariff.Profile{SessionLimit: 1, InterimSeconds: 600}})
 	for _, id := range []string{"cy", "di", "ed"} {
