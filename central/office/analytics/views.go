@@ -122,7 +122,7 @@ func baseViews() []view {
 				"branch":  "The first by id of the acquired branches that the accounts came from, or (none).",
 			}},
 		{name: "balances", about: "One row for each account.", layout: snapshot,
-			columns: comments{
+			columns: comments{ //nolint:gosec // a credit limit is no credential
 				"balance":        "Negative is debt. Credit is not included.",
 				"postpaid":       "Whether the account pays after it is invoiced.",
 				"credit_limit":   "How far the balance may fall below zero.",
