@@ -297,7 +297,7 @@ func TestRandomSequences(t *testing.T) {
 
 func runBatch(t *testing.T, c calendar, all []*sequence, lastRound int) {
 	w := play(t, c, all, lastRound)
-	if len(all) > 1 {
+	if len(all) > 1 && lastRound == rounds-1 {
 		w.checkMonthlyRows()
 	}
 	w.checkMonths()

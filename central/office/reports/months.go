@@ -147,7 +147,7 @@ func (p *plan) useMonths(ctx context.Context, tx store.Tx, state rollup.State, k
 		return err
 	}
 	known["scope"] = texts(p.scope)
-	p.replace(deferrals, storedRows(deferrals))
+	p.replace(deferrals, storedRows(deferrals).and(`x.`+monthend.Deferred+` <> 0`))
 	switch {
 	case p.period.days() > 31 && !p.uses("month"): // a customer must be followed across months
 	case p.needsCustomers() || p.uses("offering") && p.name == recurringName:

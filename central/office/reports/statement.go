@@ -61,13 +61,15 @@ func (p *plan) statement(onlyListed bool) string {
 		order = append([]string{"currency"}, order...)
 	}
 	order = append(order, p.keys...)
-	where := "TRUE"
+	where, anyValue := "TRUE", strings.Join(each(measureNames(p.measures), `m_%s <> 0`), ` OR `)
 	if onlyListed {
 		where = `array_to_string(` + textArray(p.keys) + `, chr(31)) = ANY(@listed)`
 	} else if p.nonzero != "" {
 		where = "m_" + p.nonzero + " <> 0"
+	} else if p.name == arpuName { // a deferral that stays as it is makes no row
+		where = anyValue
 	} else if slices.Contains(p.keys, "offering") { // movedToPlan can leave nothing in the row without a plan
-		where = `offering <> '' OR ` + strings.Join(each(measureNames(p.measures), `m_%s <> 0`), ` OR `)
+		where = `offering <> '' OR ` + anyValue
 	}
 	values := textArray(each(measureNames(p.measures), `coalesce(m_%s::TEXT, '')`))
 	return `WITH facts AS (` + strings.Join(facts, ` UNION ALL `) + `)
