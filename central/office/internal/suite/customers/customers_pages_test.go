@@ -122,8 +122,9 @@ func TestListsExportAndFilterByDay(t *testing.T) {
 		!strings.Contains(file, "'=1+1") || strings.Contains(file, "Novak") || strings.Contains(file, "+447") {
 		t.Errorf("the file is\n%s", file)
 	}
-	if file := c.Page(c.User("analyst", access.Analyst), "/console/subscriptions?export=csv").
-		Body; strings.Count(file, "Home 100") != 7 || strings.Contains(strings.ToLower(file), "anna") {
+	file = c.Page(c.User("analyst", access.Analyst), "/console/subscriptions?export=csv").Body
+	before, after, hasIDs := strings.Cut(strings.ToLower(file), "z,anna,anna,anna") // her three ids follow a time
+	if strings.Count(file, "Home 100") != 7 || !hasIDs || strings.Contains(before+after, "anna") {
 		t.Errorf("an analyst's file is\n%s", file)
 	}
 	var anna customers.Customer
