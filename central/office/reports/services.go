@@ -69,7 +69,10 @@ func leavings() string {
 	const same = `u.account = l.account AND u.subscription = l.id AND u.left_at <= l.ended`
 	return `(SELECT l.account, l.id AS subscription, l.home, l.offering, l.ended, coalesce(t.reason, '') AS reason
 		FROM ` + lifetimes(allAccounts) + ` AS l LEFT JOIN terminated_services AS t ON t.subscription = l.id
-		WHERE l.ended < ` + forever + ` AND NOT EXISTS (SELECT 1 FROM ` + lapses(allAccounts) + ` AS u
+		WHERE l.id IN (SELECT id FROM published.subscriptions WHERE terminated AND ` + allAccounts + `
+			UNION SELECT subscription FROM published.orders
+			WHERE action = 'terminate' AND status = 'executed' AND ` + allAccounts + `)
+		AND NOT EXISTS (SELECT 1 FROM ` + lapses(allAccounts) + ` AS u
 			WHERE ` + same + ` AND u.back_at >= l.ended)
 		UNION ALL SELECT l.account, l.id, l.home, l.offering, u.left_at, 'non_payment'
 		FROM ` + lifetimes(allAccounts) + ` AS l JOIN ` + lapses(allAccounts) + ` AS u ON ` + same + `)`

@@ -21,22 +21,23 @@ const largeBase = 10_500
 // fillBase writes customers 00001 and up. Each has a balance of their number in cents, and a payment of as much. A few
 // are different. Account 00003 owes 2.00 beside its money, and the 40 from 00101 owe as many euros as their number.
 func fillBase(c *fixture.World) {
-	const each = ` FROM (SELECT n, lpad(n::TEXT, 5, '0') AS id FROM generate_series(1, $1::INT8) AS g (n)) AS c`
+	const each = ` FROM (SELECT n, lpad(n::TEXT, 5, '0') AS id, $2::INT8 + n AS created
+		FROM generate_series(1, $1::INT8) AS g (n)) AS c`
 	for _, insert := range []string{
 		`customers (id, kind, name, indexed_name, sounded_name, created_at, segment)
 			SELECT id, CASE WHEN n = 9001 THEN 'company' ELSE 'individual' END, id, id, id, n, CASE WHEN n = 9002 THEN 'rare' ELSE 'usual' END`,
-		`accounts (id, customer, currency, created_at, number) SELECT id, id, 'EUR', n, n`,
+		`accounts (id, customer, currency, created_at, number) SELECT id, id, 'EUR', created, n`,
 		`buckets (id, account, unit, home, priority, expires_at, allowance, credited, debited) SELECT id || '/cash', id, 'EUR', 'north', 0, 0, 0, 0, 0`,
 		`subscriptions (id, account, home, login, password, offering, barred, terminated, version, created_at)
 			SELECT id, id, CASE WHEN n = 9003 THEN 'south' ELSE 'north' END, id, ''::BYTEA, CASE WHEN n IN (9004, 9005) THEN 'metered' ELSE 'home' END,
-				n = 9006, n = 9005, 1, n`,
+				n = 9006, n = 9005, 1, created`,
 		`ledger_balances (account, unit, slot, amount) SELECT 'liability/prepaid:' || id, 'EUR', 0, n * -10000`,
 		`payments (id, key, request_hash, account, bucket, amount, currency, method, reference, at_us)
 			SELECT id, id, ''::BYTEA, id, id || '/cash', n * 10000, 'EUR', CASE WHEN n = 7 THEN 'cheque' ELSE 'card' END, 'ref' || id, n`,
 		`orders (id, subscription, account, region, action, body, placed_at, status, detail, done_at)
 			SELECT id, id, id, 'north', 'unbar', '{}', n, CASE WHEN n = 8 THEN 'open' ELSE 'executed' END, '', n`,
 	} {
-		c.Exec(`INSERT INTO `+insert+each, largeBase)
+		c.Exec(`INSERT INTO `+insert+each, largeBase, c.Now().AddDate(0, 0, -62).UnixMicro())
 	}
 	c.Exec(`INSERT INTO ledger_balances (account, unit, slot, amount)
 		SELECT 'asset/receivable:00' || n::TEXT, 'EUR', 0, n * 1000000 FROM generate_series(101, 140) AS g (n)
@@ -123,9 +124,13 @@ func TestListsAndPagesDoNotReadTheWholeBase(t *testing.T) {
 	c.Contains(c.Page(counter, "/console/payments?only=count").Body, "more than 1,000")
 
 	fillMonth(c)
-	for name := range strings.FieldsSeq(`revenue revenue-ledger arpu recurring-revenue charged-invoiced-collected receivables top-debtors customer-base
+	for name := range strings.FieldsSeq(`revenue revenue-ledger recurring-revenue charged-invoiced-collected receivables top-debtors customer-base
 		activity cohorts terminations referrals`) {
 		cost(c.Env.API, "/v1/reports/"+name+"?period=last_30_days", 30)
+	}
+	// Earned revenue is kept by month, so ARPU over other days reads the running fees.
+	for name := range strings.FieldsSeq(`arpu recurring-revenue customer-base`) {
+		cost(c.Env.API, "/v1/reports/"+name+"?period=this_month", 30)
 	}
 	cost(c.Env.API, "/v1/books/tax", 15)
 	cost(c.Env.API, "/v1/books/receivables", 15)
