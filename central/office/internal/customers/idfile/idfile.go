@@ -75,10 +75,16 @@ func knownColumns() []column {
 	}
 }
 
+// leadingColumns are those of exported lists, and those that release 0.4.0 reads.
+func leadingColumns() []column {
+	names := []string{exportedSubscription, exportedAccount, exportedCustomer, "login", "account", "account_number"}
+	return slices.DeleteFunc(knownColumns(), func(c column) bool { return !slices.Contains(names, c.Name) })
+}
+
 // choose returns the column that selects, and then its companion if the file has one: the account for rows without a
 // login, or the branch of contract numbers.
-func choose(reader *tabular.Reader) []column {
-	present := slices.DeleteFunc(knownColumns(), func(c column) bool { return !reader.Has(c.Name) })
+func choose(reader *tabular.Reader, columns []column) []column {
+	present := slices.DeleteFunc(slices.Clone(columns), func(c column) bool { return !reader.Has(c.Name) })
 	first := present[0] // a file without any has no header
 	for _, c := range present {
 		isAccount := c.kind == byIDOrNumber || c.kind == corerows.ByNumber
@@ -120,8 +126,13 @@ func Read(ctx context.Context, encoded string, mayUseLogins bool) (*File, error)
 	if err != nil {
 		return nil, fault.Bad("file", "", "the file is not in base64", "encode it")
 	}
+	// A file of logins or account numbers keeps its meaning, whatever other columns it has.
 	f := &File{}
-	if err := f.readRows(ctx, data); err != nil {
+	if err = f.readRows(ctx, data, leadingColumns()); f.chosen == nil || f.hasOnlyAccountIDs() {
+		f = &File{}
+		err = f.readRows(ctx, data, knownColumns())
+	}
+	if err != nil {
 		return nil, err
 	}
 	if f.chosen[0].kind == corerows.ByLogin && !mayUseLogins {
@@ -133,13 +144,18 @@ func Read(ctx context.Context, encoded string, mayUseLogins bool) (*File, error)
 	return f, nil
 }
 
-func (f *File) readRows(ctx context.Context, data []byte) error {
-	reader, err := open(ctx, data, knownColumns())
+func (f *File) hasOnlyAccountIDs() bool {
+	isNumber := func(r Row) bool { return accountNumber(r.Value) != "" }
+	return f.chosen[0].kind == byIDOrNumber && !slices.ContainsFunc(f.Rows, isNumber)
+}
+
+func (f *File) readRows(ctx context.Context, data []byte, columns []column) error {
+	reader, err := open(ctx, data, columns)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = reader.Close() }()
-	f.chosen = choose(reader)
+	f.chosen = choose(reader, columns)
 	if f.chosen[0].kind == "" {
 		return errFile("no column names a customer, an account or a service")
 	}
@@ -201,8 +217,8 @@ func (f *File) keyOf(line *tabular.Row) (Key, error) {
 	if err != nil {
 		return Key{}, err
 	}
-	if branch := line.Text("branch"); c.kind == byContract && value != "" && branch != "" {
-		value += ofBranch + branch
+	if c.kind == byContract && value != "" && line.Text("branch") != "" {
+		value += ofBranch + line.Text("branch")
 	}
 	return Key{c.kind, value}, nil
 }

@@ -19,6 +19,11 @@ func TestRead(t *testing.T) {
 		"Contract\tBranch\n007\tlake\n8\t\n":           "[{2 {contract 007\x1flake}} {3 {contract 8}}] []",
 		"customer,branch\nc,lake\n":                    "[{2 {open_customer c}}] [branch]",
 
+		"account,subscription\n100008,Home 50\n": "[{2 {id_or_number 100008}}] [subscription]",
+		"account number,service id\n100008,7\n":  "[{2 {number 100008}}] [service id]",
+		"login,subscriptions\nanna,2\n":          "[{2 {login anna}}] [subscriptions]",
+		"account_id,subscription\n100008,s\n":    "[{2 {subscriptions s}}] [account_id]",
+
 		"customer,subscripton\nc,s\n": "resembles subscription",
 		"account,account\n1,2\n":      "this column twice",
 		"contract\n1.2E+11\n":         "a spreadsheet has shortened",
