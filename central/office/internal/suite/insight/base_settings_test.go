@@ -32,6 +32,8 @@ func TestSettingsOfTheCustomerBase(t *testing.T) {
 	w.RunJob("unpaid.backfill")
 	await(spells, "2020-01-01/2020-02-10 2020-04-01/2020-05-31")
 
+	moneyOnItsWayPreventsAnEnd(w, ann.Account)
+
 	w.Post("/v1/customers", `{"id":"bob","kind":"individual","name":"Bob","tags":["vip","cable"],
 		"fields":{"floor":"4","word":"Tuna"},"addresses":[{"kind":"billing","city":"Leeds"},{"city":"York"}]}`, nil)
 	w.Post("/v1/subscriptions/"+ann.Subscription+"/fields", `{"fields":{"door":"K47"}}`, nil)
@@ -57,4 +59,22 @@ func TestSettingsOfTheCustomerBase(t *testing.T) {
 	w.Want("twin/York", rows(labels))
 	w.Post("/v1/customers/twin/erase", "{}", nil)
 	w.Equal("labels after erasure", rows(labels), "")
+}
+
+func moneyOnItsWayPreventsAnEnd(w *fixture.World, account string) {
+	endsAfter := func(want int, sql string, args ...any) {
+		w.Exec(sql, args...)
+		var preview struct{ Services int }
+		w.Get(basesettings.Route+"/preview", &preview)
+		w.Equal("services to end after "+sql, preview.Services, want)
+	}
+	endsAfter(0, `INSERT INTO card_links (id, gateway, account, invoice, invoice_number, amount, currency, save_card,
+		automatic, state, created_at, opened_at) VALUES ('l', '', $1, '', '', 1, 'EUR', false, false, 'open', $2, $2)`,
+		account, w.Now())
+	endsAfter(1, `UPDATE card_links SET created_at = $1, opened_at = $1`, w.Now().AddDate(0, 0, -8))
+	endsAfter(0, `UPDATE card_links SET automatic = true`)
+	endsAfter(1, `DELETE FROM card_links`)
+	endsAfter(0, `INSERT INTO orders (id, subscription, account, region, action, body, placed_at, status, detail, done_at)
+		VALUES ('gift', 'other', 'other', 'north', 'transfer', $1, 1, 'open', '', 0)`, `{"to":"`+account+`"}`)
+	endsAfter(1, `DELETE FROM orders WHERE id = 'gift'`)
 }
