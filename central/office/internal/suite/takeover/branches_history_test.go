@@ -217,6 +217,16 @@ func fileImports(f *branch) {
 	}, nil)
 	f.Equal("imported without a date", f.query(`SELECT s.login FROM published.file_imports AS x
 		JOIN subscriptions AS s ON s.id = x.subscription AND s.account = x.account AND s.created_at = x.at`), "no-date")
+	fixture.Must(f.T, f.Server.Office().Reports.RollUp(f.T.Context()))
+	for login, want := range map[string]string{"no-date": "imported", "sold": "new"} {
+		f.Equal("the first movement of "+login, f.Text(`SELECT m.movement FROM analytics.service_months AS m
+			JOIN subscriptions AS s ON s.id = m.subscription WHERE s.login = $1 ORDER BY m.month LIMIT 1`, login), want)
+	}
+	var base struct {
+		Items []struct{ Additions, Imported string }
+	}
+	f.Get("/v1/reports/customer-base?customer="+done.Imported[0].Customer, &base)
+	f.Equal("additions and imports", fmt.Sprint(base.Items), "[{0 1}]")
 }
 
 func importedDiscounts(f *branch) {
