@@ -40,8 +40,6 @@ func fillYears(c *fixture.World, n int) {
 		}
 		c.Exec(`ANALYZE ` + strings.Fields(insert)[0])
 	}
-	fixture.Must(c.T, c.Server.Office().Reports.RollUp(c.T.Context()))
-	c.Exec(`ANALYZE`)
 }
 
 // BenchmarkHome times an admin's home page. CUSTOMERS sets the size of the base.
@@ -49,6 +47,10 @@ func BenchmarkHome(b *testing.B) {
 	n, _ := strconv.Atoi(os.Getenv("CUSTOMERS"))
 	c := fixture.Start(b)
 	fillYears(c, cmp.Or(n, 20_000))
+	filled := time.Now()
+	fixture.Must(b, c.Server.Office().Reports.RollUp(b.Context()))
+	rolled := time.Since(filled)
+	c.Exec(`ANALYZE`)
 	c.Post("/v1/installation/settings", fixture.Body{"checklist_hidden": true}, nil)
 	owner, began := c.User("owner", access.Admin), time.Now()
 	for strings.Contains(c.Page(owner, "/console/").Body, "Being computed") {
@@ -60,4 +62,15 @@ func BenchmarkHome(b *testing.B) {
 		c.Page(owner, "/console/")
 	}
 	b.ReportMetric(first.Seconds(), "s-until-first-figures")
+	b.ReportMetric(rolled.Seconds(), "s-to-roll-up")
+	for name, query := range map[string]string{
+		"mrr":             "recurring-revenue?period=last_month",
+		"mrr-by-customer": "recurring-revenue?period=last_month&by=customer",
+		"mrr-of-a-year":   "recurring-revenue?period=last_12_months&by=month",
+		"arpu":            "arpu?period=last_month",
+	} {
+		began = time.Now()
+		owner.Get("/v1/reports/"+query, &struct{}{})
+		b.ReportMetric(time.Since(began).Seconds(), "s-"+name)
+	}
 }
