@@ -120,7 +120,7 @@ func (y *analystYear) takeOverLake() {
 		"customers": "id,name,since\n1,Ida Stays,2026-10-01\n2,hal Meyer,2026-10-01\n" +
 			"3,Kim Gone,2026-10-01\n4,Lou Gone,2026-10-01\n",
 		"accounts": "id,customer,balance,earlier_balance,closed,closed_at\n1,1,1190.00,1785.00,,\n2,2,1190.00,1904.00,,\n" +
-			"3,3,0.00,238.00,yes,2026-11-15\n4,4,0.00,595.00,yes,2027-02-15\n",
+			"3,3,0.00,238.00,yes,2026-11-15\n4,4,0.00,595.00,yes,2027-03-01\n",
 		"subscriptions": "id,account,plan,login,password,status,paid_until,since\n" +
 			"1,1,1,ida,secret,active,2027-04-01,2026-10-01\n2,2,1,hal2,secret,active,2027-04-01,2026-10-01\n" +
 			"3,3,1,kim,secret,closed,,2026-10-01\n4,4,1,lou,secret,closed,,2026-10-01\n",

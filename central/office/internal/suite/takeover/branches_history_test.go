@@ -114,9 +114,9 @@ func formerServices(f *branch) {
 	f.Equal("plans published for closed services", published.Count, 0)
 	f.run("/waves", everyone)
 	former := map[string]string{
-		"left": "home 20.00 01-01 to 03-15", "own": "home 15.00 to 03-15", "free": "home 0.00 to 03-15",
-		"net": "6.00 to 04-01", "lost": "0.00 to 03-15", "undated": "36.50 to 01-31", "never": "",
-		"bare": "0.00 to 02-05", "both": "5.00 03-01 to 04-01", "changed": "36.50 01-01 to 03-01",
+		"left": "home 20.00 01-01 to 03-14", "own": "home 15.00 to 03-14", "free": "home 0.00 to 03-14",
+		"net": "6.00 to 03-31", "lost": "0.00 to 03-14", "undated": "36.50 to 01-30", "never": "",
+		"bare": "0.00 to 02-05", "both": "5.00 03-01 to 03-31", "changed": "36.50 01-01 to 03-01",
 	}
 	f.wantRows(formerRows, former)
 	f.wantRows(discountRows, map[string]string{"free": "home 100", "net": "", "lost": ""})
@@ -180,7 +180,7 @@ func historyOfAnOldRelease(f *branch) {
 	f.run("/waves", everyone)
 	f.Exec(`UPDATE branch_history SET subscription = NULL, covers_until = NULL WHERE branch = $1`, f.id)
 	f.Exec(`DELETE FROM branch_services WHERE account IN (SELECT account FROM branch_accounts WHERE branch = $1)`, f.id)
-	f.wantRows(formerRows, map[string]string{"stays": "", "gone": "home 0.00 to 05-20"})
+	f.wantRows(formerRows, map[string]string{"stays": "", "gone": "home 0.00 to 05-19"})
 	f.wantRows(chargeRows, map[string]string{
 		"stays": "05-15 stays, 05-15 stays, 06-15 stays", "pair": "06-01 ?", "gone": "05-01 former/home",
 	})
