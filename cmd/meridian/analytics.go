@@ -87,12 +87,12 @@ func storeURLOf(dir string) (string, error) {
 
 func analyticsExportCommand() *cobra.Command {
 	c := &ctl{}
-	cmd := &cobra.Command{Use: "export --from DAY --to DAY", Short: "Write days to the data warehouse's directory now", Args: cobra.NoArgs,
+	cmd := &cobra.Command{Use: "export [--from DAY --to DAY]", Short: "Write changed days to the data warehouse's directory now", Args: cobra.NoArgs,
 		Long:    "Starts a job and waits for it. The centre writes Parquet files to its analytics.export_dir. \"done\" counts the rows.",
 		Example: examples("analytics export --dir billing --from 2026-01-01 --to 2026-04-01")}
 	c.flags(cmd.PersistentFlags())
 	c.outputFlags(cmd)
-	from := cmd.Flags().String("from", "", "the first `day`, such as 2026-03-01")
+	from := cmd.Flags().String("from", "", "the first `day` to write even if it is unchanged, such as 2026-03-01")
 	to := cmd.Flags().String("to", "", "the `day` after the last")
 	c.awaitJob(cmd, "/v1/analytics/exports", func() any { return map[string]string{"from": *from, "to": *to} })
 	return cmd

@@ -92,11 +92,14 @@ func (p period) has(day string) bool {
 }
 
 type warehouseExportRequest struct {
-	From string `doc:"The first day."          json:"from"`
-	To   string `doc:"The day after the last." json:"to"`
+	From string `doc:"The first day to write even if it is unchanged." json:"from,omitempty"`
+	To   string `doc:"The day after the last. Give both days, or none." json:"to,omitempty"`
 }
 
 func (s service) start(ctx context.Context, tx store.Tx, _ *api.Call, in warehouseExportRequest) (jobs.Job, error) {
+	if in.From == "" && in.To == "" {
+		in.From, in.To = s.today().Format(time.DateOnly), s.today().AddDate(0, 0, 1).Format(time.DateOnly)
+	}
 	var c fault.Collector
 	from, err := time.Parse(time.DateOnly, in.From)
 	c.Need(err == nil, "from", in.From, "not a date", "write a day such as 2026-03-01")

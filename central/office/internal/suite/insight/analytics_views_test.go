@@ -171,7 +171,7 @@ func checkUpgrade(t *testing.T, c *fixture.World, owner *pgx.Conn) {
 func checkChangedDays(t *testing.T, c *fixture.World, dir string, start time.Time) {
 	export := func() {
 		var job jobs.Job
-		c.Post("/v1/analytics/exports", map[string]string{"from": "2001-01-01", "to": "2001-01-02"}, &job)
+		c.Post("/v1/analytics/exports", "{}", &job)
 		officetest.Eventually(t, "the export is done", func() bool {
 			c.Get("/v1/jobs/"+job.ID, &job)
 			return job.State == jobs.Done
