@@ -166,8 +166,11 @@ func TrendOf(values []float64) Trend {
 func (c Chart) ticks() []tick {
 	var ticks []tick
 	step := (len(c.Labels) + 4) / 5
-	if len([]rune(Plain(strings.Join(c.Labels, " ")))) <= 48 {
+	switch letters := len([]rune(Plain(strings.Join(c.Labels, " ")))); {
+	case letters <= 48:
 		step = 1
+	case step > 1 && letters > 10*len(c.Labels): // such as months with their years
+		step = (len(c.Labels) + 2) / 3
 	}
 	for i := 0; i < len(c.Labels); i += step {
 		t := tick{coordinate(c.centre(i)) + "%", "middle", c.Labels[i]}
