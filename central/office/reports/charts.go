@@ -3,6 +3,7 @@ package reports
 import (
 	"cmp"
 	"context"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -38,6 +39,22 @@ func (v *view) axis(key, currency string) (bars []row) {
 	return bars
 }
 
+// scaleOf returns the unit in which a measure is drawn, and how much of the measure that is.
+func scaleOf(ctx context.Context, c ReportColumn) (size float64, unit string) {
+	sizes := map[kind]float64{bytesKind: 1e9, speedKind: 1e6, secondsKind: 3600}
+	units := map[kind]string{
+		bytesKind: web.T(ctx, "GB"), speedKind: web.T(ctx, "Mbit/s"), secondsKind: web.T(ctx, "hours"), percentKind: "%",
+	}
+	return cmp.Or(sizes[c.Type], 1), units[c.Type]
+}
+
+func addPoint(ctx context.Context, s *web.Series, c ReportColumn, r row) {
+	size, _ := scaleOf(ctx, c)
+	height, _ := strconv.ParseFloat(r[c.Name], 64) // it only places the mark, and is 0 without a row
+	s.Values = append(s.Values, height/size)
+	s.Texts = append(s.Texts, figure(ctx, c, r, ""))
+}
+
 // charts draws a measure of a report with one dimension: a chart for each currency, with a series for each source.
 func (v *view) charts(ctx context.Context, title string, c ReportColumn) (charts []web.Chart) {
 	groups := v.groups()
@@ -48,8 +65,7 @@ func (v *view) charts(ctx context.Context, title string, c ReportColumn) (charts
 	for _, r := range v.Items {
 		items[keyOf(r, keys)] = r
 	}
-	scale := cmp.Or(map[kind]float64{bytesKind: 1e9, speedKind: 1e6, secondsKind: 3600}[c.Type], 1)
-	unit := map[kind]string{bytesKind: web.T(ctx, "GB"), speedKind: web.T(ctx, "Mbit/s"), secondsKind: web.T(ctx, "hours"), percentKind: "%"}[c.Type]
+	_, unit := scaleOf(ctx, c)
 	for _, t := range v.Totals {
 		chart := web.Chart{Title: web.Join(ctx, title, t["currency"], unit), Axis: dimensionTitle(ctx, v.fields, key)}
 		series := web.Series{Name: title}
@@ -58,9 +74,8 @@ func (v *view) charts(ctx context.Context, title string, c ReportColumn) (charts
 		}
 		for _, bar := range v.axis(key, t["currency"]) {
 			r := items[keyOf(row{key: bar[key], "currency": t["currency"], "source": t["source"]}, keys)]
-			height, _ := strconv.ParseFloat(r[c.Name], 64) // it only places the bar, and is 0 without a row
 			chart.Labels = append(chart.Labels, label(ctx, key, bar))
-			series.Values, series.Texts = append(series.Values, height/scale), append(series.Texts, figure(ctx, c, r, ""))
+			addPoint(ctx, &series, c, r)
 		}
 		if len(chart.Labels) < 2 || len(chart.Labels) > maxTimeBars || slices.Max(series.Values) <= 0 {
 			continue
@@ -74,17 +89,54 @@ func (v *view) charts(ctx context.Context, title string, c ReportColumn) (charts
 	return charts
 }
 
-// mainCharts draws the measure that the rows are sorted by, or else the first.
-func (v *view) mainCharts(ctx context.Context) []web.Chart {
+// mainMeasure is the one that the rows are sorted by, or else the first.
+func (v *view) mainMeasure() ReportColumn {
 	d, _ := find(v.Name)
 	c := v.column(strings.TrimPrefix(cmp.Or(v.query.Sort, d.sort), "-"))
-	if v.Name == arpuName && v.query.Sort == "" {
-		c = v.column("earned_arpu")
-	}
 	if c.Name == "" || c.Type == textKind {
-		c = v.column(d.measures[0].name)
+		return v.measures()[0]
 	}
+	return c
+}
+
+func (v *view) mainCharts(ctx context.Context) []web.Chart {
+	c := v.mainMeasure()
 	return append(v.charts(ctx, web.T(ctx, c.Title), c), v.movements(ctx)...)
+}
+
+// compared draws a line over the months for each value of a second dimension, if there are few enough to tell apart.
+func (v *view) compared(ctx context.Context) (charts []web.Chart) {
+	others := slices.DeleteFunc(v.groups(), isTime)
+	if !v.hasAllMonths() || len(v.groups()) != 2 || len(others) != 1 || slices.ContainsFunc(v.Totals, isImported) {
+		return nil
+	}
+	key, c := others[0], v.mainMeasure()
+	for _, t := range v.Totals {
+		lines := map[string][]row{}
+		for _, r := range v.Items {
+			if r["currency"] == t["currency"] {
+				lines[r[key]] = append(lines[r[key]], r)
+			}
+		}
+		if len(lines) == 0 || len(lines) > maxCategories {
+			continue
+		}
+		_, unit := scaleOf(ctx, c)
+		chart := v.monthChart(ctx, web.Join(ctx, web.T(ctx, c.Title), t["currency"], unit))
+		for _, value := range slices.Sorted(maps.Keys(lines)) {
+			s := web.Series{Name: label(ctx, key, lines[value][0])}
+			byMonth := map[string]row{}
+			for _, r := range lines[value] {
+				byMonth[r["month"]] = r
+			}
+			for _, month := range v.axis("month", "") {
+				addPoint(ctx, &s, c, byMonth[month["month"]])
+			}
+			chart.Series = append(chart.Series, s)
+		}
+		charts = append(charts, chart)
+	}
+	return charts
 }
 
 // movements draws the gains and the losses of recurring revenue: by month, or else for the whole period.
@@ -148,10 +200,12 @@ func (v *view) retention(ctx context.Context) (charts []web.Chart) {
 	return charts
 }
 
-// byMonth reports whether the rows are all of several months.
-func (v *view) byMonth() bool {
-	return len(v.axis("month", "")) > 1 && slices.Equal(v.groups(), []string{"month"}) && !v.later && v.Next == ""
+// hasAllMonths reports whether the page has all rows of a report over several months.
+func (v *view) hasAllMonths() bool {
+	return v.has("month") && len(v.axis("month", "")) > 1 && !v.later && v.Next == ""
 }
+
+func (v *view) byMonth() bool { return v.hasAllMonths() && len(v.groups()) == 1 }
 
 func (v *view) monthChart(ctx context.Context, title string) web.Chart {
 	labels := db.Column(v.axis("month", ""), func(month row) string { return label(ctx, "month", month) })

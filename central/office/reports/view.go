@@ -62,6 +62,15 @@ func (v *view) groups() (keys []string) {
 	return keys
 }
 
+// measures lists the figures in the order of a page. The API has the earned ARPU last, so that older columns stay in place.
+func (v *view) measures() []ReportColumn {
+	all := slices.DeleteFunc(slices.Clone(v.Columns), func(c ReportColumn) bool { return c.Type == textKind })
+	if i := slices.Index(all, v.column("earned_arpu")); i > 0 {
+		all[0], all[i] = all[i], all[0]
+	}
+	return all
+}
+
 // rows has the totals after the items. A total has none of the groups.
 func (v *view) rows() []row {
 	if len(v.groups()) == 0 {
@@ -86,8 +95,8 @@ func (v *view) table(ctx context.Context) (out []web.Column[row]) {
 	}
 	out = append(out, web.Column[row]{Title: web.T(ctx, "Source"), Hide: !slices.ContainsFunc(v.Totals, isImported),
 		Cell: func(r row) web.Cell { return web.Text(label(ctx, "source", r)) }})
-	for _, c := range v.Columns {
-		out = append(out, web.Column[row]{Title: web.T(ctx, c.Title), Sort: c.Name, Numeric: true, Hide: c.Type == textKind, Cell: func(r row) web.Cell {
+	for _, c := range v.measures() {
+		out = append(out, web.Column[row]{Title: web.T(ctx, c.Title), Sort: c.Name, Numeric: true, Cell: func(r row) web.Cell {
 			cell := web.Cell{Text: figure(ctx, c, r, ""), Note: change(ctx, c, r), Title: r[c.Name], NoWrap: true}
 			if c.Drill && strings.Trim(r[c.Name], "0.") != "" {
 				order := "-" + c.Name

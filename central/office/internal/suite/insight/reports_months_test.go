@@ -47,6 +47,8 @@ func (w *reportsWorld) testMonths(t *testing.T) {
 	page := func(path string) string { return w.Page(analyst, "/console/reports/"+path).Text() }
 	fixture.Contains(t, page("customer-base?by=town&then=field_port"), "Switch port", "Ely 7&8")
 	fixture.Contains(t, page("recurring-revenue?by=month"+months), "Gained", "Lost revenue")
+	fixture.Contains(t, page("recurring-revenue?by=month&then=town"+months), "At the end · EUR", "Month None Ely")
+	fixture.Contains(t, page("arpu?by=region"), "Region ARPU Customers")
 
 	conn := must(pgx.Connect(t.Context(), w.Config.StoreURL))
 	defer conn.Close(context.Background())
