@@ -3,6 +3,7 @@ package moneytest
 import (
 	"maps"
 	"slices"
+	"strings"
 )
 
 // estimate is a sum that a report may round differently, by up to its slack.
@@ -140,9 +141,9 @@ func (s *service) lastBilled() *service {
 	if !s.freeSetUp {
 		return s
 	}
-	for _, f := range s.feesOn(s.owner.today) {
-		for l := s.lastFees[s.plan.id()+f.name]; l != nil && l.on >= s.planSince.day(); l = l.previous {
-			if !slices.Contains(s.owner.written, l.charge) {
+	for key, l := range s.lastFees { // a later version may have renamed the fee
+		for ; l != nil && l.on >= s.planSince.day(); l = l.previous {
+			if strings.HasPrefix(key, s.plan.id()) && !slices.Contains(s.owner.written, l.charge) {
 				return s
 			}
 		}

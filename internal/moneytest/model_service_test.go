@@ -217,6 +217,9 @@ func (s *service) suspend() {
 		f.refund = cmp.Or(s.refundFee(f, f.dayStart(s.owner.now)), f.refund)
 	}
 	s.disturbed = s.unpaidSince != 0
+	if forDebt := s.pause != nil && s.pause.until == 0; forDebt && s.owner.prepaid && !s.disturbed {
+		s.unpaidSince = s.owner.now
+	}
 	s.paused, s.carried, s.withheld = true, s.carried+s.withheld, 0
 }
 
