@@ -197,7 +197,8 @@ var newItems = map[string][]string{
 	"/v1/books/accounts": {"income/bundles/", "/hotspot", "tax-accrued", "/deferred-revenue", "deferral/",
 		"earlier-periods", "/other-entities"},
 	"/v1/sales-processes": {"repair"},
-	"/v1/jobs":            {"cards.poll", "balances.compare", "invoices.checkpoint", "mass.purge", "mass.results"},
+	"/v1/jobs": {"cards.poll", "balances.compare", "invoices.checkpoint", "mass.purge", "mass.results",
+		"unpaid.backfill"},
 }
 
 // frequentJobs are the kinds of job that run at every start of a centre, or at least once an hour.
@@ -268,6 +269,11 @@ var correctedSince = regexp.MustCompile(strings.Join([]string{
 	`^/v1/assurance \.rules had 2[068] items and has 31$`,
 	`^/v1/notification-topics \.items had (22|23|30) items and has 34$`,
 	`^/v1/accounts/rita/credit \.limit_needed was "10.00" and is "13.00"$`, // it covers the scheduled plan
+	`^/v1/offerings/fixed/results \.revenue was "20.01" and is "18.01"$`,   // less a credit note
+
+	// The reports of services have new measures.
+	`^/v1/dashboard \.items\[3\]\.result\.(definition was|columns had [67] items and has 9)`,
+	`^/v1/dashboard/home \.panels\.(arpu|customers|recurring)\w*\.result\.(definition was|columns had) `,
 
 	// A waiting order of a retirement becomes the operator's move.
 	`^/v1/sales-orders\S* \S*\.version was "1" and is "2"$`,
@@ -287,12 +293,28 @@ func longerMonth(difference string) bool {
 	return was < is && is <= was*365/360+1
 }
 
+var revenueFigure = regexp.MustCompile(`^/v1/dashboard\S* \S+\.(?:previous_revenue|revenue|imported|arpu) ` +
+	`was "(\d+)\.(\d\d)" and is "(\d+)\.(\d\d)\d*"$`)
+
+// withoutTax reports whether a difference is imported revenue that has lost the demo's tax of 19 %.
+func withoutTax(difference string) bool {
+	found := revenueFigure.FindStringSubmatch(difference)
+	if found == nil {
+		return false
+	}
+	was, _ := strconv.Atoi(found[1] + found[2])
+	is, _ := strconv.Atoi(found[3] + found[4])
+	net := was * 100 / 119
+	return max(is-net, net-is) <= 1+net/10_000
+}
+
 // requireKept requires the same responses from another build, apart from corrected results.
 func (s snapshot) requireKept(t *testing.T, api *officetest.Client) {
 	t.Helper()
 	eventually(t, patience, func() error { // regions reconnect first
 		found := slices.DeleteFunc(s.differences(api), correctedSince.MatchString)
 		found = slices.DeleteFunc(found, longerMonth)
+		found = slices.DeleteFunc(found, withoutTax)
 		if *before040 {
 			found = slices.DeleteFunc(found, corrected.MatchString)
 		}
