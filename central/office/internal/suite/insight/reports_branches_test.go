@@ -51,6 +51,11 @@ func (w *reportsWorld) projected() {
 			w.Number(`SELECT count(*) FROM epochs AS e LEFT JOIN projection_cursors AS c USING (region, epoch)
 				WHERE e.seq > coalesce(c.seq, 0)`) == 0
 	})
+	// The centre looks for lapsed fees once for each watermark, some seconds after it. The last one shows fay's.
+	w.Await("the lapsed services count as unpaid", func() bool {
+		return w.Number(`SELECT count(*) FROM unpaid_spells WHERE subscription = 's-fay'
+			AND NOT EXISTS (SELECT 1 FROM unpaid_reviews WHERE due_at = 0)`) > 0
+	})
 }
 
 func (w *reportsWorld) testTakeover(t *testing.T) {
