@@ -308,6 +308,10 @@ func withoutTax(difference string) bool {
 	return max(is-net, net-is) <= 1+net/10_000
 }
 
+// movedLeavers matches the figures that change because an imported end at midnight counts on the day before.
+var movedLeavers = regexp.MustCompile(`^/v1/dashboard(/home \.panels\.(arpu|customers)\w*| \.items\[3\])\.result\S+\.` +
+	`(previous_)?(opening|closing|net_change|churn|churn_rate|imported_churn|customers|arpu) was `)
+
 // requireKept requires the same responses from another build, apart from corrected results.
 func (s snapshot) requireKept(t *testing.T, api *officetest.Client) {
 	t.Helper()
@@ -315,6 +319,9 @@ func (s snapshot) requireKept(t *testing.T, api *officetest.Client) {
 		found := slices.DeleteFunc(s.differences(api), correctedSince.MatchString)
 		found = slices.DeleteFunc(found, longerMonth)
 		found = slices.DeleteFunc(found, withoutTax)
+		if s["/v1/branches/lakeside"] != nil {
+			found = slices.DeleteFunc(found, movedLeavers.MatchString)
+		}
 		if *before040 {
 			found = slices.DeleteFunc(found, corrected.MatchString)
 		}
