@@ -162,7 +162,10 @@ func (s snapshot) differences(api *officetest.Client) (found []string) {
 			dropLaterRecords(s[path], now)
 		}
 		if path == "/v1/dashboard/home" {
-			dropLaterSamples(s[path], now)
+			dropLaterSamples("online", s[path], now)
+		}
+		if strings.HasPrefix(path, "/v1/nas/") {
+			dropLaterSamples("samples", s[path], now)
 		}
 		dropNewItems(path, s[path], now)
 		now = refilled(api, path, s[path], now)
@@ -182,13 +185,13 @@ func dropLaterRecords(before, after any) {
 	}
 }
 
-// dropLaterSamples cuts the trend of open sessions to its earlier length, because it grows every five minutes.
-func dropLaterSamples(before, after any) {
+// dropLaterSamples cuts a series to its earlier length, because it grows as time passes.
+func dropLaterSamples(field string, before, after any) {
 	was, _ := before.(map[string]any)
 	is, _ := after.(map[string]any)
-	old, _ := was["online"].([]any)
-	if samples, _ := is["online"].([]any); len(samples) > len(old) {
-		is["online"] = samples[:len(old)]
+	old, _ := was[field].([]any)
+	if samples, _ := is[field].([]any); len(samples) > len(old) {
+		is[field] = samples[:len(old)]
 	}
 }
 
