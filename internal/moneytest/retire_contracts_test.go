@@ -105,7 +105,12 @@ func TestARetirementKeepsToEachContract(t *testing.T) {
 	discount := object{"percent": "50", "until": "2028-01-31", "reason": "the forecast does not know it"}
 	s.post("/v1/subscriptions/before/discounts", discount)
 	c.want("the wave", c.wave(f.ID, 0).Rows, "map[scheduled:16 skipped:1]")
-	s.post("/v1/subscriptions/after/discounts", discount)
+	var given struct {
+		Worth   string
+		Cancels string `json:"cancels_move_at"`
+	}
+	c.post("/v1/subscriptions/after/discounts", discount, &given)
+	c.want("the discount's worth, and whether it cancels the move", []any{given.Worth, given.Cancels != ""}, "[15.50 true]")
 	s.post("/v1/orders", object{"subscription": "stuck-tv", "action": "change_offering", "offering": "tv",
 		"not_before": "2027-12-31T23:50:00+01:00", "if_version": 999}) // the region refuses it after the plan's move is due
 	people["buys"].addTV("box")

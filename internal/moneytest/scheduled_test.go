@@ -94,6 +94,36 @@ func scheduledCases() []scheduledCase {
 	}
 }
 
+// scheduledDiscountCases take half off the fee of 27 January, after something has been scheduled.
+func scheduledDiscountCases() []scheduledCase {
+	halved := func(first func(*customer), want string) func(*customer) {
+		return func(c *customer) {
+			first(c)
+			var shown struct {
+				Worth  string
+				Fees   int
+				AtMost string    `json:"at_most"`
+				EndsAt time.Time `json:"ends_at"`
+			}
+			request := object{"percent": "50", "until": "2028-01-31", "reason": "loyal"}
+			c.post("/v1/subscriptions/"+c.id+"/discounts/preview", request, &shown)
+			c.want("the discount's preview", []any{shown.Worth, shown.Fees, shown.AtMost, !shown.EndsAt.IsZero()}, want)
+			c.do("/v1/subscriptions/"+c.id+"/discounts", request, nil)
+		}
+	}
+	moves := func(c *customer) { c.moveTo("small", "period_end") }
+	leavesOn := func(day string) func(*customer) { return func(c *customer) { c.schedule(leaving(day)) } }
+	pauses := func(c *customer) {
+		c.do("/v1/subscriptions/"+c.id+"/pauses", object{"from": "2028-01-27", "until": "2028-02-27"}, nil)
+	}
+	return []scheduledCase{
+		{"a discount ends with a move", "gross", halved(moves, "[0.00 0 59.50 true]"), "-119.00", "-129.00"},
+		{"a discount for one day", "gross", halved(leavesOn("2028-01-27"), "[1.92 1 59.50 true]"), "-119.00", "-120.92"},
+		{"a discount before a later end", "gross", halved(leavesOn("2028-02-26"), "[59.50 1  false]"), "-119.00", "-178.50"},
+		{"a discount within a pause", "gross", halved(pauses, "[0.00 0 59.50 false]"), "-119.00", "-119.00"},
+	}
+}
+
 // TestScheduledChanges holds previews against what the region charges when the clock reaches the date.
 func TestScheduledChanges(t *testing.T) {
 	t.Parallel()
@@ -101,7 +131,7 @@ func TestScheduledChanges(t *testing.T) {
 	setUpCases(s)
 	s.post("/v1/offerings", "id: whole\nname: whole\ncurrency: EUR\nservice: internet\noverrun: owed\nprofile: {session_limit: 1, interim: 60s}\n"+
 		"recurring: [{name: fee, every: month, anchor: calendar, day: 27, price: 119.00, tax: STD}]\n")
-	cases := scheduledCases()
+	cases := append(scheduledCases(), scheduledDiscountCases()...)
 	customers := make([]*customer, len(cases))
 	for i, w := range cases {
 		c := &customer{client: s.client(), site: s, t: t, id: fmt.Sprint("later", i)}

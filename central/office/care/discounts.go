@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/discounts"
 	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/store"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
@@ -71,7 +72,7 @@ func (x *discounted) view(d storedDiscount) discounts.ServiceDiscount {
 type newDiscount struct {
 	discounted
 	shown discounts.ServiceDiscount
-	worth money.Amount
+	worth money.Amount // without what is scheduled, because that can be cancelled
 }
 
 func (s *service) draftDiscount(
@@ -94,19 +95,24 @@ func (s *service) draftDiscount(
 		return x, fault.New(fault.Conflict, "id", x.sub.ID, "the service already has a discount", "end that one first")
 	}
 	terms.Offering = x.sub.Offering
-	position, err := s.positionAt(ctx, tx, &x.sub, s.Now())
+	line, err := timeline.LoadOne(ctx, tx, s.Env, &x.sub)
 	if err != nil {
 		return x, err
 	}
-	d := storedDiscount{Discount: terms, Reason: strings.TrimSpace(in.Reason), By: by}
-	x.list, x.shown = append(x.list, d), x.view(d)
-	if x.worth, x.shown.Fees, err = position.Saving(terms); err != nil {
+	saving, err := line.EstimateDiscount(terms)
+	if err != nil {
 		return x, err
 	}
-	if x.worth == 0 {
+	if saving.Most == 0 {
 		return x, fault.Bad("until", in.Until, "no fee begins in that time", "choose a later last day, or book a credit")
 	}
-	x.shown.Worth = x.worth.String()
+	d := storedDiscount{Discount: terms, Reason: strings.TrimSpace(in.Reason), By: by}
+	x.list, x.shown, x.worth = append(x.list, d), x.view(d), saving.Most
+	x.shown.Worth, x.shown.Fees = saving.Sum.String(), saving.Fees
+	x.shown.EndsAt, x.shown.Cancels = unix(saving.EndsAt), unix(saving.Cancels)
+	if saving.Most != saving.Sum {
+		x.shown.AtMost = saving.Most.String()
+	}
 	return x, nil
 }
 

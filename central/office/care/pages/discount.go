@@ -35,7 +35,7 @@ func discountPage(r *console.Request, o *status.Overview, s *status.Service) err
 		}
 	case r.Submit(route+"/preview", in, &preview):
 		confirm := f.Confirm(web.Confirmation{Label: web.T(r, "Give the discount"), Back: true, Cancel: back})
-		return render(inside(confirm, discountFacts(r, &preview)))
+		return render(inside(confirm, discountWarning(r, &preview), discountFacts(r, &preview)))
 	}
 	var list api.List[discounts.ServiceDiscount]
 	if err := r.Get(route, &list); err != nil {
@@ -57,6 +57,20 @@ func discountPage(r *console.Request, o *status.Overview, s *status.Service) err
 		web.Submit(web.T(r, "Preview"), back)))
 }
 
+// discountWarning says how a new discount meets what is scheduled for its service.
+func discountWarning(r *console.Request, d *discounts.ServiceDiscount) templ.Component {
+	var text string
+	switch {
+	case !d.Cancels.IsZero():
+		text = web.T(r, "This discount cancels the scheduled move off a retiring plan. To keep the move, end the discount before it.")
+	case !d.EndsAt.IsZero():
+		text = web.T(r, "A scheduled plan change or termination ends this discount early. The total takes that into account.")
+	case d.AtMost != "":
+		text = web.T(r, "A scheduled change or pause lowers the total of this discount.")
+	}
+	return when(text != "", web.Notice(web.Warn, "", text))
+}
+
 func discountFacts(r *console.Request, d *discounts.ServiceDiscount) templ.Component {
 	size := web.MoneyCell(r, d.Amount, d.Currency)
 	if d.Percent != "" {
@@ -71,6 +85,8 @@ func discountFacts(r *console.Request, d *discounts.ServiceDiscount) templ.Compo
 		web.Fact{Label: web.T(r, "Off each period"), Value: size},
 		web.Fact{Label: web.T(r, "Starts"), Value: web.TimeCell(r, d.From)},
 		web.Fact{Label: web.T(r, "Last day"), Value: web.Text(lastDay)},
+		web.Fact{Label: web.T(r, "Ends with the plan"), Value: web.TimeCell(r, d.EndsAt), Hide: d.EndsAt.IsZero()},
+		web.Fact{Label: web.T(r, "Scheduled move"), Value: web.TimeCell(r, d.Cancels), Hide: d.Cancels.IsZero()},
 		web.Fact{Label: web.T(r, "Fees reduced"), Value: web.Text(web.Number(r, d.Fees)), Hide: d.Fees == 0},
 		web.Fact{Label: web.T(r, "Total discount"), Value: web.MoneyCell(r, d.Worth, d.Currency), Hide: d.Worth == ""},
 		web.Fact{Label: web.T(r, "Reason"), Value: web.Text(d.Reason).WithNote(d.By)},

@@ -13,7 +13,7 @@ import (
 	"meridian/internal/tariff"
 )
 
-// Events. The amount of the first is what the discount is expected to take off in all.
+// Events. The amount of the first is the most that the discount can take off.
 const (
 	Given events.Kind = "service.discounted"
 	Ended events.Kind = "service.discount_ended"
@@ -49,6 +49,11 @@ type ServiceDiscount struct {
 	By       string    `json:"by"`
 	Fees     int       `doc:"Of a new one: how many fees it will reduce." json:"fees,omitempty"`
 	Worth    string    `doc:"Of a new one: what it will take off in all." json:"worth,omitempty" needs:"money:read"`
+
+	// Of a new discount that meets something scheduled.
+	AtMost  string    `doc:"Its worth without the scheduled changes. Limits count this." json:"at_most,omitempty" needs:"money:read"`
+	EndsAt  time.Time `doc:"When a scheduled plan change or termination ends it early." json:"ends_at,omitzero"`
+	Cancels time.Time `doc:"It cancels the move of a retirement that is due then." json:"cancels_move_at,omitzero"`
 }
 
 // Terms validates the request. Days are counted in the time zone of now.

@@ -1,6 +1,7 @@
 package mass
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -16,6 +17,12 @@ import (
 
 const discountsRoute = "/v1/subscriptions/{id}/discounts"
 
+// Notes on a discount, which do not skip its row.
+const (
+	cancelsMove = "the discount cancels a scheduled move off a retiring plan"
+	worthLess   = "a scheduled change or pause will lower this amount"
+)
+
 func (w *worker) estimateDiscount(ctx context.Context, tx store.Tx, r *row) error {
 	in := w.Terms.discount()
 	in.Subscription = r.Subscription
@@ -26,7 +33,12 @@ func (w *worker) estimateDiscount(ctx context.Context, tx store.Tx, r *row) erro
 	if in.From != "" {
 		r.EffectiveAt = d.From
 	}
-	r.Amount, err = money.Parse("-" + d.Worth)
+	if !d.Cancels.IsZero() {
+		r.Note = cmp.Or(r.Note, cancelsMove)
+	} else if d.AtMost != "" {
+		r.Note = cmp.Or(r.Note, worthLess)
+	}
+	r.Amount, err = money.Parse("-" + cmp.Or(d.AtMost, d.Worth)) // the approval must cover a change that is cancelled later
 	return err
 }
 
@@ -38,7 +50,7 @@ func (w *worker) discount(ctx context.Context, tx store.Tx, r *row) error {
 	if err := w.call(ctx, tx, discountsRoute, r.Subscription, w.Terms.discount(), &d); err != nil {
 		return err
 	}
-	worth, err := money.Parse(d.Worth)
+	worth, err := money.Parse(cmp.Or(d.AtMost, d.Worth))
 	if worth > -r.Amount {
 		return refuse("the discount is worth more than in the preview")
 	}

@@ -165,8 +165,9 @@ func (l *loader) readOrders(ctx context.Context) error {
 	kept, err := db.Rows[struct {
 		ID, Subscription, Process, Offering, Promotion string
 		CreatedAt, ScheduledAt                         time.Time
-		Imposed                                        bool
-	}](ctx, l.tx, "read scheduled changes", `SELECT id, subscription, process, offering, promotion, created_at, scheduled_at, imposed
+		Imposed, SparesDiscounts                       bool
+	}](ctx, l.tx, "read scheduled changes", `SELECT id, subscription, process, offering, promotion, created_at, scheduled_at,
+			imposed, spares_discounts
 		FROM published.scheduled_changes WHERE subscription = ANY($1::TEXT[]) ORDER BY imposed`, l.ids)
 	for _, row := range kept {
 		s := l.all[row.Subscription]
@@ -178,6 +179,7 @@ func (l *loader) readOrders(ctx context.Context) error {
 		o := Order{ID: row.ID, At: row.ScheduledAt.Unix(), Action: feed.ActionTerminate, Sales: true, Imposed: row.Imposed}
 		if row.Process == "plan_change" {
 			o.Action, o.Offering, o.Promotion = feed.ActionChange, row.Offering, row.Promotion
+			o.sparesDiscounts = row.SparesDiscounts
 		}
 		s.order(o)
 	}

@@ -23,6 +23,8 @@ type Order struct {
 	Sales   bool // it is a sales order that the centre still keeps; otherwise its region has it
 	Imposed bool // the operator has decided it, so it gives way to any other change
 	AddOn   bool // it is the end of an add-on with its plan
+
+	sparesDiscounts bool // it is cancelled if it would end a discount that its notice did not name
 }
 
 func (o Order) leavesPlan() bool {
