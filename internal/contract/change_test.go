@@ -289,6 +289,11 @@ func TestPlanChanges(t *testing.T) {
 				"03-01 version half; rental 28.00" + arrears, "05-01 wait"}},
 		{"and across a change to a plan with the same promotion", "77.50",
 			[]string{"01-01 join half; fee 31.00" + monthly, "03-01 change half; rental 31.00" + monthly, "04-01 wait"}},
+		{"a later plan does not start it again: 15.50, and four whole months", "139.50",
+			[]string{"01-01 join half; fee 31.00" + monthly, "02-01 change fee 31.00" + monthly,
+				"05-01 change half; rental 31.00" + monthly}},
+		{"the first plan's periods end it: 3.50 for a week, 10.50 for 21 days, and February", "45.00",
+			[]string{"01-04 join half; fee 7.00 week days unused", "01-11 change half; fee 31.00" + monthly, "02-01 wait"}},
 		{"three months at half price, across a new name", "77.50",
 			[]string{"01-01 join half; fee 31.00" + monthly, "02-10 version half; rental 31.00" + monthly, "04-01 wait"}},
 	} {

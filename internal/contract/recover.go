@@ -79,6 +79,9 @@ func (p *Plan) Recover(from *Recovery) State {
 	if from.Paused != 0 && !p.BeforeLevel9 {
 		p.recoverPause(&s, from)
 	}
+	if !p.BeforeLevel9 {
+		p.recallEarlierPlans(&s, from)
+	}
 	p.recall(&s, from.History.Discounts)
 	return s
 }
@@ -161,38 +164,5 @@ func (p *Plan) wait(s *State, r *tariff.Recurring, covered, now int64) {
 		s.Parts = append(s.Parts, next)
 	} else {
 		*x = next
-	}
-}
-
-// recall notes what promotions have given. Their periods are counted from the first fee that they reduced, whatever
-// that fee was called.
-func (p *Plan) recall(s *State, discounts []Discounted) {
-	first := map[string]int64{}
-	for _, d := range discounts {
-		if at := first[d.Promotion]; d.First != 0 && (at == 0 || d.First < at) {
-			first[d.Promotion] = d.First
-		}
-	}
-	for i := range p.Promotions {
-		x := &p.Promotions[i]
-		for _, l := range p.terms(s) {
-			if l.former != nil || first[x.ID] == 0 {
-				continue
-			}
-			w := p.span(l.fee, &Part{Anchor: l.Anchor, Next: first[x.ID]})
-			c := Charge{Kind: Fee, Component: l.Component, From: first[x.ID], midPeriod: w.from != w.begin}
-			if ends, calendar := p.ends(s, x, &c); calendar {
-				u := s.useOf(x.ID, l.Component)
-				u.Periods, u.Ends = 1, ends
-			}
-		}
-	}
-	for _, d := range discounts {
-		if x := p.Promotion(d.Promotion); x != nil {
-			u := s.useOf(d.Promotion, d.Component)
-			if u.Times = d.Times; x.Most > 0 {
-				u.Given = d.Given
-			}
-		}
 	}
 }

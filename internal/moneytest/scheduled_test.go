@@ -53,6 +53,11 @@ func scheduledCases() []scheduledCase {
 		{"changed after 10 days", "gross", func(c *customer) { change(c, "2028-01-06", "-73.84") }, "-119.00", "-55.16"},
 		{"changed at the end of the period", "gross", func(c *customer) { change(c, "period_end", "10.00") }, "-119.00", "-129.00"},
 		{"changed at the end of a period that is not refunded", "whole", func(c *customer) { change(c, "period_end", "0.00") }, "-119.00", "-129.00"},
+		{"a return to a plan does not start its promotion again", "intro", func(c *customer) {
+			c.schedule(object{"process": "plan_change", "offering": "small"})
+			_, total := c.schedule(object{"process": "plan_change", "offering": "intro", "date": "period_end"})
+			c.want("the preview", total, "119.00")
+		}, "-10.00", "-129.00"},
 		{"a second service starts later", "gross", func(c *customer) {
 			_, total := c.schedule(object{"process": "new_connection", "customer": c.id, "account": c.id, "region": "main", "offering": "small",
 				"login": c.id + "b", "password": "secret", "date": "2028-01-06"})
@@ -131,6 +136,9 @@ func TestScheduledChanges(t *testing.T) {
 	setUpCases(s)
 	s.post("/v1/offerings", "id: whole\nname: whole\ncurrency: EUR\nservice: internet\noverrun: owed\nprofile: {session_limit: 1, interim: 60s}\n"+
 		"recurring: [{name: fee, every: month, anchor: calendar, day: 27, price: 119.00, tax: STD}]\n")
+	s.post("/v1/offerings", "id: intro\nname: intro\ncurrency: EUR\nservice: internet\noverrun: owed\n"+
+		"recurring: [{name: fee, tax: STD, price: 119.00"+from27th+"}]\n"+
+		"promotions: [{id: half, name: Half, kind: discount, percent: 50%, periods: 1}]\n")
 	cases := append(scheduledCases(), scheduledDiscountCases()...)
 	customers := make([]*customer, len(cases))
 	for i, w := range cases {

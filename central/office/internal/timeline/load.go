@@ -259,7 +259,7 @@ func (l *loader) readLines(ctx context.Context) (map[string]*Line, error) {
 	for _, s := range l.wanted {
 		line := &Line{Schedule: *s, entries: l.entries[s.ID], history: feed.HistoryOf(l.entries[s.ID])}
 		for _, p := range line.history.Periods {
-			if p.Until > l.now {
+			if p.Until > l.now || len(line.history.Discounts) > 0 { // a plan that it has left may have used up a promotion
 				earlier = append(earlier, p.Offering)
 			}
 		}
