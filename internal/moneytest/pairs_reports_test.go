@@ -51,7 +51,9 @@ func (t *pairTable) compareWithTimelines() {
 		if unearned, known := shown.unearnedAfter(l.today()); known {
 			l.wantWithoutTax("deferred revenue", deferred[l.holder().customer].Deferred, unearned, 3)
 		}
-		if l.waiting == nil { // the report rounds the tax of a daily fee, and then multiplies it
+		// After a move, the report keeps the old price until the new plan's first fee.
+		movedUnbilled := p.has("move") && p.offer == "grandfathered" && p.kind.name == "arrears"
+		if l.waiting == nil && !movedUnbilled { // the report rounds the tax of a daily fee, and then multiplies it
 			row := recurring[l.holder().customer]
 			l.wantWithoutTax("recurring revenue", row.Closing+row.Discounts, shown.monthlyPrice(p.kind.name), 16)
 		}

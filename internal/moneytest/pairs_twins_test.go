@@ -102,10 +102,26 @@ func (p *pair) comparePaidDays() {
 	p.line.want("the next fee against the twin's", own.NextFee, twins.NextFee)
 }
 
+// costBeyondTwin is zero, unless something was given back for days after a backdated end.
+func (p *pair) costBeyondTwin() costRange {
+	first := p.actions[0]
+	switch {
+	case p.actions[1].name != "backdated-end" || p.kind.keptUntil == 0:
+	case first.name == "outage" || first.kind == "stopping" && p.refunds(first):
+		return costRange{least: -stopDays * soldPrice} // a backdated end never charges more, so those days stay free
+	case first.name == "credit-note" && p.origin == "backdated" && p.kind.importedUntil <= p.days[0]:
+		return costRange{most: p.line.bounds.credited} // its first invoice also has a period that the end cancels
+	}
+	return costRange{}
+}
+
 // compareMoney checks the totals, once all services have ended.
 func (p *pair) compareMoney() {
 	if p.twin != nil {
-		p.line.want("the cost against the twin's", p.line.cost(), p.twin.cost())
+		allowed, twins := p.costBeyondTwin(), p.twin.cost()
+		if cost := p.line.cost(); cost < twins+allowed.least || cost > twins+allowed.most {
+			p.line.want("the cost against the twin's", cost, twins)
+		}
 	}
 	for _, l := range p.lines() {
 		cost := l.cost()
