@@ -30,7 +30,7 @@ type Plan struct {
 	Legacy bool
 	// BeforeLevel9 lets carried value pay fees in the offering's order, and has Recover forget what a pause has settled.
 	// It also gives a barred service its last paid day back when its plan changes at the period's end, and has Recover
-	// forget the promotions of earlier plans.
+	// forget the promotions of earlier plans and of one-time charges.
 	BeforeLevel9 bool
 
 	Since  int64 // from when this version is in force; read only of Coming

@@ -56,8 +56,18 @@ func scheduledCases() []scheduledCase {
 		{"a return to a plan does not start its promotion again", "intro", func(c *customer) {
 			c.schedule(object{"process": "plan_change", "offering": "small"})
 			_, total := c.schedule(object{"process": "plan_change", "offering": "intro", "date": "period_end"})
-			c.want("the preview", total, "119.00")
-		}, "-10.00", "-129.00"},
+			c.want("the preview with the set-up charge", total, "129.00")
+		}, "-15.00", "-144.00"},
+		{"a second service shares the account's promotion", "once", func(c *customer) {
+			var shown struct{ Total string }
+			var second struct{ Bills [1]struct{ Total string } }
+			id := c.id + "b"
+			c.get("/v1/customers/"+c.id+"/service-preview?offering=once&region=main&account="+c.id, &shown)
+			c.do("/v1/subscriptions", object{"id": id, "account": c.id, "home": "main", "login": id, "password": "secret",
+				"offering": "once"}, nil)
+			c.get("/v1/subscriptions/"+id+"/timeline", &second)
+			c.want("the preview and the next bill", []string{shown.Total, second.Bills[0].Total}, "[119.00 119.00]")
+		}, "-178.50", "-416.50"},
 		{"a second service starts later", "gross", func(c *customer) {
 			_, total := c.schedule(object{"process": "new_connection", "customer": c.id, "account": c.id, "region": "main", "offering": "small",
 				"login": c.id + "b", "password": "secret", "date": "2028-01-06"})
@@ -136,9 +146,13 @@ func TestScheduledChanges(t *testing.T) {
 	setUpCases(s)
 	s.post("/v1/offerings", "id: whole\nname: whole\ncurrency: EUR\nservice: internet\noverrun: owed\nprofile: {session_limit: 1, interim: 60s}\n"+
 		"recurring: [{name: fee, every: month, anchor: calendar, day: 27, price: 119.00, tax: STD}]\n")
-	s.post("/v1/offerings", "id: intro\nname: intro\ncurrency: EUR\nservice: internet\noverrun: owed\n"+
-		"recurring: [{name: fee, tax: STD, price: 119.00"+from27th+"}]\n"+
-		"promotions: [{id: half, name: Half, kind: discount, percent: 50%, periods: 1}]\n")
+	for id, rest := range map[string]string{
+		"intro": "periods: 1}]\none_time: [{name: set-up, tax: STD, price: 10.00}]", "once": "per_person: 1}]",
+	} {
+		s.post("/v1/offerings", fmt.Sprintf("id: %s\nname: %[1]s\ncurrency: EUR\nservice: internet\noverrun: owed\n"+
+			"recurring: [{name: fee, tax: STD, price: 119.00%s}]\n"+
+			"promotions: [{id: half, name: Half, kind: discount, percent: 50%%, %s\n", id, from27th, rest))
+	}
 	cases := append(scheduledCases(), scheduledDiscountCases()...)
 	customers := make([]*customer, len(cases))
 	for i, w := range cases {

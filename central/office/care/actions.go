@@ -77,6 +77,9 @@ func (s *service) sale(
 	}
 	out.offering = plan.Offering
 	facts := factsOfSale(&buyer, offering)
+	if facts.Others, err = timeline.UsedByAccount(ctx, tx, s.Env, in.Account, plan.Offering); err != nil {
+		return out, err
+	}
 	x := timeline.Sale{Plan: plan, At: now, Promotion: sold, Facts: facts, Money: f.available}.Position()
 	if how.continues {
 		sold, x.State.Promotion = "", ""

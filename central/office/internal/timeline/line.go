@@ -83,6 +83,7 @@ func (l *Line) facts(services []addon.Service) func(*contract.Plan) *contract.Fa
 	month, day, _ := tariff.MonthDay(l.Birthday)
 	return func(p *contract.Plan) *contract.Facts {
 		f := &contract.Facts{BirthMonth: month, BirthDay: day, Discounts: l.Discounts, Holds: []string{p.ID, p.PriceOf}}
+		f.Others = usedBy(l.account, p.Offering, l.ID)
 		if services == nil && crossSells(p.Offering) {
 			services = l.moments()[0].services
 		}

@@ -219,7 +219,8 @@ func (l *loader) readLedger(ctx context.Context, needed func(*tariff.Offering) b
 	if len(ids) == 0 {
 		return nil
 	}
-	entries, err := l.env.DB.Ledger(l.tx).ServiceOf(ctx, ids)
+	shared := slices.DeleteFunc(slices.Clone(l.ids), func(id string) bool { return !l.all[id].anyVersion(limitsAccount) })
+	entries, err := l.env.DB.Ledger(l.tx).ServiceOf(ctx, distinct(slices.Concat(ids, shared)))
 	if err != nil {
 		return fmt.Errorf("read the fees of %d subscriptions: %w", len(ids), err)
 	}
@@ -230,6 +231,9 @@ func (l *loader) readLedger(ctx context.Context, needed func(*tariff.Offering) b
 	for id, list := range l.entries {
 		slices.SortStableFunc(list, func(a, b journal.Entry) int { return cmp.Compare(a.At, b.At) })
 		l.all[id].learnVersion(list)
+	}
+	for _, id := range shared {
+		l.all[id].used = promotionsUsed(l.entries[id])
 	}
 	return nil
 }

@@ -47,6 +47,7 @@ type Schedule struct {
 	orders  []Order          // by time
 	pauses  []contract.Pause // running or scheduled
 	account []*Schedule      // all running services of its account
+	used    *contract.State  // see promotionsUsed; nil unless its plan limits the account
 }
 
 // Held returns the version of its plan that the service has now.
