@@ -1,6 +1,7 @@
 package contract
 
 import (
+	"cmp"
 	"slices"
 
 	"meridian/internal/money"
@@ -42,6 +43,7 @@ type Recovery struct {
 	History History
 	Find    func(offering string, version uint32) *tariff.Offering // nil for an unknown version
 	Paused  int64                                                  // the start of a running suspension; 0 = none
+	Changed int64                                                  // when the plan was taken; 0 = not known
 	Now     int64
 }
 
@@ -56,7 +58,8 @@ func (p *Plan) Recover(from *Recovery) State {
 	for i := range former {
 		rest = max(rest, former[i].end())
 	}
-	s := p.Restore(from.Charged, rest)
+	ended := p.justEnded(from)
+	s := p.Restore(from.Charged, cmp.Or(rest, ended))
 	if s.Carry = from.History.Carry; s.Activated == 0 {
 		return s
 	}
@@ -69,6 +72,7 @@ func (p *Plan) Recover(from *Recovery) State {
 		case k >= 0 && x != nil:
 			x.Paid, x.Counted, x.Interrupted = own[k].Paid, own[k].Counted, own[k].interruption()
 			x.reprice((&Plan{Offering: from.Find(p.ID, own[k].Version)}).recurring(r.Name), r)
+		case rest == 0 && p.beginAtOwnHour(&s, r, from, max(ended, p.renewedWithout(r, own, from))):
 		case r.Due != tariff.Arrears && max(covered, rest) > 0:
 			p.wait(&s, r, max(covered, rest), from.Now)
 		case x != nil && x.Next > s.Activated && !prorates(r):
@@ -159,10 +163,5 @@ func (p *Plan) wait(s *State, r *tariff.Recurring, covered, now int64) {
 		// Its own period has ended.
 		return
 	}
-	next := p.beginAfter(p, r, begin(s, r, covered), now)
-	if x == nil {
-		s.Parts = append(s.Parts, next)
-	} else {
-		*x = next
-	}
+	s.setPart(p.beginAfter(p, r, begin(s, r, covered), now))
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"meridian/central/regions"
 	"meridian/internal/addon"
@@ -34,6 +35,7 @@ func (l *Line) recoverContract() error {
 		return err
 	}
 	from := contract.Recovery{History: l.history, Find: l.Catalog.Version, Now: l.now}
+	from.Changed = time.UnixMicro(l.changed).Unix()
 	for _, fee := range regions.ContractFees(&l.Subscription, l.entries) {
 		from.Charged = append(from.Charged, contract.Charged(fee))
 	}
