@@ -44,7 +44,8 @@ func startInThePast(t *turn) string {
 	if since >= t.today {
 		return ""
 	}
-	if p.versions[0].fees[0].arrears && t.gifts > 0 { // the model does not keep the balances of past days
+	// The model does not keep the balances of past days. See TestABackdatedFeeSpendsNoLaterGoodwill.
+	if t.gifts > 0 && (p.versions[0].fees[0].arrears || t.givenBy(since.start()) < t.given) {
 		return ""
 	}
 	sale := t.saleOf(p)
@@ -190,7 +191,7 @@ func handOver(t *turn) string {
 	}
 	next := t.other.newService(made.Subscription, old.plan, nil)
 	next.login, next.setUpDue, next.fees[0].next = old.login, false, paidUntil
-	if t.other.takenOver = max(t.other.takenOver, paidUntil); withTerm {
+	if t.other.quietUntil = max(t.other.quietUntil, paidUntil); withTerm {
 		next.terms, old.terms = old.terms, nil
 	}
 	return "hand over, and " + t.ended("that")

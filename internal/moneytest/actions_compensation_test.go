@@ -24,6 +24,8 @@ func compensateOutage(t *turn) string {
 		t.creditLostHours(paid)
 	} else if t.prepaid {
 		t.invoice()
+	} else { // a change today could move hours of the outage to another fee, as in TestTheRulesOfCompensation
+		t.quietUntil = (t.today + 1).start()
 	}
 	return "compensate an outage since " + first.String()
 }

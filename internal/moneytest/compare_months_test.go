@@ -7,7 +7,7 @@ import (
 // monthCheck is a check of the closing page.
 type monthCheck struct {
 	Name, Currency string
-	OK             bool
+	OK, More       bool
 	Difference     amount
 	Figures        []struct {
 		Name   string
@@ -57,6 +57,9 @@ func (w *world) checkMonths() {
 			unexplained := check.Difference
 			for _, row := range check.Rows {
 				unexplained -= row.Amount * amount(count(row.Kind == "unconfirmed"))
+			}
+			if check.More { // the list is cut short, so the transfers are compared with all that the ledger has
+				unexplained = check.Difference - check.figure("ledger")
 			}
 			if !check.OK && (check.Name != "bank" || unexplained != 0) {
 				w.t.Errorf("closing %s: %+v", month, check)

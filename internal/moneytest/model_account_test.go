@@ -23,7 +23,7 @@ type account struct {
 	hasRandomID bool // on a service. Ids order the lines of invoices, so with a second one a run could not be replayed.
 	paidOnTime  bool
 	lastStep    day
-	takenOver   instant // until when a previous holder has paid; the model has no changes in those days
+	quietUntil  instant // it takes no step before, such as in days that a previous holder has paid
 
 	hotspotCards []*hotspotCard
 
@@ -278,12 +278,17 @@ func (a *account) runTo(end instant) {
 }
 
 // givenBefore sums the gifts that came before a new charge. A fee in arrears counts at the end of its days.
-func (a *account) givenBefore(c *charge) (sum amount) {
+func (a *account) givenBefore(c *charge) amount {
 	if !c.accrued || c.end >= a.now {
 		return a.given
 	}
+	return a.givenBy(c.end)
+}
+
+// givenBy sums the gifts that came before an earlier instant.
+func (a *account) givenBy(end instant) (sum amount) {
 	for at, given := range a.givenUntil {
-		if at < c.end {
+		if at < end {
 			sum = max(sum, given)
 		}
 	}

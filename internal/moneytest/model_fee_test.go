@@ -105,9 +105,6 @@ func (s *service) chargeFee(f *runningFee, until instant) *charge {
 func (s *service) newFee(f *runningFee, terms *recurring, value amount, begin, end instant) *charge {
 	counted := min(s.carried, value)
 	s.carried -= counted
-	if s.lastFees == nil {
-		s.lastFees = map[string]*lastFee{}
-	}
 	key, today := f.plan.id()+terms.name, s.owner.today
 	twice := s.lastFees[key] != nil && today-s.lastFees[key].on <= 1
 	if counted > 0 {

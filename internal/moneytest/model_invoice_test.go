@@ -185,6 +185,9 @@ func (a *account) creditNote(d *debt, amounts map[*charge]amount) {
 		if line.left == 0 && slices.ContainsFunc(d.lines, func(l *charge) bool { return l.kind == manual && l.plan != nil }) {
 			note.slack += a.coin // a rounding line may have given back a cent of this line's tax
 		}
+		if line.left == 0 && slices.ContainsFunc(d.lines, func(l *charge) bool { return l.reduces == line }) {
+			note.slack += a.coin // the tax of its refund on the same invoice is rounded too
+		}
 	}
 	a.cancel(d, before-note.total)
 }

@@ -88,7 +88,7 @@ func (a *account) sell(p *plan, deal *promotion) *service {
 // newService adds a service that has not been charged yet.
 func (a *account) newService(id string, p *plan, deal *promotion) *service {
 	s := &service{id: id, login: a.nextServiceID(), owner: a, sold: a.now, peak: peak{since: a.today},
-		promoted: map[promotedFee]instant{}}
+		promoted: map[promotedFee]instant{}, lastFees: map[string]*lastFee{}}
 	a.hasRandomID = a.hasRandomID || id != s.login
 	a.services, a.sales = append(a.services, s), a.sales+1
 	s.take(p, deal)

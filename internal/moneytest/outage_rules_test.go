@@ -35,9 +35,11 @@ func TestTheRulesOfCompensation(t *testing.T) {
 	for id, fee := range plans {
 		w.post("/v1/offerings", outagePlan(id, fee))
 	}
+	dear := outagePlan("anniversary", strings.Replace(monthlyFee, "36", "144", 1))
+	w.post("/v1/offerings", strings.Replace(dear, "anchor: calendar, ", "", 1))
 	w.post("/v1/billing/tax/net-prices", object{"offering": "net", "net": true})
 	for id := range strings.FieldsSeq("net arrears daily late overlap paused barred changed fixed planned " +
-		"sla-first sla-last worked early idle silent") {
+		"sla-first sla-last upgraded worked early idle silent") {
 		c := &customer{client: w.client(), site: w.sandbox, t: t, id: id}
 		w.of[id] = c
 		if plans[id] != "" {
@@ -48,7 +50,7 @@ func TestTheRulesOfCompensation(t *testing.T) {
 	}
 	w.settle()
 	for id, c := range w.of {
-		if id != "late" && id != "arrears" {
+		if id != "late" && id != "arrears" && id != "upgraded" {
 			c.post("/v1/accounts/"+id+"/invoices", object{}, nil)
 		}
 	}
@@ -141,6 +143,13 @@ func (w outageCases) fees() {
 	c.want("59 minutes", c.lose(april(14, 0, 0), april(14, 0, 59)).Notes, "[{the line was down for less than the minimum}]")
 	c.want("six more hours", c.credited(), "[0.30 1.20]")
 	c.want("before the invoice", w.of["late"].credited(), "[]")
+
+	// The new plan's days begin at 06:00. A day costs 1.20, six hours cost nothing, and the last six cost 1.20.
+	c = w.of["upgraded"]
+	c.lose(april(14, 0, 0), april(15, 12, 0))
+	c.do("/v1/orders", object{"subscription": c.id, "action": "change_offering", "offering": "anniversary"}, nil)
+	c.bill()
+	c.want("the hours at the prices that were paid in the end", c.credited(), "[2.40]")
 
 	c = w.of["fixed"]
 	c.post("/v1/outages/compensation-rule", object{"per_day": "10.00", "minimum_minutes": 0, "planned_exempt": false}, nil)

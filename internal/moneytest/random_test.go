@@ -117,7 +117,7 @@ func (s *sequence) act(w *world, round int) {
 	if slices.ContainsFunc(a.papers, func(p *paper) bool { return p.id == "" }) {
 		s.client.compareDocuments(a) // the step may name one
 	}
-	if w.open(s.client, a); s.client.err != nil || a.now < a.takenOver {
+	if w.open(s.client, a); s.client.err != nil || a.now < a.quietUntil {
 		return
 	}
 	for _, choice := range x.choices {
