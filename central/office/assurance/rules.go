@@ -24,6 +24,7 @@ const (
 	underchargedFees = "undercharged-fees"
 	imposedTerm      = "imposed-term"
 	wrongEntity      = "wrong-entity"
+	nearlyFree       = "nearly-free"
 
 	PartnerDifference = "partner-difference"
 
@@ -117,6 +118,9 @@ func rules() []rule {
 			web.Mark("Read the reasons in the list of actions, check who gained, and mark the actions as reviewed.")},
 		{check.TestAccount, (*scan).testAccount, line, web.Mark("Test account in service"), fee,
 			web.Mark("Find out who uses it. Terminate it if the test is over.")},
+		{nearlyFree, (*scan).nearlyFree, line, web.Mark("Nearly free by a personal discount"),
+			web.Mark("Lost each month against the list price"),
+			web.Mark("Check who approved these terms, and whether they still apply.")},
 	}
 }
 

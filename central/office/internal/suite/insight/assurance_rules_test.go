@@ -1,6 +1,7 @@
 package insight_test
 
 import (
+	"context"
 	"net/http"
 	"slices"
 	"strings"
@@ -8,7 +9,12 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/assurance"
+	"meridian/central/office/care"
+	"meridian/central/office/internal/fixture"
+	"meridian/central/store"
+	"meridian/internal/contract"
 	"meridian/internal/money"
+	"meridian/internal/tariff"
 )
 
 func TestAssurance(t *testing.T) {
@@ -37,6 +43,14 @@ func TestAssurance(t *testing.T) {
 	w.work(paths, len(want))
 }
 
+// discount stores one that Fay has given from today on.
+func (w *assuranceWorld) discount(service string, d contract.Discount, days int) {
+	d.From, d.Until = w.day.Unix(), w.day.AddDate(0, 0, days).Unix()
+	fixture.Must(w.T, w.Env.DB.Do(w.T.Context(), "test", func(ctx context.Context, tx store.Tx) error {
+		return care.ImportDiscount(ctx, tx, w.Env, w.region, service, d, "loyal", "fay")
+	}))
+}
+
 // healthy is ordinary life that comes close to the rules.
 func (w *assuranceWorld) healthy() {
 	w.line("testa", "home", 40, 10)
@@ -52,6 +66,8 @@ func (w *assuranceWorld) healthy() {
 	w.settle()
 	w.Post("/v1/accounts/testa/invoices", body{}, nil)
 	w.adjust("testa", "manual_credit", "2")
+	w.discount("testa", contract.Discount{Offering: "home", Percent: tariff.Hundred}, 90)
+	w.discount("family", contract.Discount{Offering: "fast", Percent: tariff.Hundred / 2}, 400)
 	w.shift("100")
 	w.statement(ownIBAN, "11")
 }
@@ -93,6 +109,8 @@ func (w *assuranceWorld) defects() []string {
 	for range 9 {
 		w.adjust("idle", "manual_credit", "3")
 	}
+	w.discount("speedy", contract.Discount{Offering: "home", Percent: tariff.Hundred}, 1000)
+	w.discount("twice", contract.Discount{Offering: "home", Amount: 19 * money.Micro}, 100)
 	w.shift("87.50")
 	w.pay("former", "14")
 	w.pay("idle", "17")
@@ -100,6 +118,7 @@ func (w *assuranceWorld) defects() []string {
 		"adjustment-cluster fay 29.00", "balance-mismatch testa 6.00", "below-list-price gratis 20.00", "billed-never-online idle 20.00",
 		"cash-difference 2 12.50", "duplicate-payment " + w.pay("idle", "17") + " 17.00", "endless-credit debtor 45.00", "endless-free-period forever 20.00",
 		"foreign-bank-account DE89370400440532013000 33.00", "login-in-two-places twice 20.00", "nas-totals s2 5.00", "nas-totals s3 3.00",
+		"nearly-free speedy 20.00", "nearly-free twice 19.00",
 		"never-invoiced rider 20.00", "online-not-billed rider 0.67", "payment-to-closed-account former 14.00", "payment-to-unknown-account line 33.00",
 		"shared-address rider 20.00", "shared-mac rider 20.00", "speed-above-plan speedy 15.00", "test-account test-7 0.00", "uncharged-usage heavy 2.00",
 	}
@@ -111,6 +130,7 @@ func (w *assuranceWorld) work(paths map[string]string, total int) {
 	w.Refused(http.StatusBadRequest, post, cash+"/assign", body{"owner": "carl"})
 	w.Refused(http.StatusBadRequest, post, cash+"/close", body{"outcome": "fixed", "note": "x", "recovered": "-1"})
 	w.finance.Refused(http.StatusConflict, post, paths["adjustment-cluster"]+"/close", fixed) // her own
+	w.finance.Refused(http.StatusConflict, post, paths["nearly-free"]+"/close", fixed)
 	w.User("sam", access.Security, "north").Refused(http.StatusForbidden, http.MethodGet, cash, nil)
 	w.Post(cash+"/assign", body{"owner": "fay"}, nil)
 	w.Post(cash+"/close", fixed, nil)
