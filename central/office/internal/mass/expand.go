@@ -18,6 +18,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/idfile"
 	"meridian/central/store"
+	"meridian/internal/web"
 )
 
 // selectBatch is how many keys, or items of a list, become rows at a time.
@@ -115,6 +116,11 @@ func (h holdings) visible(user access.Principal, o corerows.Owner) bool {
 	return len(homes) == 0 || slices.ContainsFunc(homes, user.InRegion)
 }
 
+// served reports whether a customer has a service that is not terminated.
+func (h holdings) served(customer string) bool {
+	return slices.ContainsFunc(h.services[customer], func(s customers.Subscription) bool { return !s.Terminated })
+}
+
 // units lists the things of an owner that the action applies to.
 func (w *worker) units(h holdings, o corerows.Owner) (rows []row) {
 	if w.action.unit == corerows.ByCustomer {
@@ -182,6 +188,9 @@ func (w *worker) rowsOf(ctx context.Context, h holdings, k key) (rows []row, err
 	}
 	for i := range rows {
 		rows[i].State, rows[i].Target = Previewing, cmp.Or(k.Target, w.Terms.Offering)
+		if !w.action.PerService() && !h.served(o.Customer) {
+			rows[i].Note = web.Mark("the customer has left, or has never had a service")
+		}
 	}
 	return rows, nil
 }

@@ -81,6 +81,14 @@ type MassChange struct {
 	Totals   []MassTotal      `db:"-" json:"totals,omitempty" needs:"money:read"`
 	Notes    []MassNote       `db:"-" doc:"The commonest reasons and warnings." json:"notes,omitempty"`
 	Proposal string           `db:"-" doc:"The request that waits for approval." json:"proposal,omitempty"`
+
+	SelectedBy *MassFilter `db:"-" doc:"Of all rows of a list, until the change starts. Absent in lists." json:"selected_by,omitempty"`
+}
+
+// MassFilter is the filter that has selected a change's rows.
+type MassFilter struct {
+	List   string `enum:"customers,accounts,subscriptions" json:"list"`
+	Filter string `doc:"Empty for the whole list." json:"filter" needs:"personal:read"`
 }
 
 // MassTotal sums the rows of one currency that are neither skipped, failed nor cancelled.
@@ -99,7 +107,7 @@ type MassNote struct {
 
 // MassSettings are the installation's rules for mass changes.
 type MassSettings struct {
-	ApprovalAbove int64 `doc:"More customers than this need a second person." json:"approval_above" minimum:"0"`
+	ApprovalAbove int64 `doc:"More customers than this in one user's changes of a day need a second person." json:"approval_above" minimum:"0"`
 }
 
 // Deps are the features whose single actions a mass change calls.

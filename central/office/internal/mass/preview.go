@@ -85,7 +85,7 @@ func (w *worker) selectNext(ctx context.Context) error {
 		case p.Total > MaxRows:
 			return errTooMany()
 		case next == "":
-			return endSelection(ctx, tx, &w.change)
+			return dropKeys(ctx, tx, w.ID, allLines)
 		case w.List != "", w.Terms.Branch != "":
 			return nil
 		}

@@ -2,7 +2,6 @@ package mass
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -13,12 +12,8 @@ import (
 	"meridian/central/office/internal/customers/idfile"
 	"meridian/central/office/internal/readtx"
 	"meridian/central/office/internal/settings"
-	"meridian/central/office/internal/tz"
 	"meridian/central/store"
 )
-
-// previewLife is how long after its preview a change can be started.
-const previewLife = 7 * 24 * time.Hour
 
 // MassRequest asks for the preview of a mass change.
 type MassRequest struct {
@@ -128,6 +123,7 @@ func (s *service) move(to string, from ...string) api.Writer[byID, MassChange] {
 			if err := s.admit(ctx, tx, call, &c); err != nil {
 				return out, err
 			}
+			c.List, c.Filter = "", "" // the filter may be personal data, and only the approver needed it
 		}
 		call.Object = "mass-change/" + c.ID
 		if c.State, c.Actor, c.Problem = to, call.User.ID, ""; to == Paused {
@@ -136,40 +132,4 @@ func (s *service) move(to string, from ...string) api.Writer[byID, MassChange] {
 		err = s.handOver(ctx, tx, &c, runJob, time.Time{})
 		return c.MassChange, err
 	}
-}
-
-// admit checks that a change can start, and tells the API whether it needs a second person.
-func (s *service) admit(ctx context.Context, tx store.Tx, call *api.Call, c *change) error {
-	day := c.Terms.day(tz.Of(s.Installation))
-	switch {
-	case c.Customers == 0:
-		return fault.New(fault.Conflict, "id", c.ID, "every row is skipped", "preview another change")
-	case s.Now().Sub(c.CreatedAt) > previewLife || !day.IsZero() && !day.After(s.Now()):
-		return fault.New(fault.Conflict, "id", c.ID, "the preview is out of date", "preview the change again")
-	}
-	action := ActionNamed(c.Terms.Action)
-	call.Approver = &api.Approver{Permission: action.Permission, Regions: c.Regions,
-		Summary: fmt.Sprintf("Mass change %d: %s for %d customers", c.Number, action.Name, c.Customers)}
-	totals, err := sumRows(ctx, tx, c.ID)
-	if err != nil {
-		return err
-	}
-	var values []api.Value
-	for _, t := range totals {
-		if action.Permission == access.BalancesAdjust {
-			// A user's mass changes of one day share the limit, so splitting a change gains nothing.
-			v := api.Value{Limit: action.Permission, Object: "mass changes", Currency: t.Currency, Amount: t.Amount}
-			v.Given = t.Amount < 0
-			call.Approver.Summary += fmt.Sprintf(", %s %s", max(t.Amount, -t.Amount), t.Currency)
-			values = append(values, v)
-			api.Count(ctx, v)
-		}
-	}
-	// Above the limit the API holds the request by itself, for an approver whose own limit is high enough.
-	if _, within, err := s.API.AllowanceOf(call.User).Take(ctx, tx, values); err != nil || !within {
-		return err
-	}
-	rules, err := loadSettings(ctx, tx)
-	call.NeedsSecond = c.Customers > rules.ApprovalAbove
-	return err
 }

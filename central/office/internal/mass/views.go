@@ -54,6 +54,9 @@ func (s *service) get(ctx context.Context, tx store.Tx, call *api.Call, in byID)
 	if err != nil {
 		return out, err
 	}
+	if c.List != "" {
+		out.SelectedBy = &MassFilter{List: c.List, Filter: c.Filter}
+	}
 	out.Rows = map[string]int64{}
 	for _, g := range groups {
 		if out.Rows[g.State] += g.Count; g.Note != "" && len(out.Notes) < maxNotes {

@@ -3,6 +3,8 @@ package pages
 import (
 	"cmp"
 	"context"
+	"maps"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -166,6 +168,21 @@ func (v *view) facts() (facts []web.Fact) {
 		facts = append(facts, web.Fact{Label: field.Label, Value: web.Text(text + field.Unit)})
 	}
 	return append(facts, web.Fact{Label: web.T(r, "When"), Value: web.Text(whenText(r, t.When)), Hide: t.Branch != ""})
+}
+
+// filterFacts shows whom the author has selected. A user without personal:read gets no filter from the API.
+func (v *view) filterFacts() []web.Fact {
+	r := v.r
+	if v.SelectedBy == nil || !r.Can(access.PersonalRead) {
+		return nil
+	}
+	query, _ := url.ParseQuery(v.SelectedBy.Filter) // the preview has read it
+	var conditions []string
+	for _, name := range slices.Sorted(maps.Keys(query)) {
+		conditions = append(conditions, name+" = "+query.Get(name))
+	}
+	text := cmp.Or(web.LTR(r, strings.Join(conditions, ", ")), web.T(r, "No filter: the whole list"))
+	return []web.Fact{{Label: web.T(r, "All that match the filters"), Value: web.Text(text)}}
 }
 
 func ruleFacts(ctx context.Context, rule *impact.CompensationRule) []web.Fact {
