@@ -59,6 +59,8 @@ func (c *ctl) handOverService() *cobra.Command {
 	f := cmd.Flags()
 	f.StringVar(&in.Customer, "customer", "", "the new holder's customer `id`")
 	f.BoolVar(&in.TakeOverTerm, "take-over-term", false, "the new holder takes the minimum term, so no exit fee is due")
+	f.StringVar(&in.KeepIdentifiers, "keep-identifiers", "",
+		"the `types` of personal identifiers that pass on too, as mac,imsi,msisdn,alias")
 	c.sendChange(cmd, &in, &in.Subscription)
 	holderFlags(cmd, &in)
 	return c.orLogin(cmd, ownerSubscription)

@@ -165,6 +165,9 @@ func (c clerk) handOver() {
 	s.post("/v1/equipment", object{"serials": []string{"ONT1"}, "model": "router", "deposit": "40.00"})
 	s.post("/v1/equipment-rentals", object{"subscription": c.serviceOf("anna"), "serial": "ONT1"})
 	s.session("anna", time.Unix(1, 0), 5000)
+	for kind, value := range map[string]string{"mac": "02:00:5e:10:00:01", "msisdn": "4915112345678"} {
+		s.post("/v1/subscriptions/"+c.serviceOf("anna")+"/identifiers", object{"type": kind, "value": value})
+	}
 	c.Open("/console/customers/anna/hand-over?service=" + c.serviceOf("anna"))
 	c.Fill("New holder", "carl")
 	c.Click("Apply")
@@ -173,6 +176,8 @@ func (c clerk) handOver() {
 	c.Click("carl Weber")
 	c.Fill("Password", "second-password")
 	c.Tick("The new holder takes over the minimum term", true)
+	c.Tick("MAC address: 02:00:5e:10:00:01", true)
+	c.Screenshot("handover-terms")
 	c.Click("Show the cost")
 	c.See("Already paid until", "ONT1", "Leaving early costs 100.00 EUR") // 10 of 12 months
 	c.Axe()
@@ -182,6 +187,9 @@ func (c clerk) handOver() {
 	s.advance(object{"by": "1day"})
 	c.want("the old and the new password work",
 		[]bool{s.admits("anna", "first-password"), s.admits("anna", "second-password")}, "[false true]")
+	var identifiers struct{ Items []struct{ Type string } }
+	c.get("/v1/subscriptions/"+c.serviceOf("carl")+"/identifiers", &identifiers)
+	c.want("Carl's identifiers", identifiers.Items, "[{mac}]")
 	c.want("Anna's balance", c.balance("anna"), "-36.50") // half of 22.00, 31.00 and 20.00
 	c.want("Carl's balance", c.balance("carl"), "-51.00") // the deposit, and 11 days
 	for customer, want := range map[string]string{"anna": "1", "carl": "0"} {

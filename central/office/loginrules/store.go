@@ -5,6 +5,7 @@ package loginrules
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -136,12 +137,22 @@ func rulesRef(region, nas string) regionsettings.Ref {
 // PassIdentifiers gives a subscription's identifiers and aliases to the one that continues it. A binding to a device
 // does not pass.
 func PassIdentifiers(ctx context.Context, env *feature.Env, tx store.Tx, from, to string) error {
+	return PassIdentifiersOfTypes(ctx, env, tx, from, to, append(loginrule.Types(), loginrule.Alias))
+}
+
+// PassIdentifiersOfTypes is PassIdentifiers for some types. The others stay with the old subscription.
+func PassIdentifiersOfTypes(ctx context.Context, env *feature.Env, tx store.Tx, from, to string, types []string) error {
 	_, list, err := identifiersOf(ctx, tx, from)
-	for i := 0; i < len(list) && err == nil; i++ {
-		err = regionsettings.Put(ctx, env, tx, identifierRef(list[i]), to)
-	}
 	if err != nil {
 		return err
+	}
+	for _, id := range list {
+		if !slices.Contains(types, id.Type) {
+			continue
+		}
+		if err := regionsettings.Put(ctx, env, tx, identifierRef(id), to); err != nil {
+			return err
+		}
 	}
 	return env.ServicesChanged(ctx, tx, from, to)
 }

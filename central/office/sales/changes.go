@@ -40,6 +40,8 @@ type ChangeRequest struct {
 
 	TakeOverTerm bool `doc:"Of a handover: the new holder takes the minimum term, so no fee is due." json:"take_over_term,omitempty"`
 
+	KeepIdentifiers string `doc:"Of a handover: the personal identifiers that pass on too, as mac,imsi,msisdn,alias." json:"keep_identifiers,omitempty" maxLength:"40"`
+
 	// Channel and CommandNote are set by self-care, whose changes have no steps for staff.
 	Channel, CommandNote string `json:"-"`
 
@@ -127,6 +129,7 @@ func (in *ChangeRequest) check() error {
 		faults.Need(f.value == "" || f.allowed, f.name, "", "this process does not take the field", "omit the field")
 	}
 	faults.Need(!in.TakeOverTerm, "take_over_term", "", "this process does not take the field", "omit the field")
+	faults.Need(in.KeepIdentifiers == "", "keep_identifiers", "", "this process does not take the field", "omit the field")
 	if leaving {
 		faults.Add(termination.Request{Reason: in.Reason, Note: in.Note}.Check())
 	}

@@ -26,6 +26,7 @@ import (
 	"meridian/central/regions"
 	"meridian/central/store"
 	"meridian/internal/feed"
+	"meridian/internal/loginrule"
 	"meridian/internal/money"
 	"meridian/internal/reply"
 	"meridian/internal/web"
@@ -41,7 +42,12 @@ type handover struct {
 	old, next *record
 	paidUntil time.Time // by the old holder
 	rented    []equipment.Rental
-	term      *Term // that passes to the new holder
+	term      *Term    // that passes to the new holder
+	passed    []string // the types of the identifiers that do
+}
+
+func (in *ChangeRequest) keptTypes() []string {
+	return strings.Fields(strings.ReplaceAll(in.KeepIdentifiers, ",", " "))
 }
 
 func (in *ChangeRequest) checkHandover() error {
@@ -50,6 +56,11 @@ func (in *ChangeRequest) checkHandover() error {
 	for _, f := range [][2]string{{"offering", in.Offering}, {"date", in.Date}, {"region", in.Region}, {"login", in.Login},
 		{"promo_code", in.PromoCode}, {"part", in.Part}} {
 		faults.Need(f[1] == "", f[0], "", "this process does not take the field", "omit the field")
+	}
+	personal := []string{loginrule.MAC, loginrule.IMSI, loginrule.MSISDN, loginrule.Alias}
+	for _, kind := range in.keptTypes() {
+		faults.Need(slices.Contains(personal, kind), "keep_identifiers", kind,
+			"not a type of personal identifier", "use mac, imsi, msisdn or alias")
 	}
 	return faults.Err()
 }
@@ -66,7 +77,8 @@ func (s *service) planHandover(
 	if err != nil {
 		return nil, err
 	}
-	h := &handover{old: d.record}
+	ofLine := []string{loginrule.Circuit, loginrule.Remote, loginrule.Port}
+	h := &handover{old: d.record, passed: append(ofLine, in.keptTypes()...)}
 	if h.sub, err = s.liveService(ctx, tx, h.old); err != nil {
 		return nil, err
 	}
@@ -239,7 +251,7 @@ func (s *service) passLine(ctx context.Context, tx store.Tx, h *handover) error 
 			return err
 		}
 	}
-	if err := loginrules.PassIdentifiers(ctx, s.Env, tx, from, to); err != nil {
+	if err := loginrules.PassIdentifiersOfTypes(ctx, s.Env, tx, from, to, h.passed); err != nil {
 		return err
 	}
 	if err := s.Customers.PassServiceFields(ctx, tx, from, to); err != nil {

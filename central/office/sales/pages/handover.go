@@ -3,10 +3,12 @@ package pages
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/a-h/templ"
 
 	"meridian/central/access"
+	"meridian/central/api"
 	"meridian/central/office/care/frame"
 	carepages "meridian/central/office/care/pages"
 	"meridian/central/office/care/status"
@@ -14,6 +16,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/sales"
 	"meridian/central/office/termination"
+	"meridian/internal/loginrule"
 	"meridian/internal/money"
 	"meridian/internal/web"
 )
@@ -33,7 +36,8 @@ func handoverPage(r *console.Request, o *status.Overview, s *status.Service) err
 		return err
 	}
 	in := sales.ChangeRequest{Process: "handover", Subscription: s.ID, Customer: next.ID, Account: f.Get("account"),
-		Password: carepages.PasswordOf(f), TakeOverTerm: f.Checked("take_over_term")}
+		Password: carepages.PasswordOf(f), TakeOverTerm: f.Checked("take_over_term"),
+		KeepIdentifiers: strings.Join(f.List("keep_identifiers"), ",")}
 	var made sales.Change
 	var p sales.Preview
 	switch {
@@ -47,9 +51,15 @@ func handoverPage(r *console.Request, o *status.Overview, s *status.Service) err
 		}
 	case r.Submit(changesAPI+"/preview", in, &p):
 		confirm := f.Confirm(web.Confirmation{Label: title, Back: true, Cancel: back, Danger: true})
-		return carepages.RenderAction(r, o, s, title, inside(confirm, handoverView(r, o, &next, &p)))
+		barred := when(s.Barred, web.Notice(web.Warn, "",
+			web.T(r, "The service stays barred. The new holder pays no fee until it is unbarred.")))
+		return carepages.RenderAction(r, o, s, title, inside(confirm, barred, handoverView(r, o, &next, &p)))
 	}
 	outlook, err := readOutlook(r, o.ID)
+	if err != nil {
+		return err
+	}
+	identifiers, err := personalIdentifiers(r, s.ID)
 	if err != nil {
 		return err
 	}
@@ -60,7 +70,39 @@ func handoverPage(r *console.Request, o *status.Overview, s *status.Service) err
 		f.Select(web.Field{Name: "account", Label: web.T(r, "Account"), Options: accounts}), carepages.PasswordField(r),
 		when(slices.ContainsFunc(outlook.Terms, func(t sales.Term) bool { return t.Subscription == s.ID }),
 			f.Checkbox(web.Field{Name: "take_over_term", Label: web.T(r, "The new holder takes over the minimum term")})),
+		when(len(identifiers) > 0, f.Checkboxes(web.Field{Name: "keep_identifiers", Options: identifiers,
+			Label: web.T(r, "Identifiers that pass to the new holder"),
+			Hint:  web.T(r, "Tick only those of devices and numbers that stay with the line.")})),
 		web.Submit(web.T(r, "Show the cost"), back)))
+}
+
+// personalIdentifiers offers each type of the service's identifiers that may belong to its holder.
+func personalIdentifiers(r *console.Request, service string) (options []web.Option, _ error) {
+	if !r.Can(access.PersonalRead) {
+		return nil, nil
+	}
+	var list api.List[loginrule.Identifier]
+	if err := r.Get(web.Path("/v1/subscriptions", service, "identifiers"), &list); err != nil {
+		return nil, err
+	}
+	for _, kind := range []web.Option{
+		{Value: loginrule.MAC, Label: web.T(r, "MAC address")},
+		{Value: loginrule.IMSI, Label: web.T(r, "SIM card (IMSI)")},
+		{Value: loginrule.MSISDN, Label: web.T(r, "Phone number (MSISDN)")},
+		{Value: loginrule.Alias, Label: web.T(r, "Another login or a SIP address (alias)")},
+	} {
+		var values []string
+		for _, id := range list.Items {
+			if id.Type == kind.Value {
+				values = append(values, id.Value)
+			}
+		}
+		if len(values) > 0 {
+			kind.Label += ": " + web.LTR(r, strings.Join(values, ", "))
+			options = append(options, kind)
+		}
+	}
+	return options, nil
 }
 
 func holderSearch(r *console.Request, o *status.Overview, s *status.Service) (templ.Component, error) {
