@@ -40,7 +40,7 @@ type ChangeRequest struct {
 
 	TakeOverTerm bool `doc:"Of a handover: the new holder takes the minimum term, so no fee is due." json:"take_over_term,omitempty"`
 
-	KeepIdentifiers string `doc:"Of a handover: the personal identifiers that pass on too, as mac,imsi,msisdn,alias." json:"keep_identifiers,omitempty" maxLength:"40"`
+	KeepIdentifiers string `doc:"Of a handover: which of mac,imsi,msisdn,alias pass on." json:"keep_identifiers,omitempty" maxLength:"40"`
 
 	// Channel and CommandNote are set by self-care, whose changes have no steps for staff.
 	Channel, CommandNote string `json:"-"`

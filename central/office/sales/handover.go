@@ -43,7 +43,7 @@ type handover struct {
 	paidUntil time.Time // by the old holder
 	rented    []equipment.Rental
 	term      *Term    // that passes to the new holder
-	passed    []string // the types of the identifiers that do
+	passed    []string // the types of identifiers that pass to the new holder
 }
 
 func (in *ChangeRequest) keptTypes() []string {
