@@ -67,9 +67,12 @@ func TestCheckpointsChangeNoInvoice(t *testing.T) {
 		}))
 		return m.Rows.Load()
 	}
-	rowsRead(ann) // the first read passes the rows' old versions
-	if n := rowsRead(ann); n >= 9 {
-		t.Errorf("an account with nine invoices and a checkpoint has %d rows read", n)
+	// PostgreSQL also counts the index entries of the nine drafts, until a read finds that no snapshot needs them. Both
+	// accounts have those. Bob is read first, so he has never lost more of them than Ann.
+	without := rowsRead(bob)
+	rowsRead(ann)
+	if with := rowsRead(ann); with+5 > without {
+		t.Errorf("an account with nine invoices has %d rows read with a checkpoint, and %d without", with, without)
 	}
 }
 
