@@ -66,6 +66,7 @@ type NewSubscription struct {
 	// promotion, and no fee is due before PaidUntil, in Unix seconds.
 	Continues bool
 	PaidUntil int64
+	Barred    bool // with Continues: it begins barred, so no fee falls due until the bar is lifted
 
 	// FirstDay is when a service began that is entered late, in Unix seconds. Its home charges the fees from then on, and
 	// needs feature level 9 for that.

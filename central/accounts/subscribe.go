@@ -67,6 +67,7 @@ func (s *Service) SubscribeTx(ctx context.Context, tx store.Tx, in []NewSubscrip
 		out[i].FirstDay = n.FirstDay
 		if n.Continues {
 			out[i].CutOver, out[i].Since, out[i].PaidUntil = s.Now().Unix(), s.Now().Unix(), n.PaidUntil
+			out[i].Barred = n.Barred
 		}
 		if out[i].Promotion, err = s.promote(ctx, tx, known, n); err != nil {
 			return nil, err

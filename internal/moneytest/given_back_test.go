@@ -40,10 +40,11 @@ func TestNoDayIsGivenBackOrChargedTwice(t *testing.T) {
 	w.waitingCredits()
 	w.carriedValue()
 	w.handovers()
-	w.handOverIdentifiers()
+	unbar := w.handOverBarredLine()
 	w.lapsedPlan()
 	w.moveTo(april(18, 9, 0))
 	w.newHolders()
+	unbar()
 	w.verify()
 }
 
@@ -63,7 +64,7 @@ func (w givenBackCases) sell() {
 	w.post("/v1/collections/policies", object{"class": "standard", "active": true, "minimum": "0",
 		"steps": []object{{"days": 2, "action": "late_fee", "fee": "5.00"}}})
 	for plan, ids := range map[string]string{
-		"unused": "outage paused late waiting billed leaver seller", "arrears": "accruing", "mixed": "mixed",
+		"unused": "outage paused late waiting billed leaver barred", "arrears": "accruing", "mixed": "mixed",
 		"home": "kept holiday run-on carried credited forgiven fitted ordered scheduled moved disputed",
 		"":     "next heir prepaid plain",
 	} {

@@ -324,7 +324,8 @@ func (l *pairLine) handOver() {
 			l.try("/v1/subscriptions/"+l.service+"/waive-exit-fee", object{"reason": "a handover"}, nil)
 		})
 	}
-	l.addOns, l.stops, l.waiting = 0, nil, nil
+	l.stops = slices.DeleteFunc(l.stops, func(s lineStop) bool { return s.cause != "bar" })
+	l.addOns, l.waiting = 0, nil
 }
 
 func (l *pairLine) termination(last day) object {

@@ -33,6 +33,7 @@ type opening struct {
 	since     time.Time    // a start before today
 	continues bool         // it continues another customer's service, which has paid until paidUntil
 	paidUntil time.Time
+	barred    bool // that service is, so this one begins barred
 }
 
 // sale checks a new service and estimates its first charges. with has the promo code, or the id of a reservation.
@@ -87,6 +88,9 @@ func (s *service) sale(
 		plan.TakeOver(x.State, how.paidUntil.Unix())
 	}
 	q, pastTotal, err := past.quote(x)
+	if how.continues && how.barred { // no fee falls due until the bar is lifted
+		q = contract.Quote{Money: q.Money, Left: q.Money}
+	}
 	q = f.underLimit(q)
 	out.preview = previewOf(q, out.offering, out.offering, f, sold)
 	out.preview.Available, out.preview.Deposit = before.String(), unlessZero(how.deposit)
@@ -117,6 +121,7 @@ type servicePreviewRequest struct {
 	Since     time.Time `doc:"A start before today." json:"-" query:"since"`
 	Continues bool      `doc:"It is handed over by another customer, so it has no setup fee or promotion." json:"-" query:"continues"`
 	PaidUntil time.Time `doc:"With continues: the end of what that customer has paid." json:"-" query:"paid_until"`
+	Barred    bool      `doc:"With continues: the service is barred, and stays so." json:"-" query:"barred"`
 }
 
 func (s *service) previewService(
@@ -131,7 +136,7 @@ func (s *service) previewService(
 	}
 	sale, err := s.sale(ctx, tx, offersRequest{Customer: in.Customer, Region: in.Region, Account: in.Account}, in.Offering,
 		accounts.Sale{ID: in.SalesOrder, Code: in.PromoCode},
-		opening{deposit, s.later(in.At), in.Since, in.Continues, in.PaidUntil})
+		opening{deposit, s.later(in.At), in.Since, in.Continues, in.PaidUntil, in.Barred})
 	return sale.preview, err
 }
 

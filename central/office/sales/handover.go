@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -190,7 +191,7 @@ func (s *service) previewHandover(ctx context.Context, c *api.Call, in *ChangeRe
 	}
 	target := web.URL(web.Path("/v1/customers", o.Customer, "service-preview"), "offering", o.Offering, "account", o.Account,
 		"region", o.Region, "deposit", equipment.Deposits(h.rented).String(), "continues", "true", "paid_until",
-		timeText(h.paidUntil))
+		timeText(h.paidUntil), "barred", strconv.FormatBool(h.sub.Barred))
 	_, err = s.API.Do(ctx, c.User, api.Local{Method: http.MethodGet, Target: target, From: c.From}, out.Cost)
 	return out, err
 }

@@ -55,6 +55,7 @@ func (o *record) newSubscription() accounts.NewSubscription {
 		Offering: o.Offering, Channel: care.Channel, Address: o.IPAddress, Sale: o.ID}
 	if o.takenOver != nil {
 		sub.Continues, sub.PaidUntil = true, max(o.takenOver.paidUntil.Unix(), 0)
+		sub.Barred = o.takenOver.sub.Barred
 	}
 	return sub
 }

@@ -51,7 +51,9 @@ func handoverPage(r *console.Request, o *status.Overview, s *status.Service) err
 		}
 	case r.Submit(changesAPI+"/preview", in, &p):
 		confirm := f.Confirm(web.Confirmation{Label: title, Back: true, Cancel: back, Danger: true})
-		return carepages.RenderAction(r, o, s, title, inside(confirm, handoverView(r, o, &next, &p)))
+		barred := when(s.Barred, web.Notice(web.Warn, "",
+			web.T(r, "The service stays barred. The new holder pays no fee until it is unbarred.")))
+		return carepages.RenderAction(r, o, s, title, inside(confirm, barred, handoverView(r, o, &next, &p)))
 	}
 	outlook, err := readOutlook(r, o.ID)
 	if err != nil {
