@@ -13,6 +13,8 @@ import (
 // NoPeriod stands for the index of a period that the ledger does not have.
 const NoPeriod = -1
 
+const microsPerSecond = 1_000_000
+
 // Period is one charge of a recurring fee. Times are Unix seconds, and indexes refer to the result of PeriodsOf.
 type Period struct {
 	Offering    string
@@ -24,8 +26,12 @@ type Period struct {
 	Paid    money.Amount // in money
 	Counted money.Amount // by the unused days of earlier periods
 	Sources []Source     // of Counted, without what this period has carried on
+	Off     money.Amount // by promotions and a personal discount
+	OwnOff  money.Amount // the part of the personal discount
 
-	Continues int // the period whose rest this one charges after a pause, or NoPeriod
+	BookedAt  int64
+	Resumed   bool // it charges the rest of a period after a pause
+	Continues int  // the period whose rest this one charges after a pause, or NoPeriod
 	Cut       Cut
 }
 
@@ -85,13 +91,20 @@ func (f *periodFold) charge(e *journal.Entry, component string, start int64) {
 	p.From, p.Until = start, start+e.Quantity
 	p.Paid, p.Counted = money.Amount(e.Amount), e.Counted()
 	p.Days, p.Of = daysOf(e)
+	p.BookedAt, p.Resumed = e.At/microsPerSecond, strings.Contains(e.Detail, contract.AfterPause)
+	for part := range strings.SplitSeq(e.Detail, "; ") {
+		r, _ := journal.Off(part)
+		if p.Off += r.Amount; r.Promotion == contract.DiscountID {
+			p.OwnOff += r.Amount
+		}
+	}
 	if i := f.covering(e.Offering, component, start); i != NoPeriod {
 		before := &f.periods[i]
 		if before.From == start && before.Cut.At == 0 { // several balances have paid one charge
 			before.Paid += p.Paid
 			return
 		}
-		if before.Until == p.Until && strings.Contains(e.Detail, contract.AfterPause) {
+		if before.Until == p.Until && p.Resumed {
 			p.Continues, p.Version = i, before.Version
 		}
 	}
@@ -135,7 +148,6 @@ func (f *periodFold) carry(e *journal.Entry, component string, at int64) {
 }
 
 func (c *Cut) date(e *journal.Entry, at int64) {
-	const microsPerSecond = 1_000_000
 	if c.At == 0 {
 		c.At, c.BookedAt = at, e.At/microsPerSecond
 	}

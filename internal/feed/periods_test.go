@@ -30,7 +30,7 @@ func TestAFeeAfterAPauseContinuesItsPeriod(t *testing.T) {
 	want := []Period{
 		{Offering: "home", Version: 1, Component: "fee", From: 1, Until: 32, Paid: 31, Continues: NoPeriod,
 			Cut: Cut{At: 6, BookedAt: 7, Days: 26, Refunded: 26}},
-		{Offering: "home", Version: 1, Component: "fee", From: 8, Until: 32, Paid: 24, Days: 24, Of: 31},
+		{Offering: "home", Version: 1, Component: "fee", From: 8, Until: 32, Paid: 24, Days: 24, Of: 31, Resumed: true},
 		{Offering: "home", Version: 2, Component: "fee", From: 32, Until: 60, Paid: 40, Continues: NoPeriod},
 	}
 	if !reflect.DeepEqual(got, want) {

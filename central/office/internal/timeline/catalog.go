@@ -27,7 +27,7 @@ type Catalog struct {
 
 // Read adds the offerings that the catalog lacks, in one statement. An unknown id is an error.
 func (c *Catalog) Read(ctx context.Context, tx store.Tx, ids ...string) error {
-	if err := c.read(ctx, tx, ids); err != nil {
+	if err := c.ReadKnown(ctx, tx, ids); err != nil {
 		return err
 	}
 	for _, id := range ids {
@@ -38,7 +38,8 @@ func (c *Catalog) Read(ctx context.Context, tx store.Tx, ids ...string) error {
 	return nil
 }
 
-func (c *Catalog) read(ctx context.Context, tx store.Tx, ids []string) error {
+// ReadKnown is Read, but passes over unknown ids.
+func (c *Catalog) ReadKnown(ctx context.Context, tx store.Tx, ids []string) error {
 	ids = slices.DeleteFunc(distinct(ids), func(id string) bool { return id == "" || c.versions[id] != nil })
 	if len(ids) == 0 {
 		return nil

@@ -269,7 +269,7 @@ func (l *loader) readLines(ctx context.Context) (map[string]*Line, error) {
 		}
 		lines[s.ID] = line
 	}
-	if err := l.catalog.read(ctx, l.tx, earlier); err != nil {
+	if err := l.catalog.ReadKnown(ctx, l.tx, earlier); err != nil {
 		return nil, err
 	}
 	return lines, l.recoverContracts(ctx, lines)

@@ -20,7 +20,7 @@ func (p *Period) keptInArrears(periods []*Period, at int64) (money.Amount, error
 		}
 	}
 	// A pause or a change leaves its own day out, so the service ran on until the period was charged.
-	ranOn := next == nil && e.Until < p.days.End() && at < p.bookedAt && p.days.Floor(p.bookedAt) == e.Until
+	ranOn := next == nil && e.Until < p.days.End() && at < e.BookedAt && p.days.Floor(e.BookedAt) == e.Until
 	if e.Until <= at && !ranOn {
 		return p.Paid, nil
 	}

@@ -2,13 +2,11 @@ package timeline
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"meridian/central/office/db"
 	"meridian/internal/contract"
 	"meridian/internal/feed"
-	"meridian/internal/journal"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
 )
@@ -23,10 +21,8 @@ func (s *pastService) periods(plans pastPlans) ([]*Period, error) {
 	if len(out) > 0 {
 		byIndex[feed.NoPeriod] = out[0]
 	}
-	booked := s.bookingTimes()
 	anchors := map[[2]string]int64{}             // of fees in arrears, by offering and component
 	ends := map[int64]bool{s.elsewhere.At: true} // the instants at which periods were cut
-	off := discountsByFee(s.entries)
 	for i, e := range s.charged {
 		plan, err := plans.find(cmp.Or(e.Offering, s.Offering), e.Version, e.From)
 		if err != nil {
@@ -36,9 +32,6 @@ func (s *pastService) periods(plans pastPlans) ([]*Period, error) {
 			continue
 		}
 		p := newPeriod(plan, e)
-		for _, r := range off[feeKey{e.Component, e.From}] {
-			p.Discount += r.Amount
-		}
 		if p.Fee.Due == tariff.Arrears {
 			key := [2]string{e.Offering, e.Component}
 			if contract.Prorates(p.Fee) {
@@ -47,7 +40,6 @@ func (s *pastService) periods(plans pastPlans) ([]*Period, error) {
 				anchors[key] = e.From
 			}
 			p.Day, p.days = p.Date(p.Until), plan.DaysOf(p.Fee, anchors[key], e.From)
-			p.bookedAt = booked[[2]int64{e.From, e.Until}]
 		}
 		if ends[e.From] {
 			p.start = p.days.Floor(e.From)
@@ -60,26 +52,13 @@ func (s *pastService) periods(plans pastPlans) ([]*Period, error) {
 	return out, nil
 }
 
-// bookingTimes returns when the fees were charged, by their start and end.
-func (s *pastService) bookingTimes() map[[2]int64]int64 {
-	times := map[[2]int64]int64{}
-	for i := range s.entries {
-		e := &s.entries[i]
-		if from, err := journal.PeriodOf(e.Ref); err == nil && e.Kind.Fee() {
-			times[[2]int64{from, from + e.Quantity}] = time.UnixMicro(e.At).Unix()
-		}
-	}
-	return times
-}
-
 func newPeriod(plan *pastPlan, e feed.Period) *Period {
 	p := &Period{Origin: Charged, Plan: &plan.Plan, Component: e.Component, Zone: plan.zone, entry: e, start: e.From}
 	p.From, p.Until = time.Unix(e.From, 0).UTC(), time.Unix(e.Until, 0).UTC()
 	p.Stop, p.Day = p.Until, p.Date(p.From)
 	p.Value, p.Paid = e.Paid+e.Counted, e.Paid
-	if i := slices.IndexFunc(plan.Recurring, func(r tariff.Recurring) bool { return r.Name == e.Component }); i >= 0 {
-		p.Fee = &plan.Recurring[i]
-	} else { // the centre has lost the version that charged it
+	p.Discount, p.Personal = e.Off, e.OwnOff
+	if p.Fee = feeNamed(plan.Offering, e.Component); p.Fee == nil { // the centre has lost the version that charged it
 		p.Fee = &tariff.Recurring{Name: e.Component, Every: tariff.Period{Unit: tariff.Month, Count: 1}}
 	}
 	p.days = plan.DaysOf(p.Fee, e.Until, e.From)

@@ -38,6 +38,7 @@ type Period struct {
 	Sources []CarriedValue // that rest, without what was carried on to later periods
 
 	Discount money.Amount // that is already deducted from Value
+	Personal money.Amount // the part of Discount that no promotion has given
 
 	Continues  *Period      // the period whose rest this one charges after a pause
 	Lines      []PeriodLine // they add up to Paid; a bundle has several, and so has a fee at two tax rates
@@ -50,8 +51,6 @@ type Period struct {
 	entry feed.Period
 	days  contract.FeeDays
 	start int64 // From, or the start of its day if that day was taken over from another period
-
-	bookedAt int64 // of a fee in arrears that the ledger has
 }
 
 // CarriedValue is the value of unused days, with the period that had first paid for them.

@@ -34,7 +34,7 @@ func readPastPlans(ctx context.Context, tx store.Tx, services []pastService) (pa
 		}
 	}
 	plans := newPastPlans(&Catalog{})
-	return plans, plans.catalog.read(ctx, tx, ids)
+	return plans, plans.catalog.ReadKnown(ctx, tx, ids)
 }
 
 // find returns a version. In place of an unknown one it takes the version that was on sale at an instant. It returns nil
