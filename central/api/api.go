@@ -123,6 +123,9 @@ type API struct {
 	OrderWarnings func(ctx context.Context, tx store.Tx, o feedrow.Order) ([]string, error)
 	// VersionEffects, if set, says what a version does to its offering's subscribers. A draft has version 0.
 	VersionEffects func(ctx context.Context, tx store.Tx, draft tariff.Offering) ([]string, error)
+	// OwnPrice, if set, sees a company's own price beside its list price, first as a draft and again when it is published.
+	// For a draft, which has version 0, it returns why a second person is needed, or "".
+	OwnPrice func(ctx context.Context, tx store.Tx, own, list *tariff.Offering) (string, error)
 	// DayTotals, if set, makes amount limits add up over a day.
 	DayTotals DayTotals
 

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -8,6 +9,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/fault"
+	"meridian/central/internal/author"
 	"meridian/central/store"
 	"meridian/internal/bounded"
 	"meridian/internal/feed"
@@ -64,6 +66,14 @@ func (d demand) of(who *Approver) demand {
 	}
 	refs := mapped(who.Regions, func(name string) Ref { return Ref{Field: "region", Kind: RegionRef, ID: name} })
 	return demand{permission: who.Permission, refs: refs, summary: who.Summary}
+}
+
+// asking adds to a proposal's summary why its request has asked for approval.
+func (d demand) asking(route *Route, asks author.Asks) demand {
+	for _, ask := range asks {
+		d.summary = cmp.Or(d.summary, route.Summary) + "; " + ask.Why + ": " + ask.Detail
+	}
+	return d
 }
 
 // demandOf reads from a request the objects that it names.

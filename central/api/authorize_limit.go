@@ -14,6 +14,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/approvals"
 	"meridian/central/fault"
+	"meridian/central/internal/author"
 	"meridian/central/store"
 	"meridian/internal/money"
 )
@@ -87,11 +88,12 @@ func (a *API) change(r *http.Request, route *Route, req request, record access.A
 		if err := a.admit(ctx, tx, route, req.user, d); err != nil {
 			return outcome{}, err
 		}
-		did, values, err := metered(ctx, tx, route, req, d.permission)
+		collecting, asks := author.Collect(ctx)
+		did, values, err := metered(collecting, tx, route, req, d.permission)
 		if err != nil {
 			return did, err
 		}
-		if second = d.of(did.approver); did.second {
+		if second = d.of(did.approver).asking(route, *asks); did.second {
 			return did, errTried
 		}
 		allowance := a.AllowanceOf(req.user)
@@ -101,6 +103,9 @@ func (a *API) change(r *http.Request, route *Route, req request, record access.A
 			return did, err
 		case !within:
 			return did, &overLimitError{excess, second, sumUnder(excess.Limit, values), did.held}
+		case len(*asks) > 0:
+			second.permission = access.BalancesAdjust
+			return did, errTried
 		}
 		return did, allowance.Save(ctx, tx)
 	})

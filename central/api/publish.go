@@ -10,6 +10,7 @@ import (
 	"meridian/central/approvals"
 	"meridian/central/catalog"
 	"meridian/central/fault"
+	"meridian/central/internal/author"
 	"meridian/central/store"
 	"meridian/internal/tariff"
 	"meridian/internal/zones"
@@ -64,14 +65,18 @@ func (a *API) publish(ctx context.Context, tx store.Tx, r request) (outcome, err
 	if err != nil {
 		return outcome{}, err
 	}
-	if len(review.Early)+len(review.Costless)+len(repriced) == 0 {
+	cheap, err := a.ownPrices(ctx, tx, drafts, false)
+	if err != nil {
+		return outcome{}, err
+	}
+	if len(review.Early)+len(review.Costless)+len(repriced)+len(cheap) == 0 {
 		return a.publishNow(ctx, tx, drafts, notes)
 	}
 	// What would be refused is refused now, not when another person approves it.
 	if err := a.Catalog.CheckTx(ctx, tx, drafts); err != nil {
 		return outcome{}, err
 	}
-	says := slices.Clone(review.Changes)
+	says := slices.Concat(review.Changes, cheap)
 	for _, id := range repriced {
 		says = append(says, "changes what existing subscribers pay: "+id)
 	}
@@ -136,6 +141,9 @@ func (a *API) publishNow(ctx context.Context, tx store.Tx, drafts []tariff.Offer
 	if err != nil {
 		return outcome{}, err
 	}
+	if _, err := a.ownPrices(ctx, tx, published, true); err != nil {
+		return outcome{}, err
+	}
 	effects, err := a.effects(ctx, tx, published, true)
 	if err != nil {
 		return outcome{}, err
@@ -189,7 +197,8 @@ func (a *API) decide(ctx context.Context, tx store.Tx, r request) (outcome, erro
 
 // carryOut does what a proposal that was just approved asks for.
 func (a *API) carryOut(ctx context.Context, tx store.Tx, r request, p approvals.Proposal) (outcome, error) {
-	ctx = unmetered(ctx)
+	names := author.Names{Author: p.ProposedBy, Approver: r.user.Login}
+	ctx, _ = author.Collect(author.With(unmetered(ctx), names))
 	switch p.Action {
 	case OverLimit, DualApproval:
 		return a.release(ctx, tx, r, p)

@@ -19,7 +19,7 @@ func Areas() []Area {
 	return []Area{
 		area("platform", "db jobs events feature console platform projection calendar throttle regionactions regionsettings reference "+
 			"restored backups housekeeping agenda sandbox branchfilter clause hold loop outbox readtx rollup roster settings tz "+
-			"regionlevel"),
+			"regionlevel giveaway"),
 		area("staff", "roles signin inbox auditlog"),
 		area("customers", "customers care pauses warnings offerings naming bundles addons discounts selection minterm "+
 			"ownfields timeline basesettings"),

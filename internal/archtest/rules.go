@@ -126,11 +126,12 @@ func importTable() []importRule {
 		{"central/regions", with(domains(), "replication/...", "proto/..."), "it ends the link"},
 		{"central/recovery", with(domains(), "replication/link", "internal/grant"), "it stands between the link and central/regions"},
 		{"central/enrolment", with(domains(), "replication/identity", "replication/seal", "replication/gossip"), "it issues the certificates and keys that nodes use"},
-		{"central/api", with(domains(), "internal/taxdoc", "internal/requests", "central/regions", "radius/vendor", "radius/nasprofile", "replication/identity", "proto/..."), "it speaks to services, not to SQL"},
+		{"central/api", with(domains(), "central/internal/author", "internal/taxdoc", "internal/requests", "central/regions", "radius/vendor", "radius/nasprofile", "replication/identity", "proto/..."), "it speaks to services, not to SQL"},
 		{"central/office/officetest", with(sharedCore, "central/...", "internal/requests", "internal/web/...", "replication/...", "ops/..."), "it starts a whole centre for tests"},
 		{"central/office/internal/fixture", with(sharedCore, "central/...", "internal/clockfile", "internal/web/..."), "it starts a whole centre for tests"},
 		{"central/internal/help/...", []string{"central/access", "central/office/console", "internal/lang", "internal/web"}, "it is given the manual, so that editing a page does not compile the centre again"},
 		{"central/internal/cause", nil, "one table of rules for the core and the office"},
+		{"central/internal/author", []string{"central/access"}, "the API and the features share it, and it knows neither"},
 		{"central/internal/peers", []string{"central/*", "central/internal/corerows", "internal/bounded"}, "servers share keys and addresses, and know no feature"},
 		{"central/internal/corerows", []string{"central/*", "central/office/db"}, "it writes the core's tables for the office, and knows no feature"},
 		{"central/office/portal/portaltest", []string{"central/...", "internal/web/..."}, "it signs customers in for tests"},
@@ -169,7 +170,7 @@ func domains() []string {
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
 	return with(sharedCore, "internal/bounded", "internal/requests", "internal/lang", "internal/clockfile", "internal/simtraffic", "internal/realm", "internal/alerting/...", "internal/cdr", "internal/branch/...", "internal/shadow", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/importer", "deploy/catalog", "internal/nocwords", "internal/webhook", "internal/parquetfile", "internal/pdf", "internal/taxdoc/...", "internal/mailin", "internal/send/...", "internal/web/...", "!internal/web/webtest",
-		"central/*", "central/office/...", "!central/office/officetest", "!central/office/internal/fixture", "central/internal/cause", "central/internal/corerows", "central/internal/isolation", "internal/repairs", "internal/flowrule", "internal/diameter/peer", "internal/logit", "!central/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/passhash", "internal/reply", "internal/entitlement", "internal/radiusview", "replication/seal", "internal/grant", "ops/...")
+		"central/*", "central/office/...", "!central/office/officetest", "!central/office/internal/fixture", "central/internal/author", "central/internal/cause", "central/internal/corerows", "central/internal/isolation", "internal/repairs", "internal/flowrule", "internal/diameter/peer", "internal/logit", "!central/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/passhash", "internal/reply", "internal/entitlement", "internal/radiusview", "replication/seal", "internal/grant", "ops/...")
 }
 
 // walls hold for tests too: no test may make two sides depend on each other.

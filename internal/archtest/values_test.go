@@ -51,3 +51,58 @@ func TestFeaturesThatBookMoneySayHowItIsLimited(t *testing.T) {
 		}
 	}
 }
+
+// A function of the office that can lower what a customer pays passes that through giveaway.Give, or says here why not.
+func TestNothingIsGivenAroundTheGate(t *testing.T) {
+	exempt := map[string]string{
+		"branches handBack":            "it moves a balance between billing systems",
+		"branches reverse":             "the same",
+		"branches placeTerms":          "it keeps what the old system has given",
+		"care ImportDiscount":          "the same",
+		"care saveDiscounts":           "its callers are checked",
+		"care Replace":                 "the same",
+		"care Set":                     "the same",
+		"care sendDiscountsAhead":      "it copies discounts to another region",
+		"care endLive":                 "it ends a discount",
+		"care EndSetUp":                "the same",
+		"sales withdrawEffects":        "the same",
+		"internal/mass imposeMove":     "announceMove gives the taper",
+		"internal/moves giveDiscounts": "the same; a move has no set-up charge by rule",
+		"equipment moveDeposit":        "it returns what it took",
+		"intake PayOutTx":              "it returns the customer's own money",
+		"invoices adjust":              "its callers are checked",
+		"invoices save":                "it moves payments between accounts, and reverses write-offs",
+		"invoices IssueRefunds":        "it takes back what was credited twice",
+		"postpaid BookUsage":           "it charges",
+		"termination chargeFee":        "the same",
+		"termination markFees":         "mass changes give the fee when they order the end",
+	}
+	lowers := regexp.MustCompile(`Payments\.(Adjust|WriteOff)\w*\(|\bs\.adjust\(|saveDiscounts\(|Put\(.*discountsRef\(|` +
+		`dropFees\(|iscounts\.(Set|Replace)\(|ImportDiscount\(`)
+	function := regexp.MustCompile(`(?ms)^func (?:\([^)]*\) )?(\w+)[^\n]*?(?:\{\n|\(\n)(.*?)^}`)
+	office, found := os.DirFS("../../central/office"), map[string]bool{}
+	err := fs.WalkDir(office, ".", func(name string, _ fs.DirEntry, err error) error {
+		if err != nil || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
+			return err
+		}
+		text, err := fs.ReadFile(office, name)
+		for _, m := range function.FindAllStringSubmatch(string(text), -1) {
+			if !lowers.MatchString(m[2]) || strings.Contains(m[2], "giveaway.Give(") {
+				continue
+			}
+			key := path.Dir(name) + " " + m[1]
+			if found[key] = true; exempt[key] == "" {
+				t.Errorf("%q can lower what a customer pays: call giveaway.Give, or list it in this test", key)
+			}
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for key := range exempt {
+		if !found[key] {
+			t.Errorf("%q gives nothing around the gate: take it off the list", key)
+		}
+	}
+}

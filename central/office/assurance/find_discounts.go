@@ -1,22 +1,16 @@
 package assurance
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
+	"meridian/central/office/internal/discounts"
 	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
 )
 
-// A service is nearly free if discounts take so many percent off its fees for longer than this.
-const (
-	nearlyFreePercent = 90
-	nearlyFreeSeconds = int64(93 * day / time.Second)
-)
+// A service is nearly free if discounts take so many percent off its fees for over three months.
+const nearlyFreePercent = 90
 
 // givenDiscount is a personal discount with the login of the employee who gave it.
 type givenDiscount struct {
@@ -38,7 +32,7 @@ func (s *scan) nearlyFree(ctx context.Context) (out []finding, _ error) {
 		f, seconds := services[i].finding, int64(0)
 		for _, d := range services[i].Discounts {
 			p := s.plan(d.Offering)
-			off := p.monthlyOff(&d.Discount)
+			off := rounded(discounts.MonthlyOff(&p.Offering, &d.Discount), p.Currency)
 			if off == 0 || off < scale(p.fee, nearlyFreePercent, 100) {
 				continue
 			}
@@ -48,21 +42,9 @@ func (s *scan) nearlyFree(ctx context.Context) (out []finding, _ error) {
 				f.Key = fmt.Sprint(d.From) // accepting one discount must not hide the next
 			}
 		}
-		if f.Amount > 0 && seconds > nearlyFreeSeconds {
+		if f.Amount > 0 && seconds > discounts.ThreeMonths {
 			out = append(out, f)
 		}
 	}
 	return out, err
-}
-
-// monthlyOff estimates what a discount takes off a month of the plan's fees.
-func (p *plan) monthlyOff(d *contract.Discount) money.Amount {
-	if d.SetUp || len(p.Recurring) == 0 {
-		return 0
-	}
-	if d.Percent > 0 {
-		return rounded(money.Amount(d.Percent.Of(int64(p.fee))), p.Currency)
-	}
-	highest := slices.MaxFunc(p.Recurring, func(a, b tariff.Recurring) int { return cmp.Compare(a.Price, b.Price) })
-	return rounded(contract.PerMonth(min(d.Amount, highest.Price), highest.Every), p.Currency)
 }

@@ -10,6 +10,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
+	"meridian/central/office/internal/giveaway"
 	"meridian/central/office/internal/losttime"
 	"meridian/central/office/internal/timeline"
 	"meridian/central/office/invoices"
@@ -137,6 +138,10 @@ func (s *Service) issuePendingCredits(ctx context.Context, tx store.Tx, accounts
 }
 
 func (s *Service) issueCredit(ctx context.Context, tx store.Tx, c *losttime.Credit) error {
+	ctx, err := giveaway.Resume(ctx, tx, giveaway.Outage, giveaway.OutageOf(c.Outage, c.Subscription), c.Account)
+	if err != nil {
+		return err
+	}
 	fees, err := s.shareCredit(ctx, tx, c)
 	if err != nil {
 		return err

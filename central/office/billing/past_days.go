@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"meridian/central/accounts"
+	"meridian/central/office/internal/giveaway"
 	"meridian/central/office/internal/invoices/charged"
 	"meridian/central/office/internal/timeline"
 	"meridian/central/office/internal/valuedate"
@@ -158,6 +159,10 @@ func (s *Service) CreditPastDays(
 
 func (s *Service) creditDifference(ctx context.Context, tx store.Tx, subscription string, at time.Time) error {
 	sub, err := s.env.Core.Accounts.Subscription(ctx, tx, "subscription", subscription)
+	if err != nil {
+		return err
+	}
+	ctx, err = giveaway.Resume(ctx, tx, giveaway.Backdating, giveaway.EndOf(sub.ID), sub.Account)
 	if err != nil {
 		return err
 	}

@@ -1,20 +1,27 @@
 package care
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"meridian/central/access"
 	"meridian/central/accounts"
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/internal/author"
+	"meridian/central/office/db"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/discounts"
+	"meridian/central/office/internal/giveaway"
 	"meridian/central/office/internal/readtx"
 	"meridian/central/office/internal/timeline"
 	"meridian/central/store"
+	"meridian/internal/contract"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
 	"meridian/internal/zones"
@@ -33,6 +40,7 @@ func (s *service) registerDiscounts() {
 		readtx.Wrap(s.DB, "care.preview_discount", s.previewDiscount))
 	readtx.Get(s.Env, op("", "list-discounts", "List a service's personal discounts", access.MoneyRead), s.listDiscounts)
 	s.Core.Changes.Subscribe(s.sendDiscountsAhead)
+	s.watchHeldDiscounts()
 }
 
 // discounted is a service with its discounts, oldest first.
@@ -41,6 +49,7 @@ type discounted struct {
 	plan *tariff.Offering
 	list []storedDiscount
 	now  int64
+	held bool // its live discount has not begun, and is a disabled user's
 }
 
 func (s *service) readDiscounted(ctx context.Context, tx store.Tx, id string) (x discounted, err error) {
@@ -51,7 +60,12 @@ func (s *service) readDiscounted(ctx context.Context, tx store.Tx, id string) (x
 	if x.plan, err = s.offeringAt(ctx, tx, x.sub.Offering); err != nil {
 		return x, err
 	}
-	x.list, err = readDiscounts(ctx, tx, x.sub.Home, id)
+	if x.list, err = readDiscounts(ctx, tx, x.sub.Home, id); err != nil {
+		return x, err
+	}
+	if slices.ContainsFunc(x.list, func(d storedDiscount) bool { return x.live(d) && d.From > x.now }) {
+		x.held, err = giveaway.IsHeld(ctx, tx, id, s.Now())
+	}
 	return x, err
 }
 
@@ -59,9 +73,24 @@ func (x *discounted) live(d storedDiscount) bool {
 	return d.Offering == x.sub.Offering && d.Until > x.now && !d.SetUp && !x.sub.Terminated
 }
 
+// end ends the live discount in the list. One that tapers has several steps.
+func (x *discounted) end() {
+	for k := range x.list {
+		if step := &x.list[k]; x.live(*step) {
+			step.From, step.Until = min(step.From, x.now), x.now
+		}
+	}
+	x.held = false
+}
+
 func (x *discounted) view(d storedDiscount) discounts.ServiceDiscount {
 	out := discounts.ServiceDiscount{Offering: d.Offering, Amount: unlessZero(d.Amount), Currency: string(x.plan.Currency),
 		From: unix(d.From), Until: unix(d.Until), Endless: d.Until == discounts.NoEnd, Live: x.live(d), Reason: d.Reason, By: d.By}
+	if x.held && out.Live {
+		zone, _ := zones.Load(zones.Latest, x.plan.Zone) // the catalog has checked it
+		day := func(at int64) string { return unix(at).In(zone).Format(time.DateOnly) }
+		out.Held = &discounts.HeldDiscount{From: day(d.From), Until: day(d.Until - 1)}
+	}
 	if d.Percent > 0 {
 		out.Percent = strings.TrimSuffix(d.Percent.Text(), "%")
 	}
@@ -85,6 +114,9 @@ func (s *service) draftDiscount(
 	if err != nil {
 		return x, err
 	}
+	if x.held { // the new discount takes its place
+		x.end()
+	}
 	terms, err := in.Terms(x.plan.Currency, s.Now().In(zone))
 	switch {
 	case err != nil:
@@ -99,6 +131,7 @@ func (s *service) draftDiscount(
 	if err != nil {
 		return x, err
 	}
+	line.Discounts = x.contracts()
 	saving, err := line.EstimateDiscount(terms)
 	if err != nil {
 		return x, err
@@ -106,7 +139,7 @@ func (s *service) draftDiscount(
 	if saving.Most == 0 {
 		return x, fault.Bad("until", in.Until, "no fee begins in that time", "choose a later last day, or book a credit")
 	}
-	d := storedDiscount{Discount: terms, Reason: strings.TrimSpace(in.Reason), By: by}
+	d := storedDiscount{Discount: terms, Reason: strings.TrimSpace(in.Reason), By: by, ApprovedBy: author.Of(ctx).Approver}
 	x.list, x.shown, x.worth = append(x.list, d), x.view(d), saving.Most
 	x.shown.Worth, x.shown.Fees = saving.Sum.String(), saving.Fees
 	x.shown.EndsAt, x.shown.Cancels = unix(saving.EndsAt), unix(saving.Cancels)
@@ -114,6 +147,21 @@ func (s *service) draftDiscount(
 		x.shown.AtMost = saving.Most.String()
 	}
 	return x, nil
+}
+
+func (x *discounted) contracts() []contract.Discount {
+	return db.Column(x.list, func(d storedDiscount) contract.Discount { return d.Discount })
+}
+
+func (x *newDiscount) gift(in *discounts.DiscountRequest) giveaway.Gift {
+	g := giveaway.Gift{Kind: giveaway.Discount, Account: x.sub.Account, Subscription: x.sub.ID, Amount: x.worth,
+		Currency: x.plan.Currency, Reason: x.shown.Reason, Begins: x.shown.From}
+	yearAgo := unix(x.now).AddDate(-1, 0, 0).Unix()
+	if discounts.Large(x.plan, x.contracts(), x.worth, yearAgo) {
+		g.Meets = giveaway.LargeDiscount
+		g.Terms = fmt.Sprintf("%s off %s until %s", cmp.Or(x.shown.Amount, x.shown.Percent+"%"), x.plan.Name, in.Until)
+	}
+	return g
 }
 
 func (s *service) previewDiscount(
@@ -134,12 +182,17 @@ func EstimateDiscount(
 func (s *service) giveDiscount(
 	ctx context.Context, tx store.Tx, c *api.Call, in discounts.DiscountRequest,
 ) (discounts.ServiceDiscount, error) {
-	x, err := s.draftDiscount(ctx, tx, c.User.Login, &in)
+	x, err := s.draftDiscount(ctx, tx, author.Of(ctx).Author, &in)
 	if err != nil {
 		return x.shown, err
 	}
 	c.Object = "subscription/" + x.sub.ID
-	api.Count(ctx, api.Value{Limit: access.BalancesAdjust, Account: x.sub.Account, Amount: x.worth, Given: true})
+	if err := giveaway.Withdraw(ctx, tx, x.sub.ID, s.Now()); err != nil {
+		return x.shown, err
+	}
+	if err := giveaway.Give(ctx, tx, s.Env, x.gift(&in)); err != nil {
+		return x.shown, err
+	}
 	if err := s.checkRegion(ctx, x.sub.Home); err != nil {
 		return x.shown, err
 	}
@@ -163,16 +216,23 @@ func (s *service) endDiscount(
 	}
 	d := &x.list[i]
 	c.Object, c.Before = "subscription/"+x.sub.ID, x.view(*d)
-	for k := range x.list { // one that tapers has several steps
-		if step := &x.list[k]; x.live(*step) {
-			step.From, step.Until = min(step.From, x.now), x.now
-		}
+	err = s.endLive(ctx, tx, &x)
+	return x.view(*d), err
+}
+
+// endLive ends a service's discount. After a change of plan or a termination, only the record of a later start is left.
+func (s *service) endLive(ctx context.Context, tx store.Tx, x *discounted) error {
+	if err := giveaway.Withdraw(ctx, tx, x.sub.ID, s.Now()); err != nil {
+		return err
 	}
+	if !slices.ContainsFunc(x.list, x.live) {
+		return nil
+	}
+	x.end()
 	if err := s.saveDiscounts(ctx, tx, &x.sub, x.list); err != nil {
-		return out, err
+		return err
 	}
-	e := events.Event{Kind: discounts.Ended, Account: x.sub.Account, Subscription: x.sub.ID}
-	return x.view(*d), s.Events.Emit(ctx, tx, e)
+	return s.Events.Emit(ctx, tx, events.Event{Kind: discounts.Ended, Account: x.sub.Account, Subscription: x.sub.ID})
 }
 
 func (s *service) listDiscounts(

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/accounts"
+	"meridian/central/internal/author"
 	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/feed"
@@ -23,15 +23,14 @@ func (c ComingDiscounts) Replace(
 	if err != nil {
 		return err
 	}
-	user, _ := access.PrincipalFrom(ctx)
-	author := user.Login
+	names := author.Of(ctx)
 	replaced := func(d storedDiscount) bool { return slices.Contains(old, d.Discount) }
 	if i := slices.IndexFunc(list, replaced); i >= 0 { // a move that shifts keeps the author of its discounts
-		author = list[i].By
+		names.Author, names.Approver = list[i].By, list[i].ApprovedBy
 	}
 	list = slices.DeleteFunc(list, replaced)
 	for _, d := range steps {
-		list = append(list, storedDiscount{Discount: d, Reason: reason, By: author})
+		list = append(list, storedDiscount{Discount: d, Reason: reason, By: names.Author, ApprovedBy: names.Approver})
 	}
 	return c.s.saveDiscounts(ctx, tx, sub, list)
 }

@@ -30,6 +30,8 @@ type storedDiscount struct {
 	contract.Discount
 	Reason string `json:"reason"`
 	By     string `json:"by"`
+
+	ApprovedBy string `json:"approved_by,omitempty"`
 }
 
 func discountsRef(region, subscription string) regionsettings.Ref {

@@ -5,6 +5,7 @@ import (
 
 	"meridian/central/buckets"
 	"meridian/central/ledger"
+	"meridian/central/office/internal/giveaway"
 	"meridian/central/payments"
 	"meridian/central/store"
 	"meridian/internal/journal"
@@ -29,6 +30,7 @@ func (s *Service) adjust(ctx context.Context, tx store.Tx, list []payments.Adjus
 func (s *Service) book(ctx context.Context, tx store.Tx, docs []*Invoice) error {
 	var adjustments []payments.Adjustment
 	var journals []journal.Journal
+	var gifts []giveaway.Gift
 	for _, v := range docs {
 		if v.Kind == KindProForma {
 			continue
@@ -42,6 +44,10 @@ func (s *Service) book(ctx context.Context, tx store.Tx, docs []*Invoice) error 
 			if a.Amount != 0 {
 				adjustments = append(adjustments, a)
 			}
+			if a.Kind == payments.CreditNote && !v.fromLedger() {
+				gifts = append(gifts, giveaway.Gift{Kind: giveaway.CreditNote, Source: v.ID, Account: a.Account,
+					Amount: a.Amount, Currency: v.Currency, Reason: v.Reason})
+			}
 		}
 		if unit := journal.Unit(v.Currency); tax != 0 {
 			journals = append(journals, journal.Journal{Source: v.taxJournal(), At: v.CreatedAt.UnixMicro(), Kind: "invoice_tax",
@@ -50,6 +56,9 @@ func (s *Service) book(ctx context.Context, tx store.Tx, docs []*Invoice) error 
 					{Account: journal.TaxPayable, Unit: unit, Amount: -int64(tax)},
 				}})
 		}
+	}
+	if err := giveaway.Give(ctx, tx, s.env, gifts...); err != nil {
+		return err
 	}
 	if err := s.adjust(ctx, tx, adjustments); err != nil || len(journals) == 0 {
 		return err

@@ -8,6 +8,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/giveaway"
 	"meridian/central/payments"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -263,6 +264,11 @@ func (s *Service) WriteOff(ctx context.Context, tx store.Tx, v *Invoice, amount 
 				Key: "invoice/write-off/" + id + "/" + account, Account: account, Kind: payments.WriteOff, Amount: part,
 				Reason: v.Number + ": " + reason,
 			})
+			gift := giveaway.Gift{Kind: giveaway.WriteOff, Source: id, Account: account, Amount: part,
+				Currency: v.Currency, Reason: reason}
+			if err := giveaway.Give(ctx, tx, s.env, gift); err != nil {
+				return 0, err
+			}
 			rest -= part
 		}
 	}

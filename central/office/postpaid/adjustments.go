@@ -9,6 +9,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/giveaway"
 	"meridian/central/payments"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -95,6 +96,11 @@ func (s service) adjust(ctx context.Context, tx store.Tx, c *api.Call, in adjust
 		INSERT INTO adjustments (account, id, kind, amount, currency, description, reason, tax_code, created_at,
 		created_by) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)`,
 		out.Account, out.ID, out.Kind, int64(amount), out.Currency, out.Description, out.Reason, out.TaxCode, out.CreatedAt, out.CreatedBy); err != nil {
+		return ManualAdjustment{}, err
+	}
+	gift := giveaway.Gift{Kind: giveaway.Kind(in.Kind), Source: out.ID, Account: in.Account, Amount: -amount,
+		Currency: b.Currency, Reason: in.Reason} // the gate ignores a charge
+	if err := giveaway.Give(ctx, tx, s.Env, gift); err != nil {
 		return ManualAdjustment{}, err
 	}
 	c.Object = "account/" + in.Account

@@ -6,6 +6,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/giveaway"
 	"meridian/central/payments"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -18,6 +19,11 @@ func BookGoodwill(ctx context.Context, tx store.Tx, env *feature.Env, c *Unbille
 		reason, tax_code, created_at, created_by) VALUES ($1, $2, 'manual_credit', $3, $4, $5, $5, $6, $7, 'system')`,
 		c.Account, c.ID, int64(c.Amount), string(currency), c.Description, c.TaxCode, now)
 	if err != nil {
+		return err
+	}
+	gift := giveaway.Gift{Kind: giveaway.Credit, Source: c.ID, Account: c.Account, Amount: -c.Amount, Currency: currency,
+		Reason: c.Description}
+	if err := giveaway.Give(ctx, tx, env, gift); err != nil {
 		return err
 	}
 	_, err = env.Core.Payments.AdjustTx(ctx, tx, payments.Adjustment{

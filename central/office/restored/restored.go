@@ -14,6 +14,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/clause"
+	"meridian/central/office/internal/giveaway"
 	"meridian/central/office/internal/hold"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/internal/readtx"
@@ -153,5 +154,10 @@ func (s service) review(ctx context.Context, tx store.Tx, c *api.Call, in review
 func (s service) writeOff(ctx context.Context, tx store.Tx, c *api.Call, in writeOffRequest) (RestoreWriteOff, error) {
 	c.Object = "account/" + in.Account
 	p, err := s.Core.Payments.WriteOffExcessTx(ctx, tx, in.Account, in.Reason)
+	if err != nil {
+		return RestoreWriteOff{}, err
+	}
+	err = giveaway.Give(ctx, tx, s.Env, giveaway.Gift{Kind: giveaway.WriteOff, Source: p.ID, Account: p.Account,
+		Amount: p.Amount, Currency: p.Currency, Reason: in.Reason})
 	return RestoreWriteOff{Account: p.Account, Payment: p.ID, Amount: p.Amount.String(), Currency: string(p.Currency)}, err
 }

@@ -8,12 +8,12 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/billing"
 	"meridian/central/office/calendar"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/giveaway"
 	"meridian/central/office/postpaid"
 	"meridian/central/office/warnings"
 	"meridian/central/store"
@@ -183,7 +183,15 @@ func (s *Service) waive(ctx context.Context, tx store.Tx, c *api.Call, in waiver
 		return Waiver{}, fault.New(fault.Conflict, "id", sub.ID, "the service has no fee for leaving early",
 			"correct a fee that was charged with a credit note")
 	}
+	account, err := s.env.Core.Accounts.Account(ctx, tx, "id", sub.Account)
+	if err != nil {
+		return Waiver{}, err
+	}
+	gift := giveaway.Gift{Kind: giveaway.WaivedFee, Account: sub.Account, Subscription: sub.ID, Amount: fee.Amount,
+		Currency: account.Currency, Reason: strings.TrimSpace(in.Reason)}
+	if err := giveaway.Give(ctx, tx, s.env, gift); err != nil {
+		return Waiver{}, err
+	}
 	c.Object = "subscription/" + sub.ID
-	api.Count(ctx, api.Value{Limit: access.BalancesAdjust, Account: sub.Account, Amount: fee.Amount, Given: true})
 	return Waiver{sub.ID, fee.Amount.String(), in.Reason}, dropFees(ctx, tx, sub.ID)
 }

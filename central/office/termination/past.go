@@ -2,31 +2,53 @@ package termination
 
 import (
 	"context"
+	"fmt"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/accounts"
-	"meridian/central/api"
 	"meridian/central/office/care"
+	"meridian/central/office/db"
+	"meridian/central/office/internal/giveaway"
 	"meridian/central/store"
 	"meridian/internal/feed"
+	"meridian/internal/money"
+	"meridian/internal/zones"
 )
 
-// countPastDays holds the credit of a termination in the past against the user's limit, because it is booked later.
-func (s *Service) countPastDays(ctx context.Context, tx store.Tx, subs []accounts.Subscription, asOf time.Time) error {
-	for i := 0; i < len(subs) && !asOf.IsZero(); i++ {
-		order := feed.QuoteRequest{Subscription: subs[i].ID, Action: feed.ActionTerminate}
-		quote, err := care.EstimateOrder(ctx, tx, s.env, order, time.Time{})
-		if err != nil {
-			return err
-		}
-		credit, err := s.billing.PastDaysEffect(ctx, tx, &subs[i], asOf, quote.Lines)
-		if err != nil {
-			return err
-		}
-		api.Count(ctx, api.Value{Limit: access.PaymentsTake, Account: subs[i].Account, Amount: credit, Given: true})
+// givePastDays passes the credit of a termination in the past through the gate. A job books it later.
+func (s *Service) givePastDays(ctx context.Context, tx store.Tx, sub *accounts.Subscription, in *Request) error {
+	if in.AsOf.IsZero() {
+		return nil
 	}
-	return nil
+	order := feed.QuoteRequest{Subscription: sub.ID, Action: feed.ActionTerminate}
+	quote, err := care.EstimateOrder(ctx, tx, s.env, order, time.Time{})
+	if err != nil {
+		return err
+	}
+	gift := giveaway.Gift{Kind: giveaway.Backdating, Source: giveaway.EndOf(sub.ID), Account: sub.Account,
+		Subscription: sub.ID, Currency: money.Currency(quote.Currency), Reason: in.Reason}
+	if gift.Amount, err = s.billing.PastDaysEffect(ctx, tx, sub, in.AsOf, quote.Lines); err != nil {
+		return err
+	}
+	plan, err := s.env.Core.Catalog.Latest(ctx, tx, "offering", sub.Offering)
+	if err != nil {
+		return err
+	}
+	zone, err := zones.Load(zones.Latest, plan.Zone)
+	if err != nil {
+		return err
+	}
+	lastDay := in.AsOf.In(zone).Format(time.DateOnly)
+	used, err := db.Value[int64](ctx, tx, "count days with traffic", `SELECT count(*) FROM published.traffic_days
+		WHERE subscription = $1 AND day > $2::DATE AND (bytes_in > 0 OR bytes_out > 0)`, sub.ID, lastDay)
+	if err != nil {
+		return err
+	}
+	if used > 0 {
+		gift.Meets = giveaway.OverTraffic
+		gift.Terms = fmt.Sprintf("last day %s, later days with traffic: %d", lastDay, used)
+	}
+	return giveaway.Give(ctx, tx, s.env, gift)
 }
 
 func (s *Service) creditPastDays(ctx context.Context, tx store.Tx, t *Termination, services []EndedService) error {

@@ -112,8 +112,10 @@ func (s *Service) Start(ctx context.Context, tx store.Tx, in Request) (Terminati
 	slices.Reverse(subs[named:])
 	subs = slices.Concat(subs[named:], subs[:named]) // the region would refuse an add-on's command after its plan's
 	in.Subscriptions = idsOf(subs)
-	if err := s.countPastDays(ctx, tx, subs, in.AsOf); err != nil {
-		return t, err
+	for i := range subs {
+		if err := s.givePastDays(ctx, tx, &subs[i], &in); err != nil {
+			return t, err
+		}
 	}
 	if t, err = s.insert(ctx, tx, &in, &subs[0]); err != nil {
 		return t, err

@@ -1,7 +1,6 @@
 package pages
 
 import (
-	"slices"
 	"time"
 
 	"github.com/a-h/templ"
@@ -25,6 +24,19 @@ func discountPage(r *console.Request, o *status.Overview, s *status.Service) err
 	var preview discounts.ServiceDiscount
 	switch {
 	case !r.Submitted() || f.WentBack():
+	case r.Query("adopt") != "":
+		held, err := liveDiscount(r, route)
+		if err != nil {
+			return err
+		}
+		if held == nil || held.Held == nil {
+			return r.Redirect(back, "")
+		}
+		again := discounts.DiscountRequest{Percent: held.Percent, Amount: held.Amount, From: held.Held.From,
+			Until: held.Held.Until, Reason: held.Reason}
+		if r.Submit(route, again, nil) {
+			return r.Redirect(back, web.T(r, "The discount was given."))
+		}
 	case f.Checked("end"):
 		if r.Submit(route+"/end", nil, nil) {
 			return r.Redirect(back, web.T(r, "The discount has ended."))
@@ -37,15 +49,15 @@ func discountPage(r *console.Request, o *status.Overview, s *status.Service) err
 		confirm := f.Confirm(web.Confirmation{Label: web.T(r, "Give the discount"), Back: true, Cancel: back})
 		return render(inside(confirm, discountWarning(r, &preview), discountFacts(r, &preview)))
 	}
-	var list api.List[discounts.ServiceDiscount]
-	if err := r.Get(route, &list); err != nil {
+	d, err := liveDiscount(r, route)
+	if err != nil {
 		return err
 	}
-	slices.Reverse(list.Items) // the running step of a tapering discount comes first
-	if i := slices.IndexFunc(list.Items, func(d discounts.ServiceDiscount) bool { return d.Live }); i >= 0 {
+	if d != nil {
 		f.Set("end", "true")
-		return renderAction(r, o, s, title, inside(f.Post(""), f.Hidden("end"), discountFacts(r, &list.Items[i]),
-			dangerSubmit(web.T(r, "End the discount"), back)))
+		end := inside(f.Post(web.Here(r, "adopt", "")), f.Hidden("end"), discountFacts(r, d),
+			dangerSubmit(web.T(r, "End the discount"), back))
+		return renderAction(r, o, s, title, templ.Join(heldNotice(r, d), end))
 	}
 	return render(inside(f.Post(""),
 		paragraph(web.T(r, "It reduces the recurring fees that begin from now on, while the service keeps its plan.")),
@@ -55,6 +67,24 @@ func discountPage(r *console.Request, o *status.Overview, s *status.Service) err
 		f.Input(web.Field{Name: "until", Type: "date", Label: web.T(r, "Last day"), Required: true}),
 		f.Input(web.Field{Name: "reason", Label: web.T(r, "Reason"), Required: true}),
 		web.Submit(web.T(r, "Preview"), back)))
+}
+
+// liveDiscount returns nil if the service has none. Of a tapering discount, it returns the running step.
+func liveDiscount(r *console.Request, route string) (live *discounts.ServiceDiscount, _ error) {
+	var list api.List[discounts.ServiceDiscount]
+	err := r.Get(route, &list)
+	for i := range list.Items { // newest first
+		if list.Items[i].Live {
+			live = &list.Items[i]
+		}
+	}
+	return live, err
+}
+
+func heldNotice(r *console.Request, d *discounts.ServiceDiscount) templ.Component {
+	text := web.T(r, "The user who gave this discount is disabled. Unless someone adopts it, it ends a day before its start.")
+	adopt := web.Action{Label: web.T(r, "Adopt the discount"), Href: web.Here(r, "adopt", "true"), Post: true}
+	return when(d.Held != nil, web.Notice(web.Warn, "", text, adopt))
 }
 
 // discountWarning says how a new discount meets what is scheduled for its service.

@@ -54,6 +54,14 @@ type ServiceDiscount struct {
 	AtMost  string    `doc:"Its worth without the scheduled changes. Limits count this." json:"at_most,omitempty" needs:"money:read"`
 	EndsAt  time.Time `doc:"When a scheduled plan change or termination ends it early." json:"ends_at,omitzero"`
 	Cancels time.Time `doc:"It cancels the move of a retirement that is due then." json:"cancels_move_at,omitzero"`
+
+	Held *HeldDiscount `doc:"Set if its author is disabled, and it has not begun. Give it again to adopt it." json:"held,omitempty"`
+}
+
+// HeldDiscount has the days with which a held discount is given again.
+type HeldDiscount struct {
+	From  string `json:"from"`
+	Until string `json:"until"`
 }
 
 // Terms validates the request. Days are counted in the time zone of now.

@@ -8,6 +8,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/internal/discounts"
+	"meridian/central/office/internal/giveaway"
 	"meridian/central/office/postpaid"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -79,4 +80,10 @@ func (w *worker) spend(ctx context.Context, tx store.Tx, r *row, limit access.Pe
 		return refuse(web.Mark("it is above your amount limit, so ask a colleague"))
 	}
 	return allowance.Save(ctx, tx)
+}
+
+// gift describes what a row gives away, if no single action passes it through the gate.
+func (w *worker) gift(r *row, kind giveaway.Kind, amount money.Amount) giveaway.Gift {
+	return giveaway.Gift{Kind: kind, Account: r.Account, Subscription: r.Subscription, Amount: amount,
+		Currency: money.Currency(r.Currency), Reason: w.Terms.Reason}
 }

@@ -12,6 +12,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/addons"
 	"meridian/central/office/internal/bundles"
+	"meridian/central/office/internal/giveaway"
 	"meridian/central/office/internal/moves"
 	"meridian/central/office/sales"
 	"meridian/central/office/termination"
@@ -223,16 +224,14 @@ func (w *worker) mayWaive(ctx context.Context, tx store.Tx, r *row) error {
 	if fees == 0 {
 		return nil
 	}
-	waived := []api.Value{{Limit: access.BalancesAdjust, Account: r.Account, Amount: fees, Given: true}}
-	allowance := w.API.AllowanceOf(w.user)
-	_, within, err := allowance.Take(ctx, tx, waived)
+	err = w.spend(ctx, tx, r, access.BalancesAdjust, fees)
+	if refusal(err) != nil || !w.user.Can(access.BalancesAdjust) {
+		return refuse("your role may not waive this exit fee, so ask a colleague")
+	}
 	if err != nil {
 		return err
 	}
-	if !within || !w.user.Can(access.BalancesAdjust) {
-		return refuse("your role may not waive this exit fee, so ask a colleague")
-	}
-	return allowance.Save(ctx, tx)
+	return giveaway.Give(ctx, tx, w.Env, w.gift(r, giveaway.WaivedFee, fees))
 }
 
 // openCommand returns the id of a command that the service's region has not answered, or "".

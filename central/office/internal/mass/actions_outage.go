@@ -6,7 +6,9 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/fault"
+	"meridian/central/internal/author"
 	"meridian/central/internal/corerows"
+	"meridian/central/office/internal/giveaway"
 	"meridian/central/office/internal/losttime"
 	"meridian/central/office/internal/outages/impact"
 	"meridian/central/store"
@@ -46,6 +48,9 @@ func (w *worker) grant(ctx context.Context, tx store.Tx, r *row) (g *impact.Gran
 	if err != nil {
 		return nil, false, err
 	}
+	if err := w.giveCredit(ctx, tx, r, g.Pending); err != nil {
+		return nil, false, err
+	}
 	if r.Amount = -g.Pending; g.SetOff > 0 {
 		r.Note = "an SLA credit for the same hours is deducted"
 	}
@@ -57,6 +62,19 @@ func (w *worker) grant(ctx context.Context, tx store.Tx, r *row) (g *impact.Gran
 		r.Note = "the credit note comes with the fee's invoice"
 	}
 	return g, !onCredit[r.Account], err
+}
+
+func (w *worker) giveCredit(ctx context.Context, tx store.Tx, r *row, amount money.Amount) error {
+	gift := w.gift(r, giveaway.Outage, amount)
+	gift.Source = giveaway.OutageOf(w.Terms.Outage, r.Subscription)
+	late, err := impact.DeclaredLateBy(ctx, tx, w.Terms.Outage, author.Of(ctx).Author)
+	if err != nil {
+		return err
+	}
+	if late {
+		gift.Meets = giveaway.LateOutage
+	}
+	return giveaway.Give(ctx, tx, w.Env, gift)
 }
 
 func (w *worker) estimateCompensation(ctx context.Context, tx store.Tx, r *row) error {

@@ -12,6 +12,7 @@ import (
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/events"
+	"meridian/central/office/internal/giveaway"
 	"meridian/central/office/internal/moves"
 	"meridian/central/office/notify"
 	"meridian/central/store"
@@ -159,6 +160,9 @@ func (w *worker) announceMove(ctx context.Context, tx store.Tx, r *row) error {
 	}
 	made, err := w.imposeMove(ctx, tx, r, &m)
 	if err != nil {
+		return err
+	}
+	if err := giveaway.Give(ctx, tx, w.Env, w.gift(r, giveaway.Discount, m.Discount)); err != nil {
 		return err
 	}
 	day := func(unix int64) string { return time.Unix(unix, 0).In(made.At.Location()).Format(time.DateOnly) }

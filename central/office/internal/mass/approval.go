@@ -8,6 +8,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/internal/author"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/tz"
 	"meridian/central/store"
@@ -29,6 +30,10 @@ func (s *service) admit(ctx context.Context, tx store.Tx, call *api.Call, c *cha
 	action := ActionNamed(c.Terms.Action)
 	call.Approver = &api.Approver{Permission: action.Permission, Regions: c.Regions,
 		Summary: fmt.Sprintf("Mass change %d: %s for %d customers", c.Number, action.Name, c.Customers)}
+	if c.NeedsApproval != "" {
+		call.Approver.Permission = access.BalancesAdjust
+		author.AskApproval(ctx, author.Ask{Why: c.NeedsApproval, Detail: "see the preview"})
+	}
 	if action.Permission == access.BalancesAdjust {
 		// Above the limit the API holds the request by itself, for an approver whose own limit is high enough.
 		if within, err := s.countTotals(ctx, tx, call, c); err != nil || !within {

@@ -14,6 +14,7 @@ import (
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/idfile"
+	"meridian/central/office/internal/giveaway"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/jobs"
 	"meridian/central/office/notify"
@@ -105,9 +106,10 @@ type MassNote struct {
 	Count int64  `json:"count"`
 }
 
-// MassSettings are the installation's rules for mass changes.
+// MassSettings are the installation's rules for approving mass changes and give-aways.
 type MassSettings struct {
 	ApprovalAbove int64 `doc:"More customers than this in one user's changes of a day need a second person." json:"approval_above" minimum:"0"`
+	giveaway.GiveawayRules
 }
 
 // Deps are the features whose single actions a mass change calls.
@@ -136,5 +138,6 @@ func Register(env *feature.Env, deps Deps) Waves {
 	env.Jobs.ScheduleChore(jobs.Kind{Name: "mass.purge", Run: jobs.Steps(s.purge)}, jobs.Every(24*time.Hour))
 	loop.Start(env, loop.Loop{Name: "follow mass changes", Every: 2 * time.Second, Step: s.follow, FirstOnly: true,
 		When: feature.Probe{Due: []string{`SELECT 1 FROM mass_rows WHERE ` + awaited}, Args: env.AtNow}})
+	s.watchDisabledUsers()
 	return Waves{s}
 }

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/internal/author"
 	"meridian/central/internal/isolation"
 	"meridian/central/office/care"
 	"meridian/central/office/db"
@@ -100,13 +100,19 @@ func (w *worker) tryNext(ctx context.Context) error {
 	})
 	for rest := rows; err == nil && len(rest) > 0; {
 		var n int
-		n, err = w.try(access.WithPrincipal(ctx, w.user), rest[:min(len(rest), batchSize)])
+		n, err = w.try(w.named(ctx), rest[:min(len(rest), batchSize)])
 		rest = rest[n:]
 	}
 	if err != nil {
 		return err
 	}
 	return w.commit(ctx, func(ctx context.Context, tx store.Tx, p *jobs.Progress) (err error) {
+		if w.asked != "" && w.NeedsApproval == "" {
+			w.NeedsApproval = w.asked
+			if err := saveChange(ctx, tx, &w.change); err != nil {
+				return err
+			}
+		}
 		if p.Done += int64(len(rows)); len(rows) > 0 {
 			return saveRows(ctx, tx, rows)
 		}
@@ -130,13 +136,16 @@ func (w *worker) try(ctx context.Context, rows []row) (int, error) {
 		tried = nil
 		for _, r := range rows {
 			r.State = Ready
-			err := w.tryRow(ctx, tx, &r)
+			collecting, asks := author.Collect(ctx)
+			err := w.tryRow(collecting, tx, &r)
 			f := refusal(err)
 			if err != nil && f == nil {
 				return err
 			}
 			if f != nil && !offline(f) {
 				r.State, r.Note, r.Amount, r.Monthly, r.EffectiveAt = Skipped, f.Message, 0, 0, time.Time{}
+			} else if len(*asks) > 0 {
+				w.asked = (*asks)[0].Why
 			}
 			if tried = append(tried, r); f != nil {
 				break

@@ -8,8 +8,10 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/internal/author"
 	"meridian/central/internal/corerows"
 	"meridian/central/office/internal/customers/idfile"
+	"meridian/central/office/internal/giveaway"
 	"meridian/central/office/internal/readtx"
 	"meridian/central/office/internal/settings"
 	"meridian/central/store"
@@ -52,13 +54,20 @@ func (s *service) routes() {
 	readtx.Get(s.Env, read("/{id}/rows", "list-mass-change-rows", "List the rows of a mass change"), s.listRows)
 
 	get := read("/settings", "get-mass-change-settings", "Get the settings of mass changes")
-	set := read("/settings", "set-mass-change-settings", "Set when a mass change needs a second person")
+	set := read("/settings", "set-mass-change-settings", "Set when a mass change or a give-away needs a second person")
 	get.Scope, get.Or = api.Shared, []access.Permission{access.StaffManage}
 	set.Scope, set.Permission = api.National, access.StaffManage
 	readtx.Get(s.Env, get, readtx.Plain(loadSettings))
-	api.Post(s.API, set, func(ctx context.Context, tx store.Tx, _ *api.Call, in MassSettings) (MassSettings, error) {
-		return in, settings.Save(ctx, tx, settingsRow(), in)
-	})
+	api.Post(s.API, set, saveSettings)
+}
+
+func saveSettings(ctx context.Context, tx store.Tx, _ *api.Call, in MassSettings) (out MassSettings, err error) {
+	out.ApprovalAbove = in.ApprovalAbove
+	if err := settings.Save(ctx, tx, settingsRow(), out); err != nil {
+		return out, err
+	}
+	out.GiveawayRules, err = giveaway.SaveRules(ctx, tx, in.GiveawayRules)
+	return out, err
 }
 
 func settingsRow() settings.Row {
@@ -66,7 +75,12 @@ func settingsRow() settings.Row {
 }
 
 func loadSettings(ctx context.Context, tx store.Tx) (MassSettings, error) {
-	return settings.Load(ctx, tx, settingsRow(), MassSettings{ApprovalAbove: 100})
+	out, err := settings.Load(ctx, tx, settingsRow(), MassSettings{ApprovalAbove: 100})
+	if err != nil {
+		return out, err
+	}
+	out.GiveawayRules, err = giveaway.LoadRules(ctx, tx)
+	return out, err
 }
 
 func permit(user access.Principal, action string) error {
@@ -106,7 +120,7 @@ func (s *service) begin(ctx context.Context, tx store.Tx, call *api.Call, c *cha
 	return c.MassChange, err
 }
 
-// move returns the handler that puts a change into a state. Its job then acts in the name of that request's user.
+// move returns the handler that puts a change into a state. Its job then acts with the rights of that request's user.
 func (s *service) move(to string, from ...string) api.Writer[byID, MassChange] {
 	return func(ctx context.Context, tx store.Tx, call *api.Call, in byID) (out MassChange, _ error) {
 		c, err := readChange(ctx, tx, call.User, in.ID)
@@ -124,11 +138,16 @@ func (s *service) move(to string, from ...string) api.Writer[byID, MassChange] {
 				return out, err
 			}
 			c.List, c.Filter = "", "" // the filter may be personal data, and only the approver needed it
+			c.Author, c.Approver = call.User.Login, author.Of(ctx).Approver
+		}
+		if c.Problem == userDisabled && to == Running { // the user adopts it
+			c.Author = call.User.Login
 		}
 		call.Object = "mass-change/" + c.ID
-		if c.State, c.Actor, c.Problem = to, call.User.ID, ""; to == Paused {
+		if c.State = to; to == Paused {
 			return c.MassChange, saveChange(ctx, tx, &c)
 		}
+		c.Actor, c.Problem = call.User.ID, ""
 		err = s.handOver(ctx, tx, &c, runJob, time.Time{})
 		return c.MassChange, err
 	}

@@ -7,13 +7,16 @@ import (
 	"strconv"
 	"time"
 
+	"meridian/central/internal/author"
 	"meridian/central/internal/isolation"
 	"meridian/central/office/db"
 	"meridian/central/office/events"
+	"meridian/central/office/internal/giveaway"
 	"meridian/central/office/jobs"
 	"meridian/central/office/network"
 	"meridian/central/office/notify"
 	"meridian/central/store"
+	"meridian/internal/web"
 )
 
 // errRefused rolls back a batch, because a refused action may have written something.
@@ -45,6 +48,9 @@ func (w *worker) runNext(ctx context.Context) error {
 		}
 		if w.user.Revoked || w.action.missing(w.user) != "" {
 			w.State, w.Problem, p.Finished = Paused, "the user who started it may no longer do this", true
+			if w.user.Revoked {
+				w.Problem = userDisabled
+			}
 			return saveChange(ctx, tx, &w.change)
 		}
 		rows, err := nextRows(ctx, tx, w.ID, Ready, batchSize)
@@ -76,7 +82,7 @@ func (w *worker) place(ctx context.Context, tx store.Tx, rows []row, silent []st
 		case f != nil:
 			r.State, r.Note = Failed, f.Message
 		default:
-			if err := w.apply(ctx, tx, r); err != nil {
+			if err := w.applyApproved(ctx, tx, r); err != nil {
 				return w.noteRefusal(r, err)
 			}
 			history = append(history, events.Event{Kind: EventApplied, Customer: r.Customer, Account: r.Account,
@@ -94,6 +100,18 @@ func (w *worker) noteRefusal(r *row, err error) error {
 		return err
 	}
 	return errRefused
+}
+
+// applyApproved refuses a row that has come to need a second person since the preview.
+func (w *worker) applyApproved(ctx context.Context, tx store.Tx, r *row) error {
+	ctx, asks := author.Collect(giveaway.AsRow(ctx, w.giftOf(r)))
+	if err := w.apply(ctx, tx, r); err != nil {
+		return err
+	}
+	if len(*asks) > 0 {
+		return refuse(web.Mark("it now needs a second person, so make a new change for it"))
+	}
+	return nil
 }
 
 // apply runs the single action, and sets the state that the row then has.
@@ -120,19 +138,8 @@ func (w *worker) cancelNext(ctx context.Context, tx store.Tx, p *jobs.Progress) 
 	if err != nil {
 		return err
 	}
-	for i := range rows {
-		r := &rows[i]
-		if w.refused[r.Unit] != nil || !r.EffectiveAt.After(w.Now()) {
-			r.State, r.Note, r.DueAt = Sent, "it could not be withdrawn", w.Now() // follow finds what became of it
-			continue
-		}
-		if err := w.action.withdraw(w, ctx, tx, r); err != nil {
-			return w.noteRefusal(r, err)
-		}
-		r.State, r.Note = Cancelled, ""
-	}
 	if len(rows) > 0 {
-		return saveRows(ctx, tx, rows)
+		return w.withdrawRows(ctx, tx, rows, "")
 	}
 	n, err := db.Exec(ctx, tx, "cancel rows", `UPDATE mass_rows SET state = 'cancelled', note = '' WHERE mass_change = $1
 		AND unit IN (SELECT unit FROM mass_rows WHERE mass_change = $1 AND state IN ('previewing', 'ready', 'held')
@@ -146,3 +153,24 @@ func (w *worker) cancelNext(ctx context.Context, tx store.Tx, p *jobs.Progress) 
 	w.State, p.Finished = Cancelled, true
 	return endSelection(ctx, tx, &w.change)
 }
+
+func (w *worker) withdrawRows(ctx context.Context, tx store.Tx, rows []row, note string) error {
+	for i := range rows {
+		r := &rows[i]
+		if w.refused[r.Unit] != nil || !r.EffectiveAt.After(w.Now()) {
+			r.State, r.Note, r.DueAt = Sent, "it could not be withdrawn", w.Now() // follow finds what became of it
+			continue
+		}
+		if err := w.action.withdraw(w, ctx, tx, r); err != nil {
+			return w.noteRefusal(r, err)
+		}
+		if err := giveaway.Undo(ctx, tx, w.giftOf(r), r.Account); err != nil {
+			return err
+		}
+		r.State, r.Note = Cancelled, note
+	}
+	return saveRows(ctx, tx, rows)
+}
+
+// giftOf is the source of what a row gives away when it takes effect.
+func (w *worker) giftOf(r *row) string { return "mass/" + w.ID + "/" + r.Unit }

@@ -20,10 +20,13 @@ type change struct {
 	MassChange
 	List, Filter string
 	Actor        string // the id of the user in whose name the job acts
+
+	Author, Approver string // the logins under which its give-aways are recorded
+	NeedsApproval    string // the rule of give-aways that a row has met in the preview
 }
 
 const selectChanges = `SELECT id, number, terms::JSONB AS terms, list, filter, regions, actor, job, problem, customers,
-	created_by, created_at, from_file::JSONB AS from_file, `
+	created_by, created_at, from_file::JSONB AS from_file, author, approver, needs_approval, `
 
 // shownState finds the state Done. Jobs read the stored state, so that they do not conflict over each other's rows.
 const shownState = `CASE WHEN state = 'running' AND NOT EXISTS (SELECT 1 FROM mass_rows AS r
@@ -59,11 +62,14 @@ func saveChange(ctx context.Context, tx store.Tx, c *change) error {
 		return fmt.Errorf("encode the file of mass change %s: %w", c.ID, err)
 	}
 	_, err = db.Exec(ctx, tx, "save a mass change", `INSERT INTO mass_changes
-		(id, state, list, filter, actor, job, problem, customers, number, terms, regions, created_by, created_at, from_file)
-		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11::TEXT[], $12, $13, $14) ON CONFLICT (id)
-		DO UPDATE SET state = $2, list = $3, filter = $4, actor = $5, job = $6, problem = $7, customers = $8`,
+		(id, state, list, filter, actor, job, problem, customers, number, terms, regions, created_by, created_at, from_file,
+			author, approver, needs_approval)
+		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11::TEXT[], $12, $13, $14, $15, $16, $17) ON CONFLICT (id)
+		DO UPDATE SET state = $2, list = $3, filter = $4, actor = $5, job = $6, problem = $7, customers = $8,
+			author = $15, approver = $16, needs_approval = $17`,
 		c.ID, c.State, c.List, c.Filter, c.Actor, c.Job, c.Problem, c.Customers,
-		c.Number, string(terms), append([]string{}, c.Regions...), c.CreatedBy, c.CreatedAt, string(file))
+		c.Number, string(terms), append([]string{}, c.Regions...), c.CreatedBy, c.CreatedAt, string(file),
+		c.Author, c.Approver, c.NeedsApproval)
 	return err
 }
 

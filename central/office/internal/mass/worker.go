@@ -1,12 +1,14 @@
 package mass
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
 
 	"meridian/central/access"
 	"meridian/central/fault"
+	"meridian/central/internal/author"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 )
@@ -24,6 +26,7 @@ type worker struct {
 	progress jobs.Progress
 	trial    bool                    // it checks a move for a forecast, and has no job or user
 	refused  map[string]*fault.Error // the rows of the present batch that its next attempt leaves out
+	asked    string                  // why a row of the preview needs a second person
 }
 
 func (s *service) newWorker(job *jobs.Run) (*worker, error) {
@@ -43,16 +46,27 @@ func (w *worker) commit(ctx context.Context, step func(context.Context, store.Tx
 		if p.Finished = c.Job != job.ID || c.State == Paused; p.Finished {
 			return nil
 		}
-		w.change, w.action = c, ActionNamed(c.Terms.Action)
-		if w.user, err = w.Core.Access.PrincipalByIDTx(ctx, tx, c.Actor); err != nil {
+		if err := w.take(ctx, tx, &c); err != nil {
 			return err
 		}
-		return step(access.WithPrincipal(ctx, w.user), tx, p)
+		return step(w.named(ctx), tx, p)
 	})
 	if err == nil {
 		w.progress = after
 	}
 	return err
+}
+
+func (w *worker) take(ctx context.Context, tx store.Tx, c *change) (err error) {
+	w.change, w.action = *c, ActionNamed(c.Terms.Action)
+	w.user, err = w.Core.Access.PrincipalByIDTx(ctx, tx, c.Actor)
+	return err
+}
+
+// named returns the context for the change's rows.
+func (w *worker) named(ctx context.Context) context.Context {
+	names := author.Names{Author: cmp.Or(w.Author, w.user.Login), Approver: w.Approver}
+	return author.With(access.WithPrincipal(ctx, w.user), names)
 }
 
 // call makes the request of a single action.

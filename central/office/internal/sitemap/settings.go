@@ -20,7 +20,7 @@ var settings = []section{
 			hint: web.Mark("Company details, bank account and invoice numbers")},
 		{label: web.Mark("Users"), path: "users", hint: web.Mark("Staff, their regions and passwords")},
 		{label: web.Mark("Roles"), path: "roles", hint: web.Mark("Permissions and amount limits")},
-		{label: web.Mark("Approval of mass changes"), path: "mass-change-rules", national: true,
+		{label: web.Mark("Rules for approval"), path: "mass-change-rules", national: true,
 			hint: web.Mark("When a second person is needed")},
 	}},
 	{web.Mark("Billing"), []page{

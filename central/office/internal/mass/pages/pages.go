@@ -124,11 +124,19 @@ func rulesPage(r *console.Request) error {
 			return err
 		}
 		r.Form.Fill(rules)
-	} else if r.Form.Require(r, "approval_above") && r.Submit(route, web.Bind(r, r.Form, mass.MassSettings{}), nil) {
+	} else if r.Form.Require(r, "approval_above") && r.Submit(route, boundRules(r), nil) {
 		return r.Redirect(rulesPath, web.T(r, "The settings were saved."))
 	}
-	title := web.T(r, "Approval of mass changes")
+	title := web.T(r, "Rules for approval")
 	return r.Render(title, web.Header(web.Head{Title: title}), rulesForm(r.Form))
+}
+
+func boundRules(r *console.Request) mass.MassSettings {
+	rules := web.Bind(r, r.Form, mass.MassSettings{})
+	rules.LargeDiscounts = new(r.Form.Checked("approve_large_discounts"))
+	rules.Backdating = new(r.Form.Checked("approve_backdating"))
+	rules.LateOutages = new(r.Form.Checked("approve_late_outages"))
+	return rules
 }
 
 type plan = offerings.Offering

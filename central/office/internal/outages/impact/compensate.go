@@ -38,6 +38,16 @@ func Uncredited(ctx context.Context, tx store.Tx, user access.Principal, id stri
 	return ids, err
 }
 
+// DeclaredLateBy reports whether a user has announced an outage more than an hour after its start, or has corrected it
+// after its end.
+func DeclaredLateBy(ctx context.Context, tx store.Tx, id, login string) (bool, error) {
+	return db.Value[bool](ctx, tx, "find who declared an outage", `SELECT EXISTS (SELECT 1
+		FROM outages AS o, jsonb_array_elements(o.history) AS h (step)
+		WHERE o.id = $1 AND h.step ->> 'author' = $2::TEXT AND (h.step ->> 'kind' = 'corrected'
+			OR h.step ->> 'kind' = 'announced' AND (h.step ->> 'at')::TIMESTAMPTZ > o.started_at + INTERVAL '1 hour'))`,
+		id, login)
+}
+
 const notMeasured = "the lost time is not measured yet"
 
 // Grant is a credit that is stored, and has no credit note yet.

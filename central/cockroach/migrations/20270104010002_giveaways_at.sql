@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS giveaways_at ON giveaways (at)

@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS giveaways_begins ON giveaways (begins) WHERE begins IS NOT NULL

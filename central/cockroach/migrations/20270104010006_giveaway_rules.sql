@@ -1,0 +1,4 @@
+CREATE TABLE IF NOT EXISTS giveaway_rules (
+	id TEXT NOT NULL PRIMARY KEY,
+	settings TEXT NOT NULL
+)
