@@ -38,7 +38,7 @@ func reportFlags(cmd *cobra.Command) func() map[string]string {
 		"fields":  "only these `values` of own fields, such as floor=3&port=7",
 	}
 	for name := range strings.FieldsSeq("region branch offering old-offering service kind channel method nas " +
-		"promotion partner employee queue category priority reason cohort customer currency source town") {
+		"promotion partner employee approver queue category priority reason cohort customer currency source town") {
 		usage[name] = "only this `" + name + "`"
 	}
 	for name, text := range usage {

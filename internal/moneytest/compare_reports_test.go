@@ -33,6 +33,28 @@ func (c *client) compareReports(accounts []*account) {
 	c.compareRevenue(accounts, days)
 	c.compareRecurringRevenue(accounts, days)
 	c.compareTax(accounts, days)
+	c.compareListPrice("?from=" + accounts[0].today.String()[:8] + "01&through=" + accounts[0].today.String())
+}
+
+const listPricePath = "/v1/reports/list-price-to-cash"
+
+// compareListPrice wants no remainder for any customer, and bars that lead from the list price to the earned revenue.
+func (c *client) compareListPrice(days string) {
+	var report struct{ Items, Totals []map[string]string }
+	c.get(listPricePath+days+"&by=customer&nonzero=unexplained&limit=5", &report)
+	for _, r := range report.Items {
+		c.same("unexplained of "+r["customer"], r["unexplained"], "0")
+	}
+	for _, r := range report.Totals {
+		var sum amount
+		for name, sign := range map[string]amount{"list": 1, "old_versions": -1, "promotions": -1, "own_prices": -1,
+			"personal_discounts": -1, "outage_credits": -1, "other_credits": -1, "charges": 1, "earned": -1} {
+			var bar amount
+			_ = bar.UnmarshalText([]byte(r[name])) // a missing bar breaks the sum
+			sum += sign * bar
+		}
+		c.same("what the bars leave over in "+r["currency"], sum, amount(0))
+	}
 }
 
 // reportRows returns the rows and totals of a report.

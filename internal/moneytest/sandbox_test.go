@@ -205,10 +205,17 @@ func (s *sandbox) wantNoWrongFees() {
 	}
 }
 
-// verify runs meridian verify.
+// verify runs meridian verify, and wants nothing unexplained between list price and cash.
 func (s *sandbox) verify() {
 	s.t.Helper()
 	if out, err := s.program("verify", "--dir", s.dir).CombinedOutput(); err != nil {
 		s.t.Errorf("meridian verify: %v\n%s", err, out)
+	}
+	var clock struct{ Now time.Time }
+	c := s.client()
+	c.get("/v1/clock", &clock)
+	c.compareListPrice("?from=" + dayOf(clock.Now.AddDate(-2, 0, 0)).String() + "&through=" + dayOf(clock.Now).String())
+	if c.err != nil {
+		s.t.Error(c.err)
 	}
 }

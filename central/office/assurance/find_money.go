@@ -164,16 +164,3 @@ func (s *scan) foreignBankAccount(ctx context.Context) ([]finding, error) {
 func compact(account string) string {
 	return strings.ToUpper(strings.NewReplacer(" ", "", "-", "", ".", "").Replace(account))
 }
-
-func (s *scan) adjustmentCluster(ctx context.Context) ([]finding, error) {
-	found, err := query[finding](ctx, s, `SELECT created_by AS subject, created_by AS employee, currency,
-		min(created_at) AS since, count(*) AS count, sum(abs(amount))::INT8 AS amount FROM adjustments
-		WHERE kind <> 'manual_charge' AND created_at > $1 AND created_by IN (SELECT login FROM operators) GROUP BY created_by, currency`, s.ago(month))
-	totals := map[money.Currency]money.Amount{}
-	for _, f := range found {
-		totals[f.Currency] += f.Amount
-	}
-	return slices.DeleteFunc(found, func(f finding) bool {
-		return f.Count < check.ClusterMin || f.Amount < scale(totals[f.Currency], check.ClusterPercent, 100)
-	}), err
-}

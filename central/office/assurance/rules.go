@@ -25,6 +25,7 @@ const (
 	imposedTerm      = "imposed-term"
 	wrongEntity      = "wrong-entity"
 	nearlyFree       = "nearly-free"
+	unexplained      = "unexplained"
 
 	PartnerDifference = "partner-difference"
 
@@ -92,8 +93,8 @@ func rules() []rule {
 		{check.ForeignBankAccount, (*scan).foreignBankAccount, web.Mark("Bank account"), web.Mark("Payment to another bank account"), paid,
 			web.Mark("No legal entity has the account of this statement. Confirm with the bank that it is the company's.")},
 		{check.AdjustmentCluster, (*scan).adjustmentCluster, web.Mark("Employee"),
-			web.Mark("Adjustments clustered on one employee"), web.Mark("Credited or written off"),
-			web.Mark("Read the reasons in the audit log, and check who gained.")},
+			web.Mark("One employee gives far more than the others"), web.Mark("Given without approval"),
+			web.Mark("Read the reasons in the report from list price to cash, and check who gained.")},
 		{check.BilledNeverOnline, (*scan).billedNeverOnline, line, web.Mark("Billed but never online"), fee,
 			web.Mark("Ask the customer whether the line works, and check that the NAS sends accounting.")},
 		{check.BelowListPrice, (*scan).belowListPrice, web.Mark("Plan"), web.Mark("Zero or below-list price"),
@@ -121,6 +122,8 @@ func rules() []rule {
 		{nearlyFree, (*scan).nearlyFree, line, web.Mark("Nearly free by a personal discount"),
 			web.Mark("Lost each month against the list price"),
 			web.Mark("Check who approved these terms, and whether they still apply.")},
+		{unexplained, (*scan).unexplained, line, web.Mark("A fee is missing from the books"), web.Mark("Due less booked"),
+			web.Mark("Compare the service's timeline with its statement, and ask an admin to verify the ledger. Charge what was missed.")},
 	}
 }
 

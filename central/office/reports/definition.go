@@ -117,7 +117,9 @@ type question struct {
 
 func questions() []question {
 	return []question{
-		{web.Mark("What do we earn?"), []definition{revenueReport(), ledgerReport(), arpuReport(), recurringReport()}},
+		{web.Mark("What do we earn?"), []definition{
+			revenueReport(), listPriceReport(), ledgerReport(), arpuReport(), recurringReport(),
+		}},
 		{web.Mark("Are we paid?"), []definition{
 			billedReport(), paymentsReport(), receivablesReport(), debtorsReport(), balancesReport(), deferredReport(),
 			adjustmentsReport(),
@@ -134,10 +136,11 @@ func questions() []question {
 	}
 }
 
-// among returns those of a user's reports that answer the question.
+// among returns those of a user's reports that answer the question. That of adjustments is reached from the report
+// from list price to cash.
 func (q question) among(reports []ReportInfo) []ReportInfo {
 	return slices.DeleteFunc(slices.Clone(reports), func(r ReportInfo) bool {
-		return !slices.ContainsFunc(q.reports, func(d definition) bool { return d.name == r.Name })
+		return r.Name == adjustmentsName || !slices.ContainsFunc(q.reports, func(d definition) bool { return d.name == r.Name })
 	})
 }
 
@@ -164,8 +167,8 @@ func dimensionTitles() map[string]string {
 		"service": web.Mark("Service"), "kind": web.Mark("Kind"), "channel": web.Mark("Channel"), "method": web.Mark("Method"), "nas": web.Mark("NAS"),
 		"promotion": web.Mark("Promotion"), "partner": web.Mark("Partner"), "employee": web.Mark("Employee"), "cohort": web.Mark("Cohort"),
 		"queue": web.Mark("Queue"), "category": web.Mark("Category"), "priority": web.Mark("Priority"), "reason": web.Mark("Reason"),
-		"town": web.Mark("Town"),
-		"day":  web.Mark("Day"), "month": web.Mark("Month"), "customer": web.Mark("Customer"), "currency": web.Mark("Currency"), "source": web.Mark("Source"),
+		"town": web.Mark("Town"), "approver": web.Mark("Approved by"),
+		"day": web.Mark("Day"), "month": web.Mark("Month"), "customer": web.Mark("Customer"), "currency": web.Mark("Currency"), "source": web.Mark("Source"),
 	}
 }
 

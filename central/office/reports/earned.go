@@ -15,6 +15,9 @@ import (
 // Earned revenue is revenue less the growth of deferred revenue, as in the books.
 const earned = `revenue - ` + monthend.Deferred
 
+// deferredFees is the column of deferred revenue before credit notes.
+const deferredFees = "deferred_fees"
+
 // taxedCharges is a fact of rows with the columns of daily_charges.
 func taxedCharges(rows string, amounts columns) fact {
 	f := fact{from: rows + ` AS x` + withSubscription + withTaxRate(chargeTaxBasis()), where: `TRUE`, columns: amounts}
@@ -33,12 +36,14 @@ func shareAfter(amount, first, until, day string) string {
 func unearnedFees(running, day string) (untouched, reduced fact) {
 	const until = `(x.period_end AT TIME ZONE coalesce(@plan_zones ->> x.offering, @zone))::DATE`
 	unearned := shareAfter(`greatest(`+netAmount()+` - x.credited, 0)`, `x.day`, until, day)
-	untouched = taxedCharges(running, columns{monthend.Deferred: unearned}).
+	untouched = taxedCharges(running, columns{
+		monthend.Deferred: unearned, deferredFees: shareAfter(netAmount(), `x.day`, until, day),
+	}).
 		and(`NOT EXISTS (SELECT 1 FROM unnest(@reduced_services, @reduced_days) AS d (id, day)
 			WHERE d.id = x.subscription AND d.day = ` + day + `)`)
 	netShare := `div(` + netAmount() + `::DECIMAL * x.unearned::DECIMAL, x.amount::DECIMAL)`
 	reduced = taxedCharges(deferral.Rows(`@reduced_fees`),
-		columns{monthend.Deferred: `greatest(` + netShare + `::INT8 - x.credited, 0)`})
+		columns{monthend.Deferred: `greatest(` + netShare + `::INT8 - x.credited, 0)`, deferredFees: netShare})
 	return untouched, reduced
 }
 
@@ -56,7 +61,9 @@ func deferralFacts() []fact {
 	})
 	imported.where = `x.at < @end AND x.covers_until > @start`
 	growth := func(f fact, edge string) fact {
-		f.stored = deferrals
+		if f.stored = deferrals; f.columns[deferredFees] != "" {
+			f = f.with(columns{deferredFees: `g.sign * ` + f.columns[deferredFees]})
+		}
 		return f.join(` JOIN unnest(@turn_days, @turn_months, @turn_signs) AS g (day, name, sign) ON g.day = ` + edge).
 			with(columns{"month": `g.name`, monthend.Deferred: `g.sign * ` + f.columns[monthend.Deferred]})
 	}

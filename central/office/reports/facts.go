@@ -2,6 +2,7 @@ package reports
 
 import (
 	"maps"
+	"slices"
 
 	"meridian/central/internal/corerows"
 	"meridian/central/office/internal/invoices/charged"
@@ -69,12 +70,16 @@ const incomeKinds = `'manual_charge', 'manual_credit', 'late_fee', 'debit_note',
 
 // revenueFacts is all that the general ledger books as income from a customer.
 func revenueFacts() []fact {
-	return append(includedTaxFacts(), chargeFacts(), movementFacts(incomeKinds), returnedTaxFacts(),
-		fact{from: `daily_movements AS x`, where: inDays + ` AND x.kind = 'expiry'`,
+	return slices.Concat(includedTaxFacts(), []fact{chargeFacts(), movementFacts(incomeKinds), returnedTaxFacts()}, expiryFacts())
+}
+
+func expiryFacts() []fact {
+	return []fact{
+		{from: `daily_movements AS x`, where: inDays + ` AND x.kind = 'expiry'`,
 			columns: columns{"day": `x.day`, "currency": `x.currency`, "kind": `x.kind`, "booked": `0 - x.amount`, "revenue": `0 - x.amount`}},
-		fact{from: `lapses AS x JOIN published.accounts AS o ON o.id = x.account AND o.currency = x.unit`, where: inMicros(`x.at_us`),
+		{from: `lapses AS x JOIN published.accounts AS o ON o.id = x.account AND o.currency = x.unit`, where: inMicros(`x.at_us`),
 			columns: columns{"day": dayOfMicros(`x.at_us`), "currency": `x.unit`, "kind": `'expiry'`, "booked": `x.amount`, "revenue": `x.amount`}},
-	)
+	}
 }
 
 // planRevenueFacts are revenueFacts, with the centre's own bookings moved to the plans and services that they name.

@@ -145,6 +145,8 @@ func debtorsReport() definition {
 	return d
 }
 
+const adjustmentsName = "adjustments"
+
 func adjustmentsReport() definition {
 	signed := func(f fact, credit string) fact {
 		return f.with(columns{"adjustments": `1`, "credited": `greatest(` + credit + `, 0)`, "debited": `0 - least(` + credit + `, 0)`})
@@ -156,12 +158,13 @@ func adjustmentsReport() definition {
 			"day": dayOfMicros(`x.done_at`), "region": `x.region`, "kind": `x.action`,
 			"employee": fromEvent(`e.actor`, `x.account`, `'order.placed:' || x.id`),
 		}}
-	return definition{name: "adjustments", title: web.Mark("Adjustments by employee"),
+	return definition{name: adjustmentsName, title: web.Mark("Adjustments by employee"),
 		text:  web.Mark("Manual charges and credits, notes that moved money, write-offs, payouts and debits, by the employee who made them."),
 		needs: []access.Permission{access.CustomersRead}, dimensions: "employee kind region branch day month", by: "employee", sort: "-credited",
 		facts: []fact{
 			signed(movementFacts(`'manual_charge', 'manual_credit', 'debit_note', 'credit_note', 'write_off', 'payout'`), `x.amount`).
-				with(columns{"employee": fromEvent(`e.actor`, `x.account`, `'adjustment.posted:' || x.id`)}),
+				join(withGift(movementSource)).
+				with(columns{"employee": `coalesce(w.author, ` + fromEvent(`e.actor`, `x.account`, `'adjustment.posted:' || x.id`) + `)`}),
 			signed(movementFacts(`'write_off_reversed'`), `x.amount`),
 			signed(debits, `0 - (x.body::JSONB ->> 'amount_micro')::INT8`),
 			signed(historyFacts("payment").and(`x.kind = 'adjustment'`), `x.amount`),

@@ -127,6 +127,7 @@ func reportPage(r *console.Request) error {
 		return r.Relay(q.url(route, "format", format))
 	}
 	v := &view{ReportResult: &ReportResult{}, query: q, later: r.Query("after") != ""}
+	v.customers, v.personal = r.Can(access.CustomersRead), r.Can(access.PersonalRead)
 	var own api.List[ownfields.OwnField]
 	if slices.ContainsFunc(info.Dimensions, fieldDimension.MatchString) && r.Get(ownfields.Route, &own) == nil {
 		v.fields = own.Items

@@ -34,6 +34,7 @@ type ReportQuery struct {
 	Promotion   string `json:"promotion,omitempty" maxLength:"300" query:"promotion"`
 	Partner     string `json:"partner,omitempty" maxLength:"300" query:"partner"`
 	Employee    string `json:"employee,omitempty" maxLength:"300" query:"employee"`
+	Approver    string `json:"approver,omitempty" maxLength:"300" query:"approver"`
 	Queue       string `json:"queue,omitempty" maxLength:"300" query:"queue"`
 	Category    string `json:"category,omitempty" maxLength:"300" query:"category"`
 	Priority    string `json:"priority,omitempty" maxLength:"300" query:"priority"`
@@ -127,6 +128,15 @@ func newPlan(name string, q *ReportQuery, user access.Principal, today time.Time
 	}
 	if p.uses("town") && p.byCustomer() && !user.Can(access.PersonalRead) {
 		return nil, forbidden(access.PersonalRead)
+	}
+	if p.byGiver() {
+		p.keepGiven()
+	}
+	if p.byGiver() && p.uses("reason") && !user.Can(access.PersonalRead) {
+		return nil, forbidden(access.PersonalRead)
+	}
+	if p.byGiver() && !user.Can(access.CustomersRead) { // as for the report of adjustments
+		return nil, forbidden(access.CustomersRead)
 	}
 	if q.Region != "" && !user.InRegion(q.Region) {
 		return nil, fault.New(fault.Forbidden, "region", "", "this region is not one of yours", "choose one of your regions")

@@ -146,6 +146,9 @@ func (s *Service) readOnce(ctx context.Context, tx store.Tx, p plan, c catalog, 
 	if err := s.addDeferrals(ctx, tx, &p, known); err != nil {
 		return nil, nil, err
 	}
+	if err := s.addBelowList(ctx, tx, &p, known); err != nil {
+		return nil, nil, err
+	}
 	sql, args := known.bind(p.statement(listed != nil))
 	found, err := db.Rows[struct {
 		Total          bool

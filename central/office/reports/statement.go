@@ -66,7 +66,7 @@ func (p *plan) statement(onlyListed bool) string {
 		where = `array_to_string(` + textArray(p.keys) + `, chr(31)) = ANY(@listed)`
 	} else if p.nonzero != "" {
 		where = "m_" + p.nonzero + " <> 0"
-	} else if p.name == arpuName { // a deferral that stays as it is makes no row
+	} else if p.name == arpuName || p.name == listPriceName { // a deferral that stays as it is makes no row
 		where = anyValue
 	} else if slices.Contains(p.keys, "offering") { // movedToPlan can leave nothing in the row without a plan
 		where = `offering <> '' OR ` + anyValue

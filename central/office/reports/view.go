@@ -20,6 +20,8 @@ type view struct {
 	query  *ReportQuery
 	fields ownfields.List
 	later  bool // it is not the first page
+
+	customers, personal bool // whether the reader may see those
 }
 
 func daysText(ctx context.Context, from, through string) string {
@@ -96,7 +98,7 @@ func (v *view) table(ctx context.Context) (out []web.Column[row]) {
 	out = append(out, web.Column[row]{Title: web.T(ctx, "Source"), Hide: !slices.ContainsFunc(v.Totals, isImported),
 		Cell: func(r row) web.Cell { return web.Text(label(ctx, "source", r)) }})
 	for _, c := range v.measures() {
-		out = append(out, web.Column[row]{Title: web.T(ctx, c.Title), Sort: c.Name, Numeric: true, Cell: func(r row) web.Cell {
+		out = append(out, web.Column[row]{Title: web.T(ctx, c.Title), Sort: c.Name, Numeric: true, Hide: !v.listed(c), Cell: func(r row) web.Cell {
 			cell := web.Cell{Text: figure(ctx, c, r, ""), Note: change(ctx, c, r), Title: r[c.Name], NoWrap: true}
 			if c.Drill && strings.Trim(r[c.Name], "0.") != "" {
 				order := "-" + c.Name
@@ -165,6 +167,8 @@ func codeNames() map[string]string {
 		"manual_charge": web.Mark("Manual charge"), "manual_credit": web.Mark("Manual credit"), "debit_note": web.Mark("Debit note"),
 		"credit_note": web.Mark("Credit note"), "write_off": web.Mark("Write-off"), "payout": web.Mark("Payout"), "adjustment": web.Mark("Adjustment"),
 		"write_off_reversed": web.Mark("Write-off reversed"), "refund_reduced": web.Mark("Refund already credited"),
+		"discount": web.Mark("Personal discount"), "own_price": web.Mark("Own price"), "waived_fee": web.Mark("Waived exit fee"),
+		"backdating": web.Mark("Backdated end"), "outage": web.Mark("Outage credit"), "later_days": web.Mark("Credit for other months"),
 		"other": web.Mark("Other"), "cash": web.Mark("Cash"), "bank": web.Mark("Bank"), "card": web.Mark("Card"), "voucher": web.Mark("Voucher"),
 		"hotspot": web.Mark("Hotspot cards"), "hotspot_use": web.Mark("Hotspot cards"),
 		"hotspot_expiry": web.Mark("Expired hotspot cards"), "dealer": web.Mark("Dealer"),

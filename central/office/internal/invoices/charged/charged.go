@@ -4,7 +4,7 @@ package charged
 import "strings"
 
 // Fees is a subquery with the daily charges of fees and of their refunds.
-const Fees = `(SELECT account, subscription, day, kind, amount, period_end FROM daily_charges
+const Fees = `(SELECT account, subscription, day, kind, offering, component, amount, period_end FROM daily_charges
 	WHERE kind IN ('fee', 'fee_refund'))`
 
 // FirstDay is the day of the oldest charge, or NULL.

@@ -70,19 +70,19 @@ func laterDays(p *timeline.Period, payers []part, day time.Time) []part {
 	var credited money.Amount
 	for i := range p.Reductions {
 		if r := &p.Reductions[i]; r.Kind == timeline.Credited && !r.Pending && !r.Day.After(day) {
-			credited += shareAfter(r.Net, p.Date(r.From), p.Date(r.Until), day)
+			credited += ShareAfter(r.Net, p.Date(r.From), p.Date(r.Until), day)
 		}
 	}
 	credits := timeline.Apportion(credited, db.Column(payers, func(x part) money.Amount { return x.amount }))
 	for i := range payers {
-		payers[i].amount = shareAfter(payers[i].amount, p.Day, p.Date(p.Until), day)
+		payers[i].amount = ShareAfter(payers[i].amount, p.Day, p.Date(p.Until), day)
 		payers[i].credited = credits[i]
 	}
 	return payers
 }
 
-// shareAfter spreads an amount over the dates from first to the one before until, and returns the part after a day.
-func shareAfter(amount money.Amount, first, until, day time.Time) money.Amount {
+// ShareAfter spreads an amount over the dates from first to the one before until, and returns the part after a day.
+func ShareAfter(amount money.Amount, first, until, day time.Time) money.Amount {
 	const oneDay = 24 * time.Hour
 	all := max(int64(until.Sub(first)/oneDay), 1)
 	later := min(max(int64(until.Sub(day)/oneDay)-1, 0), all)
