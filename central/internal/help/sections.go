@@ -130,7 +130,8 @@ var sections = []struct{ section, pages string }{
 	{"office/notifications#delivery", "notifications/log customers/*/messages"},
 	{"office/notifications#customer-warnings", "warnings"},
 	{"office/campaigns", "campaigns"},
-	{"office/mass-changes", "mass-changes mass-change-rules"},
+	{"office/mass-changes", "mass-changes"},
+	{"admin/giveaways", "mass-change-rules"},
 	{"office/retiring-plans", "plan-forecasts"},
 	{"office/discounts", "customers/*/discount"},
 
@@ -159,6 +160,7 @@ var sections = []struct{ section, pages string }{
 	{"network/cdr#set-up-a-source", "cdr-sources"},
 
 	{"analysis/reports", "reports"},
+	{"analysis/list-price", "reports/list-price-to-cash"},
 	{"analysis/assurance#rules", "assurance"},
 	{"analysis/assurance#actions-during-outages", "region-actions"},
 	{"analysis/assurance#cases", "assurance-cases"},
