@@ -168,9 +168,10 @@ func take(sources []Source, amount money.Amount) (taken, rest []Source) {
 	return taken, rest
 }
 
-// daysOf reads "3 of 31 days" at the start of an entry's detail.
+// daysOf reads "3 of 31 days" at the start of an entry's detail, after the notes of a limit or a bundle.
 func daysOf(e *journal.Entry) (days, of int64) {
-	first, _, _ := strings.Cut(e.Detail, "; ")
+	detail, _ := journal.CutPaidBefore(e.Detail)
+	first, _, _ := strings.Cut(detail, "; ")
 	part, whole, _ := strings.Cut(strings.TrimSuffix(first, " days"), " of ")
 	days, err := strconv.ParseInt(part, 10, 64)
 	if err != nil {

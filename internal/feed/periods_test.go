@@ -65,3 +65,10 @@ func TestAPeriodThatRanOnIsRefundedUnderAnotherName(t *testing.T) {
 		t.Errorf("%+v, want one period with %+v", got, want)
 	}
 }
+
+func TestTheNoteOfAUsageLimitHidesNoDays(t *testing.T) {
+	got, _ := PeriodsOf([]journal.Entry{feeEntry("home", 1, 16, 32, 16, journal.WithUncounted("16 of 31 days", 16))})
+	if len(got) != 1 || got[0].Days != 16 || got[0].Of != 31 {
+		t.Errorf("%+v, want one period with 16 of 31 days", got)
+	}
+}
