@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"meridian/central/internal/author"
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/feature"
@@ -50,6 +51,7 @@ func (s *Service) reviewFees(ctx context.Context, tx store.Tx, job *jobs.Job, p 
 		return err
 	}
 	p.Finished = true
+	ctx = author.With(ctx, author.Names{Author: job.CreatedBy}) // who entered the earlier date
 	confirmed, err := entities.Confirmed(ctx, tx, entities.CreditNote)
 	if err != nil {
 		return err

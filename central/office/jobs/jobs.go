@@ -16,8 +16,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/cockroach"
+	"meridian/central/internal/author"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/agenda"
 	"meridian/central/store"
@@ -177,13 +177,12 @@ func (q *Queue) Enqueue(ctx context.Context, tx store.Tx, requests ...Request) (
 			runAt[i] = now
 		}
 	}
-	user, _ := access.PrincipalFrom(ctx)
 	_, err := db.Exec(ctx, tx, "enqueue jobs", `INSERT INTO jobs (id, kind, args, run_at, period_end, state, created_by, created_at)
 		SELECT id, kind, args, run_at, period_end, 'queued', $6::TEXT, $7::TIMESTAMPTZ
 		FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::TIMESTAMPTZ[], $5::TIMESTAMPTZ[]) AS t (id, kind, args, run_at, period_end)
 		ON CONFLICT (id) DO NOTHING`,
 		ids, db.Column(requests, func(r Request) string { return r.Kind }), args, runAt,
-		db.Column(requests, func(r Request) *time.Time { return r.periodEnd }), user.Login, now)
+		db.Column(requests, func(r Request) *time.Time { return r.periodEnd }), author.Of(ctx).Author, now)
 	tx.AfterCommit(q.poke)
 	return ids, err
 }
