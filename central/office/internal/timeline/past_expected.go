@@ -19,7 +19,8 @@ func (p *Period) CutBookedAt() int64 { return p.entry.Cut.BookedAt }
 
 // Priced reports whether the period's price follows from a known version. The rest of a period after a pause does not.
 func (p *Period) Priced() bool {
-	return p.entry.Version != 0 && p.entry.Version == p.Plan.Version && !p.entry.Resumed && feeNamed(p.Plan.Offering, p.Component) != nil
+	known := p.entry.Version != 0 && p.entry.Version == p.Plan.Version
+	return known && !p.entry.Resumed && feeNamed(p.Plan.Offering, p.Component) != nil
 }
 
 func feeNamed(o *tariff.Offering, name string) *tariff.Recurring {
@@ -27,6 +28,15 @@ func feeNamed(o *tariff.Offering, name string) *tariff.Recurring {
 		return &o.Recurring[i]
 	}
 	return nil
+}
+
+// sameFee returns a version's fee that differs from another in its price at most, or nil.
+func sameFee(o *tariff.Offering, other *tariff.Recurring) *tariff.Recurring {
+	fee := feeNamed(o, other.Name)
+	if fee == nil || fee.Every != other.Every || fee.Anchor != other.Anchor || fee.Due != other.Due || fee.Day != other.Day {
+		return nil
+	}
+	return fee
 }
 
 // Starts returns an empty period for each fee of a plan that is sold at an instant. Following gives their first periods.
@@ -49,8 +59,8 @@ func (c *Catalog) Following(p *Period) (*Period, error) {
 	if held == nil || held.Ended(from) {
 		return nil, nil
 	}
-	fee := feeNamed(held, p.Component)
-	if fee == nil || fee.Every != p.Fee.Every || fee.Anchor != p.Fee.Anchor || fee.Due != p.Fee.Due {
+	fee := sameFee(held, p.Fee)
+	if fee == nil {
 		return nil, nil
 	}
 	plan, err := newPastPlans(c).find(held.ID, held.Version, from)
@@ -59,7 +69,7 @@ func (c *Catalog) Following(p *Period) (*Period, error) {
 	}
 	days := plan.DaysOf(fee, from, from)
 	e := feed.Period{Offering: held.ID, Version: held.Version, Component: fee.Name, From: from, Until: days.End()}
-	if e.Until <= from {
+	if e.Until <= from || sameFee(tariff.Held(c.Versions(held.ID), held.Version, e.Until), fee) == nil {
 		return nil, nil
 	}
 	e.Paid = fee.Price

@@ -55,6 +55,9 @@ func (b *batch) missedFees(s *service) (out []*timeline.Period, _ error) {
 		return nil, err
 	}
 	for _, p := range starts {
+		if len(p.Plan.Requires) > 0 { // an add-on that is bought while its plan is stopped begins later
+			break
+		}
 		missed, err := b.missedBetween(s, p, next[fee{p.Plan.ID, p.Component}])
 		if err != nil {
 			return nil, err
@@ -72,13 +75,17 @@ func (b *batch) missedBetween(s *service, last, next *timeline.Period) (out []*t
 	if next == nil && s.ClosedAt == 0 && s.CheckedAt < last.Until.Unix() { // it may turn out to be unpaid
 		return nil, nil
 	}
+	since := last.From.Unix()
+	if last.From.Equal(last.Until) { // the service's start, which its region may date a little earlier
+		since = 0
+	}
 	for p := last; p.Until.Unix() < s.Watermark; {
 		var err error
 		if p, err = b.catalog.Following(p); p == nil {
 			return out, err
 		}
 		overlaps := next != nil && p.Until.After(next.From)
-		if overlaps || dueAt(p)+lateBy > s.Watermark || !b.ran(s, p, last.From.Unix(), dueAt(p)+lateBy) {
+		if overlaps || dueAt(p)+lateBy > s.Watermark || !b.ran(s, p, since, dueAt(p)+lateBy) {
 			break
 		}
 		out = append(out, p)
