@@ -28,6 +28,7 @@ var manualPictures = map[string]string{
 	"invoices":        "invoices",
 	"books":           "books",
 	"reports":         "reports/revenue?period=last_12_months&by=month",
+	"list-price":      "reports/list-price-to-cash?period=last_month",
 	"nas":             "regions/north/add-nas",
 	"troubleshooting": "logins",
 	"staff":           "users",
