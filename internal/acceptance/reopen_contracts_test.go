@@ -76,9 +76,23 @@ func TestReopenContracts(t *testing.T) {
 		"05-01 -30.00, 06-01 -30.00, 07-01 -30.00")
 	s.requireHandedOver()
 	s.requireBranchBilled()
+	s.requireNothingUnexplained()
 	s.closed.requireKept(t, s.api)
 	s.up.stop(t, patience)
 	s.run("meridian verify --dir billing")
+}
+
+// requireNothingUnexplained also wants the upgrade to have left the rules for approval off.
+func (s *reopenedContracts) requireNothingUnexplained() {
+	var report struct{ Totals []map[string]string }
+	s.api.Get("/v1/reports/list-price-to-cash?from=2028-01-01&through=2028-06-30", &report)
+	if total := report.Totals[0]; total["unexplained"] != "0.00" || total["personal_discounts"] == "0.00" {
+		s.t.Errorf("from list price to cash: %v", total)
+	}
+	var rules map[string]any
+	if s.api.Get("/v1/mass-changes/settings", &rules); rules["approve_large_discounts"] != false {
+		s.t.Errorf("the rules for approval: %v", rules)
+	}
 }
 
 // migrateBranch moves two customers and the only NAS. Their fee of 36.89 is 31.00 without tax.

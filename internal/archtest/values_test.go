@@ -57,6 +57,7 @@ func TestNothingIsGivenAroundTheGate(t *testing.T) {
 	exempt := map[string]string{
 		"branches handBack":            "it moves a balance between billing systems",
 		"branches reverse":             "the same",
+		"branches catchUp":             "the same",
 		"branches placeTerms":          "it keeps what the old system has given",
 		"care ImportDiscount":          "the same",
 		"care saveDiscounts":           "its callers are checked",

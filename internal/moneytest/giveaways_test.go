@@ -171,9 +171,11 @@ func TestEachGiveAwayHasItsName(t *testing.T) {
 	g.moveTo(time.Date(2028, time.May, 20, 9, 0, 0, 0, time.UTC))
 	checkHeld()
 	g.checkNames()
+	g.replayUpgrade()
 	g.checkMay()
 	g.verify()
 	g.suppressFees()
+	g.checkCases()
 }
 
 // sellBelowList sells an old version that costs 20.00 without tax, and a promotion of 20 %.
@@ -327,6 +329,29 @@ func (g *givers) checkNames() {
 	}
 }
 
+func (g *givers) sql(statements string) string {
+	database, err := os.ReadFile(filepath.Join(g.dir, "keys", "store.url"))
+	g.must(err)
+	cmd := exec.CommandContext(g.t.Context(), "psql", "-XAqt", "-vON_ERROR_STOP=1", strings.TrimSpace(string(database)))
+	cmd.Stdin = strings.NewReader(statements)
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		g.t.Fatalf("psql: %v\n%s", err, out)
+	}
+	return strings.Join(strings.Fields(string(out)), " ")
+}
+
+// replayUpgrade wants the migration to find the credits and write-offs again. It cannot know who ordered a job's notes.
+func (g *givers) replayUpgrade() {
+	migration, err := os.ReadFile("../../central/cockroach/migrations/20270104010004_giveaways_of_earlier_releases.sql")
+	g.must(err)
+	got := g.sql("BEGIN; DELETE FROM giveaways;\n" + string(migration) + `;
+		SELECT kind, count(*), sum(amount)::INT8 / 10000, count(nullif(author, '')) FROM giveaways GROUP BY kind ORDER BY kind;
+		ROLLBACK`)
+	g.of["old"].want("kind, count, cents and names", got,
+		"credit_note|8|4046|2 manual_credit|6|4284|6 outage|6|714|6 write_off|5|2300|5")
+}
+
 func (g *givers) checkMay() {
 	c := g.of["old"]
 	c.pay("100.00", "")
@@ -362,14 +387,8 @@ func (g *givers) checkMay() {
 
 // suppressFees takes May's fee of one service out of the books, and that of another out of the ledger too.
 func (g *givers) suppressFees() {
-	database, err := os.ReadFile(filepath.Join(g.dir, "keys", "store.url"))
-	g.must(err)
-	remove := fmt.Sprintf(`DELETE FROM daily_charges WHERE subscription IN ('unbooked', 'uncharged') AND day = '2028-05-01';
-		DELETE FROM ledger_entries WHERE subscription = 'uncharged' AND at_us >= %d`, april(30, 12, 0).UnixMicro())
-	out, err := exec.CommandContext(g.t.Context(), "psql", "-Xq", "-c", remove, strings.TrimSpace(string(database))).CombinedOutput()
-	if err != nil {
-		g.t.Fatalf("psql: %v\n%s", err, out)
-	}
+	g.sql(fmt.Sprintf(`DELETE FROM daily_charges WHERE subscription IN ('unbooked', 'uncharged') AND day = '2028-05-01';
+		DELETE FROM ledger_entries WHERE subscription = 'uncharged' AND at_us >= %d`, april(30, 12, 0).UnixMicro()))
 	c := g.of["unbooked"]
 	items, totals := g.report("from=2028-05-01&through=2028-05-31&by=customer&nonzero=unexplained&sort=customer")
 	var got []string
@@ -378,12 +397,29 @@ func (g *givers) suppressFees() {
 	}
 	c.want("unexplained", got, "[unbooked 30.00 uncharged 30.00]")
 	c.want("the list price and the revenue", []string{totals[0]["list"], totals[0]["earned"]}, "[1320.00 893.00]")
+}
 
+// checkCases first has one user give under 70 % of all, but more than five times the others' average.
+func (g *givers) checkCases() {
+	credit := func(by *client, sum string) {
+		by.post("/v1/accounts/old/adjustments", object{"kind": "manual_credit", "amount": sum, "reason": "sorry"}, nil)
+		g.must(by.err)
+	}
+	for _, colleague := range []*client{g.users["admin"], g.users["finance"], g.users["operator"], g.boss} {
+		credit(colleague, "500")
+	}
+	generous := g.user("generous", "finance")
+	for range 10 {
+		credit(generous, "300")
+	}
 	g.post("/v1/assurance/runs", object{})
-	var cases struct{ Items []struct{ Amount amount } }
-	g.await("the cases", func() bool {
-		c.get("/v1/assurance/cases?rule=unexplained", &cases)
-		return c.err != nil || len(cases.Items) > 0
-	})
-	c.want("the cases, with tax", cases.Items, "[{35.70} {35.70}]")
+	c := g.of["old"]
+	for _, x := range [][2]string{{"unexplained", "[{35.70} {35.70}]"}, {"adjustment-cluster", "[{3000.00}]"}} {
+		var cases struct{ Items []struct{ Amount amount } }
+		g.await("the cases of "+x[0], func() bool {
+			c.get("/v1/assurance/cases?rule="+x[0], &cases)
+			return c.err != nil || len(cases.Items) > 0
+		})
+		c.want(x[0], cases.Items, x[1])
+	}
 }

@@ -96,6 +96,7 @@ func statements() []string {
 			WHERE a.id = invoice_shares.account AND invoice_shares.name <> ''`,
 		`UPDATE invoices SET reason = 'Removed' WHERE reason <> ''`,
 		`UPDATE adjustments SET reason = 'Removed' WHERE reason <> ''`,
+		`UPDATE giveaways SET reason = 'Removed' WHERE reason <> ''`,
 		`UPDATE region_actions SET reason = 'Removed' WHERE reason <> ''`,
 		`UPDATE payments SET reference = '' WHERE reference <> ''`,
 		`UPDATE claims SET reason = 'Removed' WHERE reason <> ''`,

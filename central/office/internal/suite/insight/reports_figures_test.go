@@ -40,6 +40,10 @@ var figures = map[string]string{
 	"arpu": `south EUR 20.00 2 40.00 11.00 0 0.00 0 44.20 22.10; north EUR 9.17 3 27.495 0.00 2 66.67 0 18.695 6.23
 		north JPY 3000 1 3000 0 0 0.00 0 2300 2300
 		= EUR 13.50 5 67.495 11.00 2 50.00 0 62.895 12.58; = JPY 3000 1 3000 0 0 0.00 0 2300 2300`,
+	// ann has 6.00 off for 19 of 30 days, and bob 0.25 off usage. eve was never charged her fee of 20.00.
+	"list-price-to-cash?region=north&currency=EUR#list,promotions,other_credits,charges,unexplained,earned,cash": `` +
+		`44.245 4.05 2.00 0.50 20.00 18.695 -5.00; = 44.245 4.05 2.00 0.50 20.00 18.695 -5.00`,
+	"list-price-to-cash?by=employee,reason&currency=EUR#employee,reason,other_credits": `fin outage 2.00; = 2.00`,
 	// dan joins with 1.00 off, and ann changes from 20.00 to 30.00 with 6.00 off.
 	// 30.00 every 30 days is 30.42 a month, and 24.34 after a fifth is taken off.
 	"recurring-revenue": `south EUR 30.42 19.00 0.00 -10.42 0.00 39.00 1.00 0.00 0.00 0.00
@@ -165,11 +169,15 @@ func (w *reportsWorld) testFigures(t *testing.T) {
 		// A user of one region gets, under every grouping, the totals of that region.
 		var want reports.ReportResult
 		w.Get(february(info.Name+"?by=none&region=north"), &want)
+		first := info.Measures[0]
+		if info.Name == "list-price-to-cash" { // by employee it has only what staff give
+			first = "other_credits"
+		}
 		for by := range slices.Chunk(info.Dimensions, 3) {
 			var got reports.ReportResult
 			north.Get(february(info.Name+"?compare=previous&by="+strings.Join(by, ",")), &got)
 			for i, total := range want.Totals {
-				if first := info.Measures[0]; i >= len(got.Totals) || got.Totals[i][first] != total[first] {
+				if i >= len(got.Totals) || got.Totals[i][first] != total[first] {
 					t.Errorf("%s by %v: totals %v, want %v", info.Name, by, got.Totals, want.Totals)
 				}
 			}
