@@ -111,12 +111,12 @@ const movementSource = `split_part(x.key, '/', CASE WHEN x.key LIKE 'invoice/wri
 // incomeSteps divide the facts of earned revenue among the bars.
 func incomeSteps() (out []fact) {
 	credits := func(f fact, source string) fact {
-		const isCredit = `x.kind IN ('manual_credit', 'credit_note', 'refund_reduced')`
+		const lowers = `x.kind IN ('manual_credit', 'credit_note', 'refund_reduced')`
 		revenue := `(` + f.columns["revenue"] + `)`
 		return f.givenBy(source).with(columns{
-			"outage_credits": only(isCredit+` AND w.kind = 'outage'`, `0 - `+revenue),
-			"other_credits":  only(isCredit+` AND coalesce(w.kind, '') <> 'outage'`, `0 - `+revenue),
-			"charges":        only(`NOT `+isCredit, revenue),
+			"outage_credits": only(lowers+` AND w.kind = 'outage'`, `0 - `+revenue),
+			"other_credits":  only(lowers+` AND coalesce(w.kind, '') <> 'outage'`, `0 - `+revenue),
+			"charges":        only(`NOT `+lowers, revenue),
 		})
 	}
 	const isServed = `x.kind IN ('fee', 'fee_refund', 'usage', 'correction')`
