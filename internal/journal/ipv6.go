@@ -1,6 +1,9 @@
 package journal
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // IPv6 returns the IPv6 address and prefixes of a usage record's session, which a region writes from
 // feature level 6 on. They stand in Ref, separated by spaces: a usage record has no other use for
@@ -10,5 +13,5 @@ func (e *Entry) IPv6() []string {
 		return nil
 	}
 	addresses, _, _ := strings.Cut(e.Ref, circuitMark)
-	return strings.Fields(addresses)
+	return slices.DeleteFunc(strings.Fields(addresses), func(word string) bool { return strings.Contains(word, "=") })
 }
