@@ -21,6 +21,7 @@ const (
 	KindOffering     setting.Kind = "reply-offering"     // Extra, of one region or all, by offering
 	KindSubscription setting.Kind = "reply-subscription" // Extra, of all regions so that it follows a move, by subscription
 	KindGarden       setting.Kind = "walled-garden"      // Garden, of one region, under GardenKey
+	KindDailyLogin   setting.Kind = "daily-login"        // true, of one region, by a NAS whose sessions must end without CoA
 
 	GardenKey = "region"
 )

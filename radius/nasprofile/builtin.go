@@ -29,7 +29,7 @@ func specs() map[string]Spec {
 		timeLine, interimLine, `WISPr-Bandwidth-Max-Up = {up}`, `WISPr-Bandwidth-Max-Down = {down}`, filterLine,
 		`ChilliSpot-Max-Total-Octets = {volume_low}`, `ChilliSpot-Max-Total-Gigawords = {volume_high}`,
 	}
-	accel := []string{timeLine, interimLine, `Filter-Id = "{down_kbit}/{up_kbit}"`, `if garden: L4-Redirect = 1`, `L4-Redirect-ipset = "{garden}"`}
+	accel := []string{interimLine, `Filter-Id = "{down_kbit}/{up_kbit}"`, `if garden: L4-Redirect = 1`, `L4-Redirect-ipset = "{garden}"`}
 	const mikrotikRate = `Mikrotik-Rate-Limit = "{up_rate}/{down_rate}"`
 	cisco := []string{`Cisco-Account-Info = "QU;{up};D;{down}"`, `Cisco-AVPair = "ip:inacl={garden}"`}
 	juniper := []string{`ERX-Service-Activate:1 = "rate-limit({up},{down})"`, `ERX-Ingress-Policy-Name = "{garden}"`}
@@ -59,7 +59,14 @@ func specs() map[string]Spec {
 				`Mikrotik-Total-Limit = {volume_low}`, `Mikrotik-Total-Limit-Gigawords = {volume_high}`,
 			},
 		},
-		"accel-ppp": {Description: "accel-ppp", Accept: append([]string{poolLine}, accel...), CoA: accel, Identify: everything, MaxSpeed: math.MaxInt32},
+		"accel-ppp": { // it counts a CoA's Session-Timeout from that moment
+			Description: "accel-ppp", Accept: append([]string{poolLine, timeLine}, accel...), Identify: everything,
+			CoA: append([]string{`Session-Timeout = {time_left}`}, accel...), MaxSpeed: math.MaxInt32,
+		},
+		"pppd": {
+			Description: "pppd with its RADIUS plugin", Identify: everything,
+			Accept: []string{serviceLine, protocolLine, timeLine, interimLine, `Session-Octets-Limit = {volume_32}`},
+		},
 		"cisco": {
 			Description: "Cisco IOS XE with ISG", Accept: bng(`Cisco-AVPair = "ip:addr-pool={pool}"`, cisco...), CoA: cisco,
 			Identify: sessionID, NoZeroSpeed: true,

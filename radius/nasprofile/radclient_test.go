@@ -20,6 +20,9 @@ func TestRadclientDecodesEveryProfile(t *testing.T) {
 		if name == "accel-ppp" {
 			v.Garden = "" // and has no dictionary of accel-ppp
 		}
+		if name == "pppd" {
+			v.VolumeBytes = 0 // and knows attribute 227 only as Ascend's; pppd itself reads it in make test-release
+		}
 		var b attr.Builder
 		if err := Builtin(name).Accept(&b, &v); err != nil {
 			t.Fatal(name, err)

@@ -48,6 +48,7 @@ func (v *Values) YieldTo(own Extras) {
 func (p *Profile) CoA(b *attr.Builder, change, current *Values, extras ...Extras) error {
 	v := *change
 	v.Login, v.Subscription = current.Login, current.Subscription
+	v.UsedSeconds = current.UsedSeconds
 	if p.spec.CoARepeats {
 		v.UpBps, v.DownBps = cmp.Or(v.UpBps, current.UpBps), cmp.Or(v.DownBps, current.DownBps)
 		v.Garden, v.InterimSeconds = cmp.Or(v.Garden, current.Garden), cmp.Or(v.InterimSeconds, current.InterimSeconds)

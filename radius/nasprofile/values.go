@@ -13,11 +13,16 @@ const NoLimit = math.MaxInt64
 // fastest stands for NoLimit in a profile without a highest speed. It fits 32 bits, which every NAS holds.
 const fastest = 4_294_000_000
 
+// MaxShortVolume is the highest volume limit for a NAS that counts in 32 bits. A counter would wrap between two checks of
+// a limit that is nearer to its end.
+const MaxShortVolume = 4_000_000_000
+
 // Values are what a session is given, in neutral terms. A zero field is absent.
 type Values struct {
 	UpBps, DownBps int64 // as the subscriber sees up and down
 	VolumeBytes    int64 // both directions, since the session's start
 	TimeSeconds    int64 // since the session's start
+	UsedSeconds    int64 // the part of TimeSeconds that has passed
 	InterimSeconds int64
 	Pool, Garden   string
 
@@ -73,6 +78,8 @@ const (
 	highWord
 	kibibytes
 	mebibytes
+	short // at most MaxShortVolume
+	left  // of the time limit
 	words // not a number
 )
 
@@ -86,6 +93,7 @@ var placeholders = map[string]placeholder{
 	"down": {hasDown, plain}, "down_kbit": {hasDown, kbit}, "down_mbit": {hasDown, mbit}, "down_rate": {hasDown, rate},
 	"volume": {hasVolume, plain}, "volume_low": {hasVolume, lowWord}, "volume_high": {hasVolume | hasGigawords, highWord},
 	"volume_kib": {hasVolume, kibibytes}, "volume_mib": {hasVolume, mebibytes},
+	"volume_32": {hasVolume, short}, "time_left": {hasTime, left},
 	"time": {hasTime, plain}, "interim": {hasInterim, plain},
 	"pool": {hasPool, words}, "garden": {hasGarden, words}, "login": {hasLogin, words}, "subscription": {hasSubscription, words},
 }
@@ -130,6 +138,10 @@ func (x *part) number(p *Profile, v *Values) int64 {
 		return max(n>>10, 1)
 	case mebibytes:
 		return max(n>>20, 1)
+	case short:
+		return min(n, MaxShortVolume)
+	case left:
+		return max(n-v.UsedSeconds, 1)
 	}
 	return n
 }
