@@ -7,12 +7,24 @@ import (
 	"encoding/hex"
 	"net/netip"
 	"slices"
+	"time"
 
 	"meridian/internal/setting"
 )
 
 // Kind is the setting, by the id of a NAS, that gives it a list.
 const Kind setting.Kind = "address-list"
+
+// KindEnded is the setting, by a prefix, that keeps it blocked after its line has ended. The value is an Ended.
+const KindEnded setting.Kind = "ended-address"
+
+// Ended says whose a prefix was. It has no effect while any line has the prefix.
+type Ended struct {
+	Subscription string `json:"subscription"`
+}
+
+// FetchOverdue is how long after its last fetch a router's list counts as out of date.
+const FetchOverdue = 5 * time.Minute
 
 // Settings say what one router's list has.
 type Settings struct {
@@ -66,10 +78,16 @@ func (s *Settings) Covers(p netip.Prefix) bool {
 	return len(s.Networks) == 0 || slices.ContainsFunc(s.Networks, p.Overlaps)
 }
 
-// Select makes the router's list of a region's lines. It has each line of which any address is behind the router.
-func (s *Settings) Select(all []*Line) (out List) {
+// Select makes the router's list of a region's lines. It has each line of which any address is behind the router. Of the
+// prefixes of ended lines, it blocks the parts that no other line has.
+func (s *Settings) Select(all []*Line, ended ...netip.Prefix) (out List) {
+	blocked := slices.DeleteFunc(slices.Clone(ended), func(p netip.Prefix) bool { return !s.Covers(p) })
 	var known []netip.Prefix
+	out.Lines = []*Line{}
 	for _, l := range all {
+		if len(blocked) > 0 || s.BlockUnknown {
+			known = append(known, l.Addresses...)
+		}
 		if !slices.ContainsFunc(l.Addresses, s.Covers) {
 			continue
 		}
@@ -78,14 +96,13 @@ func (s *Settings) Select(all []*Line) (out List) {
 			l.State = Blocked
 		}
 		out.Lines = append(out.Lines, l)
-		if s.BlockUnknown {
-			known = append(known, l.Addresses...)
-		}
 	}
-	if known = outermost(known); len(known) > 0 {
-		for _, network := range outermost(slices.Clone(s.Networks)) {
-			out.Unknown = appendGaps(out.Unknown, network, known)
-		}
+	if s.BlockUnknown && len(out.Lines)+len(blocked) > 0 {
+		blocked = append(blocked, s.Networks...)
+	}
+	known = outermost(known)
+	for _, network := range outermost(blocked) {
+		out.Unknown = appendGaps(out.Unknown, network, known)
 	}
 	return out
 }

@@ -41,6 +41,30 @@ func TestFormats(t *testing.T) {
 	}
 }
 
+func TestEndedAddressesAreBlockedUntilALineHasThem(t *testing.T) {
+	router, ended := Settings{Networks: prefixes("10.0.0.0/24")}, prefixes("10.0.0.2/32 10.0.0.8/30 10.9.0.1/32")
+	next := []*Line{{Addresses: prefixes("10.0.0.2/32 10.0.0.9/32"), State: Active}}
+	if got := join(router.Select(next, ended...).Unknown, " "); got != "10.0.0.8/32 10.0.0.10/31" {
+		t.Errorf("blocked are %s", got)
+	}
+	router.BlockUnknown = true
+	if got := join(router.Select(nil, ended...).Unknown, " "); got != "10.0.0.0/24" {
+		t.Errorf("after the last line's end, blocked are %s", got)
+	}
+}
+
+func TestRoutersGetEachAddressOnceAndBeforeAnyIsRemoved(t *testing.T) {
+	list := List{Lines: []*Line{{Subscription: "a", Addresses: prefixes("2001:db8::/56 2001:db8::/56"), State: Blocked}}}
+	if csv := string(asLibreQoS(list)); strings.Count(csv, "2001:db8::/56") != 1 {
+		t.Errorf("LibreQoS gets\n%s", csv)
+	}
+	script := string(asRouterOS(list))
+	added := strings.Index(script, "/ipv6 firewall address-list add list=meridian-blocked address=2001:db8::/56")
+	if removed := strings.Index(script, `= "id") do={ /ipv6 firewall address-list remove`); added < 0 || removed < added {
+		t.Errorf("RouterOS gets\n%s", script)
+	}
+}
+
 func FuzzNamesStayText(f *testing.F) {
 	for _, name := range []string{`"; /system reset $[x] \`, "=1+1", "\n#a,b\r\n", "Анна"} {
 		f.Add(name)

@@ -8,6 +8,8 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"net/netip"
+	"slices"
 	"strings"
 	"unicode"
 )
@@ -63,52 +65,6 @@ func asNftables(list List) []byte {
 	return out
 }
 
-// asRouterOS replaces two address lists and the simple queues. The router skips a part that it already has, so a payment
-// does not rebuild the queues.
-func asRouterOS(list List) []byte {
-	var lists []string
-	for _, state := range []State{Blocked, Redirected} {
-		for _, menu := range []string{"/ip", "/ipv6"} {
-			lists = append(lists, fmt.Sprintf("%s firewall address-list remove [find list=meridian-%s]", menu, state))
-			for _, p := range list.addresses(state, menu == "/ip") {
-				lists = append(lists, fmt.Sprintf("%s firewall address-list add list=meridian-%s address=%s", menu, state, p))
-			}
-		}
-	}
-	queues := []string{`/queue simple remove [find name~"^meridian-"]`}
-	for _, l := range list.Lines {
-		if l.Up > 0 || l.Down > 0 {
-			queues = append(queues, fmt.Sprintf("/queue simple add name=%s target=%s max-limit=%d/%d comment=%s",
-				routerOSText("meridian-"+l.Subscription), join(l.Addresses, ","), l.Up, l.Down, routerOSText(l.Login)))
-		}
-	}
-	return append(routerOSPart("meridianLists", lists), routerOSPart("meridianQueues", queues)...)
-}
-
-// routerOSPart runs commands unless a global variable says that they have run.
-func routerOSPart(variable string, commands []string) []byte {
-	tag := tagOf([]byte(strings.Join(commands, "\n")))
-	out := fmt.Appendf(nil, ":global %s\n:if ($%[1]s != %q) do={ :set %[1]s \"old\" }\n", variable, tag)
-	for _, line := range commands {
-		out = fmt.Appendf(out, ":if ($%s = \"old\") do={ %s }\n", variable, line)
-	}
-	return fmt.Appendf(out, ":set %s %q\n", variable, tag)
-}
-
-// routerOSText quotes a text. Every byte that could mean something in a script becomes a hexadecimal escape.
-func routerOSText(text string) string {
-	out := []byte{'"'}
-	for _, c := range []byte(text) {
-		letter := c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
-		if letter || strings.IndexByte("0123456789 -_.@", c) >= 0 {
-			out = append(out, c)
-		} else {
-			out = fmt.Appendf(out, `\%02X`, c)
-		}
-	}
-	return string(out) + `"`
-}
-
 // Rates of LibreQoS in bits per second. It can neither block a line nor leave a rate out.
 const (
 	slowestRate   = 200_000
@@ -120,14 +76,20 @@ func asLibreQoS(list List) []byte {
 	out := bytes.NewBufferString("Circuit ID,Circuit Name,Device ID,Device Name,Parent Node,MAC,IPv4,IPv6," +
 		"Download Min Mbps,Upload Min Mbps,Download Max Mbps,Upload Max Mbps,Comment\n")
 	w := csv.NewWriter(out)
+	listed := map[netip.Prefix]bool{} // LibreQoS refuses a file with a repeated address
 	for _, l := range list.Lines {
+		addresses := slices.DeleteFunc(slices.Clone(l.Addresses), func(p netip.Prefix) bool {
+			repeated := listed[p]
+			listed[p] = true
+			return repeated
+		})
 		down, up := max(cmp.Or(l.Down, unlimitedRate), slowestRate), max(cmp.Or(l.Up, unlimitedRate), slowestRate)
 		if l.State != Active {
 			down, up = slowestRate, slowestRate
 		}
 		id, name := csvText(l.Subscription), csvText(l.Login)
 		_ = w.Write([]string{ // a buffer takes everything
-			id, name, id, name, "", "", join(ofVersion(l.Addresses, true), ","), join(ofVersion(l.Addresses, false), ","),
+			id, name, id, name, "", "", join(ofVersion(addresses, true), ","), join(ofVersion(addresses, false), ","),
 			mbps(min(down/2, assuredRate)), mbps(min(up/2, assuredRate)), mbps(down), mbps(up), string(l.State),
 		})
 	}

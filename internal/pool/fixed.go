@@ -37,3 +37,21 @@ func FixedIn(lines []string) (list []Fixed) {
 	}
 	return list
 }
+
+// PrefixesIn lists the IPv6 prefixes and the routes in such lines.
+func PrefixesIn(lines []string) (list []netip.Prefix) {
+	for _, f := range FixedIn(lines) {
+		list = append(list, f.Prefix)
+	}
+	for _, line := range lines {
+		name, route, _ := strings.Cut(line, "=")
+		if name = strings.ToLower(strings.Trim(name, " \t+:")); name != "framed-route" && name != "framed-ipv6-route" {
+			continue
+		}
+		route, _, _ = strings.Cut(strings.Trim(route, " \t\","), " ")
+		if p, err := netip.ParsePrefix(route); err == nil && p.Bits() > 0 {
+			list = append(list, p.Masked())
+		}
+	}
+	return list
+}
