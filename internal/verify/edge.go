@@ -128,13 +128,15 @@ func (w *walk) checkSpending(r *report, b *EdgeBucket, t *totals) {
 func (w *walk) compareOverrun(r *report) {
 	v := &w.a.v4
 	sum := w.overrun
-	var worst, bounded worstOverrun // of all sessions, and of those to which the bound applies
+	var worst, bounded, outside worstOverrun // of all sessions, of those with a bound, and of those whose NAS broke a condition
 	perSession := func(key journal.SessionKey, n int64, imported bool) {
 		if key.OfFlows() { // nothing can disconnect a fixed address, so flows have no bound
 			return
 		}
 		worst.add(key, n)
-		if !imported {
+		if l := w.sessions[key]; l != nil && l.unbounded && !imported && r.OverrunBound >= 0 && n > r.OverrunBound {
+			outside.add(key, n)
+		} else if !imported {
 			bounded.add(key, n)
 		}
 	}
@@ -171,7 +173,11 @@ func (w *walk) compareOverrun(r *report) {
 	if r.OverrunBound >= 0 {
 		bound = "bound " + wideOf(r.OverrunBound).String()
 	}
-	if worst.amount > bounded.amount {
+	if outside.amount > 0 {
+		bound += fmt.Sprintf("; FINDING: session %s overran by %d, which the bound does not cover: "+
+			"check that its NAS obeys a Disconnect, reports on time and keeps to the speed", outside.session, outside.amount)
+	}
+	if worst.amount > max(bounded.amount, outside.amount) {
 		bound += fmt.Sprintf("; at most %d in one record of a CDR file, which has no bound", worst.amount)
 	}
 	v.note("%s: no bucket below zero, offline credit always within its limit; overrun %s micro-units in total, at most %d in one session, %s", r.Region, sum, bounded.amount, bound)

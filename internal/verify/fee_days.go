@@ -31,6 +31,7 @@ func (all feeHistories) of(subscription string) *FeeHistory {
 // followFees notes the ledger's feature level, and adds an entry to its subscription's history.
 func (w *walk) followFees(e *journal.Entry) {
 	if e.Kind == journal.KindEpoch || e.Kind == journal.KindWatermark {
+		w.excuseEarlierOverrun(e.Level())
 		w.level = e.Level()
 	}
 	if !changesFees(e) {

@@ -34,3 +34,16 @@ func (x *worstOverrun) add(session journal.SessionKey, amount int64) {
 		x.amount, x.session = amount, session.String()
 	}
 }
+
+// remarksLevel is the feature level from which usage records say whether the conditions of the overrun bound held.
+const remarksLevel = 9
+
+// excuseEarlierOverrun follows a ledger to a level. When that is remarksLevel, the overrun before it is only reported.
+func (w *walk) excuseEarlierOverrun(level uint64) {
+	if level < remarksLevel || w.level >= remarksLevel {
+		return
+	}
+	for _, s := range w.sessions {
+		s.unbounded = s.unbounded || s.overrun > 0
+	}
+}

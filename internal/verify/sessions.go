@@ -16,6 +16,7 @@ type ledgerSession struct {
 	parts       map[string]partState // the same by component, of a record with parts
 	overrun     int64                // of the epoch, micro-units
 	imported    bool                 // see isImported
+	unbounded   bool                 // the conditions of the overrun bound did not hold, or are not recorded
 	bore        borne                // by all its cuts that count nothing by period
 	units       int64                // of a sale: taken from allowances, less what was refunded
 	quarantined Counters             // of reports that were recorded without a charge
@@ -105,6 +106,7 @@ func (w *walk) usage(e *journal.Entry) {
 	w.inPeriod(e)
 	due := w.priceRecord(e, s)
 	s.records, s.counters, s.imported = u.Number, now, isImported(e)
+	s.unbounded = s.unbounded || e.Remarks().Unbounded
 	w.group = group{open: true, place: w.here(), session: e.Session, cut: u.Number, due: due}
 	for i := range u.Parts {
 		if u.Parts[i].Period != 0 {
