@@ -35,7 +35,8 @@ func (n *Node) startMonitors(ctx context.Context) {
 // ofRegion reports whether every node raises the alarm alike, so that the leader speaks for all.
 func ofRegion(a alarm.Alarm) bool {
 	return slices.Contains([]string{"region_isolated", "backlog_high", "backlog_full", "renewals_held", "orders_high", "sessions_full",
-		"sessions_high", "pool_high", "usage_uncharged", "nas_silent", "refusals_surging", "node_down", "disconnects_ignored", "flows_silent"}, a.Name)
+		"sessions_high", "pool_high", "usage_uncharged", "nas_silent", "refusals_surging", "node_down", "disconnects_ignored", "flows_silent",
+		"address_conflict", "list_not_fetched"}, a.Name)
 }
 
 func (n *Node) ownAlarms() []alarm.Alarm {

@@ -36,6 +36,7 @@ type earlyWatch struct {
 	silence watch.Silence
 	silent  []string             // the NAS that it found last
 	missing map[string]time.Time // since when, by node
+	fetched map[string]time.Time // when each router last fetched its list, or else when this node learnt of the list
 }
 
 // earlyProblems are the findings of the last look ahead, by alarm.
@@ -80,6 +81,7 @@ func (n *Node) lookAhead(ctx context.Context, w *earlyWatch, t alerting.AlarmThr
 	found["refusals_surging"] = n.refusalsSurging(ctx, w, t, now)
 	nodes, missing := n.regionTraffic(ctx, trafficQuery{})
 	found["node_down"] = w.nodesDown(missing, now, time.Duration(t.NodeDownMinutes)*time.Minute)
+	found["list_not_fetched"] = w.listsOverdue(n.routersWithLists(), nodes, now)
 	after := time.Duration(t.SilentMinutes) * time.Minute
 	if after == 0 || now.Sub(n.started) < min(after, time.Minute) { // the replica may still be catching up
 		return found

@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"crypto/subtle"
+	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"meridian/edge/activity"
 	"meridian/edge/fsm"
 	"meridian/edge/settings"
 	"meridian/internal/addrlist"
@@ -76,4 +78,31 @@ func (n *Node) admitsRouter(r *http.Request, router *addrlist.Settings) bool {
 		n.logger.Warn("authentication failed", "from", r.RemoteAddr, "call", r.Pattern, "failures", count)
 	}
 	return false
+}
+
+func (n *Node) routersWithLists() (routers []string) {
+	n.store.View(func(s *fsm.State) {
+		s.EachSetting(addrlist.Kind, func(nas, _ string) { routers = append(routers, nas) })
+	})
+	slices.Sort(routers)
+	return routers
+}
+
+// listsOverdue names the routers to which no node has sent their list for a while.
+func (w *earlyWatch) listsOverdue(routers []string, nodes []nodeTraffic, now time.Time) error {
+	fetched := map[string]time.Time{}
+	var overdue []string
+	for _, id := range routers {
+		last := activity.NASCounts{ListFetched: cmp.Or(w.fetched[id], now)}
+		for _, node := range nodes {
+			last.Add(node.NAS[id])
+		}
+		if fetched[id] = last.ListFetched; now.Sub(last.ListFetched) > addrlist.FetchOverdue {
+			overdue = append(overdue, id)
+		}
+	}
+	if w.fetched = fetched; len(overdue) == 0 {
+		return nil
+	}
+	return fmt.Errorf("not fetched for %.0f minutes: %.300s", addrlist.FetchOverdue.Minutes(), strings.Join(overdue, ", "))
 }

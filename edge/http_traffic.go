@@ -170,7 +170,8 @@ func (n *Node) getNAS(w http.ResponseWriter, r *http.Request) {
 	out := activity.NASList{NAS: []activity.NAS{}, MissingNodes: missing}
 	n.store.View(func(s *fsm.State) {
 		s.EachNAS(func(nas feed.NAS) {
-			out.NAS = append(out.NAS, activity.NAS{ID: nas.ID, Address: nas.Address, Vendor: nas.Vendor, CoA: nas.CoA, Sessions: s.OnlineAt(nas.ID)})
+			out.NAS = append(out.NAS, activity.NAS{ID: nas.ID, Address: nas.Address, Vendor: nas.Vendor, CoA: nas.CoA, Sessions: s.OnlineAt(nas.ID),
+				DoubtfulCounters: s.DoubtfulCounters(nas.ID)})
 		})
 	})
 	own := n.aaa.NASTraffic()

@@ -55,6 +55,15 @@ func (n *Node) poolHigh() error {
 	return fmt.Errorf("in use: %s", strings.Join(full, ", "))
 }
 
+func (n *Node) addressConflict() (err error) {
+	n.store.View(func(s *fsm.State) {
+		if prefix := s.AddressConflict(); prefix != "" {
+			err = fmt.Errorf("the last shared address was %s", prefix)
+		}
+	})
+	return err
+}
+
 func (n *Node) getPools(w http.ResponseWriter, _ *http.Request) {
 	n.answer(w, map[string][]pool.Use{"pools": n.poolUse(0)})
 }

@@ -35,6 +35,9 @@ func (n *Node) answerAddress(subject string) []byte {
 	n.store.View(func(s *fsm.State) {
 		out.At, out.Epoch, out.Seq = s.Now, int64(s.Epoch), int64(s.Seq) //nolint:gosec // counters
 		s.EachOnline("", func(o fsm.OnlineSession) bool {
+			if o.FramedIP != "" && (out.Heard == 0 || o.Seen < out.Heard) {
+				out.Heard = o.Seen
+			}
 			if !wanted.hasIP(o.FramedIP, o.Sent.FramedIPv6, o.Sent.FramedPrefix, o.Sent.DelegatedPrefix) {
 				return true
 			}

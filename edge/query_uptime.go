@@ -54,6 +54,7 @@ func (n *Node) answerNAS(subject string) []byte {
 		}
 		var reported int64
 		n.store.View(func(s *fsm.State) { nas.Sessions, reported = s.OnlineAt(id), s.LastReportAt(id) })
+		n.store.View(func(s *fsm.State) { nas.Doubtful = s.DoubtfulCounters(id) })
 		nas.Heard = max(nas.Heard, n.toWall(time.Unix(reported, 0)).Unix()) // sessions outlive a node's counters
 		out[i] = nas
 	}

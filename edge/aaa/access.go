@@ -125,6 +125,8 @@ func (h *Handler) admit(req *radius.Request, w *radius.Responder, v *candidate) 
 	}
 	h.waiveSlot(v)
 	switch {
+	case h.refusesStaff(req, v):
+		h.refuse(req, w, rejectStaff, stale)
 	case v.found.Reason != command.ReasonNone:
 		h.deny(req, w, v, rejectOf(v.found.Reason), stale)
 	case stale && v.needsCurrent():

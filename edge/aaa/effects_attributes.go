@@ -31,6 +31,7 @@ func (e *Effects) current(ef *fsm.Effect) (now authorized) {
 			p.UpBps, p.DownBps, p.Garden, p.InterimS = a.UpBps, a.DownBps, a.Garden, interimOf(a.Interim, a.InterimExact, ef.Login)
 			now = authorized{valuesOf(&p), e.handler.replies.snap.Load().extras(ef.Session.NAS, a.Offering, a.Subscription)}
 			now.values.Login, now.values.Subscription = ef.Login, a.Subscription
+			now.values.UsedSeconds = a.Elapsed
 		}
 	})
 	return now
@@ -79,8 +80,8 @@ func appendAddress(b *attr.Builder, address string, v4, v6 attr.Type) {
 	}
 }
 
-// effectAttributes builds the request for an effect. A limit is the total since the session's start, as in the
-// Access-Accept.
+// effectAttributes builds the request for an effect. A limit is the total since the session's start, unless the
+// profile sends what is left of it.
 func effectAttributes(ef *fsm.Effect, profile *nasprofile.Profile, current authorized) (attr.List, error) {
 	var b attr.Builder
 	if err := identifyBy(&b, profile, ef); err != nil {

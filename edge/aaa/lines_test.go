@@ -145,7 +145,7 @@ func TestWhoAuthenticatedPays(t *testing.T) {
 			login + "sleep 600; stop id=a time=9 out=500MB class=sub-bob/prepaid-volume@1 user=bob" + mac +
 				"; charged bob 1; charged ann 0"},
 		{"two behind one address", "generic", `eap ann anonymous mac=192.0.2.7[500]; eap bob anonymous mac=192.0.2.7[501]
-			stop id=b time=9 out=1MB user=anonymous mac=192.0.2.7[501]; ` +
+			sleep 9; stop id=b time=9 out=1MB user=anonymous mac=192.0.2.7[501]; ` +
 			`stop id=a time=9 out=500MB user=anonymous mac=192.0.2.7[500]; charged ann 1; charged bob 0.002`},
 		{"anonymous on a flat rate", "generic", "subscriber ann flat 0; eap ann anonymous" + mac + "; start id=a user=anonymous" + mac + "; online ann 1"},
 	})

@@ -105,7 +105,7 @@ func (h *Handler) identifyByRules(req *radius.Request, rules *loginrule.Rules, v
 // resolve finds the subscription of a request, and reports whether one of its identifiers has matched. A name wins
 // over another subscription's identifier, unless the name is a MAC address or a terminated subscription's.
 func resolve(s *fsm.State, rules *loginrule.Rules, req *radius.Request, name string) (who fsm.Subscriber, byIdentifier bool) {
-	named := byName(s, rules, name, loginrule.ParseMAC(req.Attributes.Text(attr.CallingStationID)))
+	named := byName(s, rules, name, deviceMAC(req.Attributes))
 	if len(rules.IdentifyBy) == 0 || req.Attributes.Has(attr.EAPMessage) {
 		return named, false
 	}
@@ -177,13 +177,31 @@ func identifiedBy(s *fsm.State, rules *loginrule.Rules, req *radius.Request, nam
 // macOf returns the MAC address of the subscriber's device, or "". Calling-Station-Id comes first, and the name of a
 // PPP login does not count, because a subscriber can type any name.
 func macOf(l attr.List, name string) string {
-	if mac := loginrule.ParseMAC(l.Text(attr.CallingStationID)); mac != "" {
+	if mac := deviceMAC(l); mac != "" {
 		return mac
 	}
 	if protocol, _ := l.Uint32(attr.FramedProtocol); protocol == attr.ProtocolPPP {
 		return ""
 	}
 	return loginrule.ParseMAC(name)
+}
+
+// deviceMAC returns the MAC address that the NAS has seen, or "". Cisco may give it only in an AVPair.
+func deviceMAC(l attr.List) string {
+	if mac := loginrule.ParseMAC(l.Text(attr.CallingStationID)); mac != "" {
+		return mac
+	}
+	return loginrule.ParseMAC(ciscoPair(l, "client-mac-address="))
+}
+
+// ciscoPair returns the rest of the first Cisco-AVPair that has a prefix, or "".
+func ciscoPair(l attr.List, prefix string) string {
+	for t, v := range l.VSAs(vendorCisco) {
+		if rest, ok := bytes.CutPrefix(v, []byte(prefix)); ok && t == ciscoAVPair {
+			return string(rest)
+		}
+	}
+	return ""
 }
 
 // agentIDs returns the circuit and remote id of DHCP option 82 or of a PPPoE intermediate agent.
@@ -195,12 +213,7 @@ func agentIDs(l attr.List) (circuit, remote string) {
 		if v, ok := l.VSA(vendorRedback, redback); ok {
 			return loginrule.AgentID(string(v))
 		}
-		for t, v := range l.VSAs(vendorCisco) {
-			if id, ok := bytes.CutPrefix(v, []byte(cisco)); ok && t == ciscoAVPair {
-				return loginrule.AgentID(string(id))
-			}
-		}
-		return ""
+		return loginrule.AgentID(ciscoPair(l, cisco))
 	}
 	return find(dslCircuitID, redbackCircuitID, "circuit-id-tag="), find(dslRemoteID, redbackRemoteID, "remote-id-tag=")
 }

@@ -48,8 +48,15 @@ func (h *Handler) acceptAttributes(b *attr.Builder, req *radius.Request, v *cand
 	if len(extras[2]) > 0 {
 		values.YieldTo(extras[2])
 	}
-	if err := s.profile(req.Client).Accept(b, &values, extras[:]...); err != nil {
+	profile, timeout := s.profile(req.Client), h.dailyTimeout(s, req.Client, v.user)
+	if timeout > 0 {
+		values.TimeSeconds = min(values.TimeSeconds, timeout)
+	}
+	if err := profile.Accept(b, &values, extras[:]...); err != nil {
 		return nil, fmt.Errorf("accept %s: %w", found.Subscription, err)
+	}
+	if timeout > 0 {
+		appendLimits(b, profile, &values, timeout)
 	}
 	var space [attr.MaxValue]byte
 	if class := classOf(space[:0], found); class != nil {

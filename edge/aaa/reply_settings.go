@@ -25,6 +25,7 @@ type replies struct {
 	profiles                      *settings.Cache[nasprofile.Spec]
 	nas, offerings, subscriptions *settings.Cache[reply.Extra]
 	garden                        *settings.Cache[reply.Garden]
+	daily                         *settings.Cache[bool]
 }
 
 // replySnapshot is the settings, compiled.
@@ -35,7 +36,8 @@ type replySnapshot struct {
 	nas, offerings, subscriptions map[string]extra
 	garden                        *reply.Garden
 	gardenLines                   nasprofile.Extras
-	hadGarden                     bool // now or earlier, so sessions may be in it
+	hadGarden                     bool            // now or earlier, so sessions may be in it
+	daily                         map[string]bool // the NAS that get a Session-Timeout if they have no CoA
 	problems                      []string
 }
 
@@ -49,6 +51,7 @@ func newReplies() *replies {
 		dictionaries: settings.NewCache[string](reply.KindDictionary), profiles: settings.NewCache[nasprofile.Spec](reply.KindProfile),
 		nas: settings.NewCache[reply.Extra](reply.KindNAS), offerings: settings.NewCache[reply.Extra](reply.KindOffering),
 		subscriptions: settings.NewCache[reply.Extra](reply.KindSubscription), garden: settings.NewCache[reply.Garden](reply.KindGarden),
+		daily: settings.NewCache[bool](reply.KindDailyLogin),
 	}
 	r.snap.Store(&replySnapshot{dictionary: dictionary.Builtin()})
 	return r
@@ -61,7 +64,8 @@ func (r *replies) refresh(log Log, logger *slog.Logger) {
 	var renamed, changed, hadGarden bool
 	log.View(func(s *fsm.State) {
 		renamed, hadGarden = r.dictionaries.Refresh(s), s.SettingsVersion(reply.KindGarden) != 0
-		changed = cmp.Or(renamed, r.profiles.Refresh(s), r.nas.Refresh(s), r.offerings.Refresh(s), r.subscriptions.Refresh(s), r.garden.Refresh(s))
+		changed = cmp.Or(renamed, r.profiles.Refresh(s), r.nas.Refresh(s), r.offerings.Refresh(s), r.subscriptions.Refresh(s), r.garden.Refresh(s),
+			r.daily.Refresh(s))
 	})
 	if !changed {
 		return
@@ -72,6 +76,10 @@ func (r *replies) refresh(log Log, logger *slog.Logger) {
 		old.dictionary, old.dictionaryFault = reply.Dictionary(r.dictionaries.All())
 	}
 	next := &replySnapshot{dictionary: old.dictionary, dictionaryFault: old.dictionaryFault, profiles: map[string]*nasprofile.Profile{}, hadGarden: hadGarden}
+	next.daily = map[string]bool{}
+	for nas, on := range r.daily.All() {
+		next.daily[nas] = *on
+	}
 	next.usable("dictionaries", next.dictionaryFault)
 	for name, spec := range r.profiles.All() {
 		if p, err := nasprofile.Compile(next.dictionary, name, *spec); next.usable("profile "+name, err) {

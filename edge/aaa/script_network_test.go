@@ -1,6 +1,7 @@
 package aaa
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"net/netip"
@@ -81,6 +82,13 @@ func (s *stage) networkStep(op string, a []string, online []fsm.OnlineSession) b
 		s.asked = nil
 	case "ignoring":
 		s.View(func(st *fsm.State) { n, _ := st.IgnoredDisconnects(); s.want(n, a[0]) })
+	case "doubts":
+		s.View(func(st *fsm.State) { s.want(st.DoubtfulCounters(nasID), a[0]) })
+	case "conflict": // the shared address, or -
+		s.View(func(st *fsm.State) { s.want(cmp.Or(st.AddressConflict(), "-"), a[0]) })
+	case "sent": // the number of an attribute of the last Access-Accept, from, to
+		n, _ := s.accepted.Uint32(attr.Type(s.number(a[0]))) //nolint:gosec // the script's
+		s.want(fmt.Sprint(n, int64(n) >= s.number(a[1]) && int64(n) <= s.number(a[2])), fmt.Sprint(n, true))
 	case "bound":
 		s.View(func(st *fsm.State) { s.want(st.OverrunBound(), s.money(a[0])) })
 	case "interval": // from, to

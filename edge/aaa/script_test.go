@@ -38,6 +38,10 @@ type stage struct {
 	asked       []string        // the same, by NAS and id, each time
 	accepted    attr.List       // the last Access-Accept
 	second      *radtest.NAS
+
+	paced, timed bool // it plays at the real pace; a subscriber pays for time
+	lastReport   []string
+	logins       []string
 }
 
 // scriptOfferings cost 2.00 a GB on a line of 10 and 40 Mbit/s, 0.06 a minute, or nothing.
@@ -55,11 +59,20 @@ func scriptOfferings() []any {
 
 func newStage(t *testing.T, vendorName string, coa bool) *stage {
 	t.Helper()
-	s := &stage{t: t, vendor: vendorName, coa: coa, disconnects: map[string]bool{}}
+	return newPacedStage(t, vendorName, coa, false)
+}
+
+func newPacedStage(t *testing.T, vendorName string, coa, paced bool) *stage {
+	t.Helper()
+	s := &stage{t: t, vendor: vendorName, coa: coa, paced: paced, disconnects: map[string]bool{}}
+	offerings := scriptOfferings()
+	if paced {
+		offerings = atRealPace(offerings)
+	}
 	s.now.Store(epoch1)
 	cfg := testConfig()
 	cfg.RegionTime = func(time.Time) (time.Time, bool) { return time.Unix(s.now.Load(), 0), true }
-	s.node = newNodeWith(t, cfg, vendorName, scriptOfferings()...)
+	s.node = newNodeWith(t, cfg, vendorName, offerings...)
 	if coa {
 		s.feed(s.region.nas(nasID, nasAddr, vendorName, nasAddr+":3799"))
 		s.handler.Refresh()
@@ -98,7 +111,7 @@ func scriptAttributes() map[string]attr.Type {
 		"clock Event-Timestamp": attr.EventTimestamp, "delay Acct-Delay-Time": attr.AcctDelayTime, "ip Framed-IP-Address": attr.FramedIPAddress,
 		"multi Acct-Multi-Session-Id": attr.AcctMultiSessionID, "delegated Delegated-IPv6-Prefix": attr.DelegatedIPv6Prefix,
 		"prefix": attr.FramedIPv6Prefix, "ip6": attr.FramedIPv6Address, "nasip NAS-IP-Address": attr.NASIPAddress, "class": attr.Class,
-		"links": acctLinkCount, "porttype": attr.NASPortType, "called Called-Station-Id": attr.CalledStationID,
+		"service": attr.ServiceType, "links": acctLinkCount, "porttype": attr.NASPortType, "called Called-Station-Id": attr.CalledStationID,
 	} {
 		for name := range strings.FieldsSeq(names) {
 			byName[name] = t
@@ -127,7 +140,7 @@ func (s *stage) attribute(b *attr.Builder, name, v string) {
 	case t == attr.DelegatedIPv6Prefix, t == attr.FramedIPv6Prefix:
 		b.Prefix(t, netip.MustParsePrefix(v))
 	case t == attr.NASPort, t == attr.AcctSessionTime, t == attr.AcctInputOctets, t == attr.AcctOutputOctets,
-		t == attr.EventTimestamp, t == attr.AcctDelayTime, t == acctLinkCount, t == attr.NASPortType:
+		t == attr.EventTimestamp, t == attr.AcctDelayTime, t == acctLinkCount, t == attr.NASPortType, t == attr.ServiceType:
 		b.Uint32(t, uint32(s.number(v)))
 	default:
 		b.String(t, v)
@@ -214,6 +227,7 @@ func (s *stage) direct(op string, a []string) {
 			o.ID, o.Profile.UpBps, o.Profile.DownBps = a[1], 0, 0
 			s.feed(&o)
 		}
+		s.logins = append(s.logins, a[0])
 		s.feed(s.subscriberWith(a[0], "pw", a[1]), cash(a[0], s.money(a[2])))
 		s.tick(s.now.Load())
 	case "pays": // login, all money so far
@@ -250,6 +264,11 @@ func (s *stage) direct(op string, a []string) {
 }
 
 func (s *stage) play(op string, arguments []string) {
+	if kept := true; s.paced {
+		if arguments, kept = s.stretch(op, arguments); !kept {
+			return
+		}
+	}
 	s.step = op + " " + strings.Join(arguments, " ")
 	if !s.send(op, arguments) {
 		s.direct(op, arguments)
@@ -264,19 +283,38 @@ type script struct{ name, nas, steps string }
 func playScripts(t *testing.T, scripts []script) {
 	t.Helper()
 	for _, c := range scripts {
-		t.Run(c.name, func(t *testing.T) {
+		atBothPaces(t, c.name, func(t *testing.T, paced bool) *stage {
+			t.Helper()
 			vendorName, coa := strings.CutSuffix(c.nas, " coa")
-			s, steps := newStage(t, vendorName, coa), strings.TrimSpace(c.steps)
+			s, steps := newPacedStage(t, vendorName, coa, paced), strings.TrimSpace(c.steps)
 			if !strings.HasPrefix(steps, "subscriber") {
 				steps = "subscriber ann prepaid-volume 20; subscriber bob prepaid-volume 20;" + steps
 			}
-			for step := range strings.FieldsFuncSeq(steps, func(r rune) bool { return r == '\n' || r == ';' }) {
-				if words := strings.Fields(step); len(words) > 0 {
-					s.play(words[0], words[1:])
-				}
-			}
+			s.playAll(steps)
+			return s
 		})
 	}
+}
+
+func (s *stage) playAll(steps string) {
+	for step := range strings.FieldsFuncSeq(steps, func(r rune) bool { return r == '\n' || r == ';' }) {
+		if words := strings.Fields(step); len(words) > 0 {
+			s.play(words[0], words[1:])
+		}
+	}
+}
+
+// spentByAll is what the script's subscribers were charged.
+func (s *stage) spentByAll() (sum int64) {
+	s.View(func(st *fsm.State) {
+		sum = int64(st.OverrunSum)
+		for _, login := range s.logins {
+			for _, b := range st.Account("acc-" + login) {
+				sum += b.Spent + b.Uncut
+			}
+		}
+	})
+	return sum
 }
 
 // The files are radclient input; lines that begin with "#@" are the other steps.
@@ -287,7 +325,8 @@ func TestRecordedCases(t *testing.T) {
 	}
 	kinds := map[string]string{"Access-Request": "login", "Start": "start", "Interim-Update": "interim", "Stop": "stop", "Accounting-On": "on"}
 	for _, file := range files {
-		t.Run(filepath.Base(file), func(t *testing.T) {
+		atBothPaces(t, filepath.Base(file), func(t *testing.T, paced bool) *stage {
+			t.Helper()
 			content, err := os.ReadFile(file)
 			if err != nil {
 				t.Fatal(err)
@@ -306,7 +345,7 @@ func TestRecordedCases(t *testing.T) {
 				case name == "Packet-Src-IP-Address" && v == secondAddress:
 					packet = append(packet, "at=2")
 				case strings.HasPrefix(line, "#@ nas"):
-					s = newStage(t, words[4], len(words) > 5)
+					s = newPacedStage(t, words[4], len(words) > 5, paced)
 				case strings.HasPrefix(line, "#@"):
 					s.play(words[1], words[2:])
 				case name == "Packet-Type", name == "Acct-Status-Type":
@@ -315,6 +354,7 @@ func TestRecordedCases(t *testing.T) {
 					packet = append(packet, name+"="+strings.Trim(v, `"`))
 				}
 			}
+			return s
 		})
 	}
 }

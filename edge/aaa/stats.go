@@ -54,7 +54,8 @@ const (
 	RejectCardDevices
 	RejectCardMethod
 	RejectCardGuessing
-	numReasons // of both lists
+	rejectStaff // a sign-in to the NAS itself
+	numReasons  // of both lists
 )
 
 // maxNewerRejects is the length of Stats.NewerRejects. It leaves room, because an exported array cannot grow.
@@ -66,7 +67,7 @@ func (r Reject) String() string {
 		"unknown", "password", "no_user_name", "no_credential", "method", "no_nt_hash", "malformed", "terminated", "barred", "unpaid",
 		"no_balance", "session_limit", "backlog", "no_offering", "destination", "barred_zone", "moving", "no_service", "maximum_cost", "other",
 		"paused", "suspended", "over_limit", "pool_full", "eap", "home_server", "bound", "sandbox",
-		"card_used_up", "card_expired", "card_blocked", "card_devices", "card_method", "card_guessing",
+		"card_used_up", "card_expired", "card_blocked", "card_devices", "card_method", "card_guessing", "staff_sign_in",
 	}
 	if r >= numReasons {
 		r = RejectOther

@@ -128,6 +128,10 @@ func (h *Handler) testIdentity(req *radius.Request, out *outcome) (v candidate, 
 // testAdmission follows admit.
 func (h *Handler) testAdmission(req *radius.Request, v *candidate, out *outcome) {
 	h.waiveSlot(v)
+	if h.refusesStaff(req, v) {
+		out.refuse(rejectStaff, false)
+		return
+	}
 	if h.stale(req.Received) && (v.found.Reason != command.ReasonNone || v.needsCurrent()) {
 		out.by(dropCauses[DropStale.radius()])
 		return

@@ -36,6 +36,9 @@ type NAS struct {
 	CoA      string `json:"coa,omitempty"`
 	Sessions int    `json:"sessions"`          // open
 	Problem  string `json:"problem,omitempty"` // why it cannot be served as registered
+
+	DoubtfulCounters uint64 `json:"doubtful_counters,omitempty"` // reports whose byte counters went down or were missing
+
 	NASCounts
 }
 

@@ -72,6 +72,7 @@ const (
 	LevelStopped         = 9 // a contract that begins while its service is barred is paused
 	LevelKeptValue       = 9 // carried value first pays the fees that are not refundable, and a new epoch keeps what a pause has settled
 	LevelRetry           = 9 // an unpaid service restarts on the first day on which its money is enough
+	LevelRouters         = 9 // doubtful counters cost the smaller reading, records have remarks, and a flow has one exporter
 )
 
 // LevelOf is the level that a region must have before the command is proposed.

@@ -133,17 +133,18 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 	s.beforeSession(sess)
 	s.orphan(sess)
 	s.near, s.nearVersions = sess.account, s.versionsOf(sess.Offering)
-	readdressed := sess.Cuts > 0 && sess.readdresses(c)
+	c = s.withoutOldAddresses(sess, c, r)
+	readdressed := s.Level < command.LevelRouters && sess.Cuts > 0 && sess.readdresses(c)
 	if readdressed && sess.isDaily() {
 		s.cut(sess) // with the old address
 	}
-	before := sess.Meter
-	d := sess.Meter.Advance(sess.Key.Start, r, s.speed(sess))
-	if d.Outcome == session.Implausible {
-		s.Anomalies++
+	if s.Level >= command.LevelRouters && sess.changesAddresses(c) {
+		s.leaveAddresses(sess)
 	}
+	before, owed, cuts := sess.Meter, sess.OverrunTotal, sess.Cuts
+	d := s.advanceSession(sess, r)
 	sess.Seen = max(sess.Seen, s.seconds())
-	if sess.FramedIP == "" || c.FramedIP != c.Details.FramedIPv6 { // an IPv6 address does not displace the IPv4 one
+	if s.takesAddress(sess.FramedIP, c) {
 		fill(&sess.FramedIP, c.FramedIP)
 	}
 	fill(&sess.CallingStation, c.CallingStation)
@@ -168,6 +169,7 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 	} else if sess.Meter.Event > before.Event && len(sess.timeline) < mostTimeline { // the next usage is from here on
 		s.noteReport(sess, before.Event, d)
 	}
+	unbounded := sess.OverrunTotal > owed && s.noteUnbounded(sess, d)
 	if !sess.Open && !sess.Final && c.Status == command.Interim && d.Outcome == session.Counted && r.Event > before.Event && r.Start() >= nas.BootAt {
 		if s.Level >= command.LevelRedial {
 			s.comeBack(sess, c, d)
@@ -189,9 +191,10 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 			s.followClass(sess, c)
 		}
 		s.keepDaily(sess, readdressed)
-		if s.cutsNow(sess) {
+		if unbounded || s.cutsNow(sess) {
 			s.cut(sess)
 		}
+		s.resolveConflicts(sess)
 		s.enforceSurplus(sess)
 		s.renewHold(sess, left)
 		s.enforceStanding(sess)
@@ -199,6 +202,7 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 	default:
 		s.cut(sess)
 	}
+	s.recordChange(sess, cuts)
 	s.askAgain(sess)
 	s.look(sess)
 	s.wakeSession(sess, s.nextSessionDue(sess))
@@ -306,6 +310,9 @@ func (s *State) openSession(nas *NAS, c *command.Accounting, start int64) *Sessi
 	}
 	fill(&sess.CallingStation, c.CallingStation)
 	fill(&sess.NASPort, c.NASPort)
+	if s.Level >= command.LevelRouters { // its first address is no change
+		fill(&sess.FramedIP, c.FramedIP)
+	}
 	sess.Meter.Event = start
 	sess.CutMeter.Event = start
 	s.afterwards(sess)

@@ -227,7 +227,7 @@ func (s *State) cut(sess *Session) {
 	if sess.Subscription == "" || sess.Offering == "" {
 		e.Kind, e.Detail = journal.KindQuarantine, s.unrated(sess)
 	}
-	e.Quantity, e.Ref = sess.sold(), journal.WithCircuit(sess.ipv6(), sess.attachment().Circuit)
+	e.Quantity, e.Ref = sess.sold(), sess.ref()
 	s.emit(e)
 	o := s.offeringVersion(sess.Offering, sess.Version)
 	for _, p := range sess.Pending {
@@ -255,6 +255,9 @@ func (s *State) cut(sess *Session) {
 		s.cutParts(sess, o, base)
 	}
 	sess.Pending, sess.Overruns, sess.Slices, sess.timeline = nil, nil, nil, nil
+	if sess.remarks != nil {
+		sess.remarks.OneWay = nil
+	}
 	if sess.Open {
 		s.behind.move(sess.CutMeter.Event, sess.Meter.Event)
 	}

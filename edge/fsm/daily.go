@@ -86,9 +86,13 @@ func (s *State) noteLegAddresses(sess *Session, address string, sent Sent) {
 	}
 	newAddress, newSent := sess.FramedIP, d.Sent
 	sess.FramedIP, d.Sent = address, sent
-	s.cut(sess)
+	if s.Level >= command.LevelRouters {
+		s.leaveAddresses(sess)
+	} else {
+		s.cut(sess)
+		defer s.recordAddresses(sess)
+	}
 	sess.FramedIP, d.Sent = newAddress, newSent
-	s.recordAddresses(sess)
 }
 
 func (s *State) setDailyHour(sess *Session, hour int64) {

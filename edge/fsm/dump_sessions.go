@@ -56,7 +56,22 @@ func (s *State) appendSession(w *canon.Writer, k journal.SessionKey) {
 	if sess.isDaily() {
 		flags |= sessionDaily
 	}
-	w.Byte(flags)
+	var more byte
+	if sess.gigawords {
+		more |= sessionGigawords
+	}
+	if sess.remarks != nil {
+		more |= sessionRemarks
+	}
+	if more == 0 {
+		w.Byte(flags)
+	} else {
+		w.Byte(flags | sessionMore)
+		w.Byte(more)
+	}
+	if sess.remarks != nil {
+		sess.remarks.append(w)
+	}
 	if sess.isDaily() {
 		w.Varint(sess.dailyHour)
 	}
@@ -84,6 +99,13 @@ const (
 	sessionRare   // details follow
 	sessionCredit // follows
 	sessionDaily  // its hour follows
+	sessionMore   // a second octet of flags follows
+)
+
+// The second octet.
+const (
+	sessionGigawords = 1 << iota
+	sessionRemarks   // follow
 )
 
 // effectSent is set in the kind of an effect whose Sent and CallingStation follow. For the same reason as
@@ -93,6 +115,15 @@ const effectSent = 0x80
 func (sess *Session) readFlags(r *canon.Reader, t *texts) {
 	flags := r.Byte()
 	sess.late = flags&sessionLate != 0
+	if flags&sessionMore != 0 {
+		more := r.Byte()
+		if sess.gigawords = more&sessionGigawords != 0; more == 0 || more >= sessionRemarks<<1 {
+			r.Fail("further flags of session %s are %d", sess.Key, more)
+		}
+		if more&sessionRemarks != 0 {
+			sess.remark().read(r)
+		}
+	}
 	if flags&sessionDaily != 0 {
 		if sess.dailyHour = r.Varint(); !sess.isDaily() {
 			r.Fail("the daily record of session %s has no hour", sess.Key)
@@ -111,7 +142,7 @@ func (sess *Session) readFlags(r *canon.Reader, t *texts) {
 	if flags&sessionCredit != 0 {
 		sess.credit = readCredit(r, t)
 	}
-	if flags >= sessionDaily<<1 || flags&(sessionPPP|sessionRare) != 0 && flags&sessionDetails == 0 || flags&sessionTimeline != 0 && len(sess.timeline) == 0 {
+	if flags&(sessionPPP|sessionRare) != 0 && flags&sessionDetails == 0 || flags&sessionTimeline != 0 && len(sess.timeline) == 0 {
 		r.Fail("flags of session %s are %d, with a timeline of %d octets", sess.Key, flags, len(sess.timeline))
 	}
 }

@@ -69,13 +69,19 @@ func (s *State) closeMeters(sub *Subscription) {
 	}
 }
 
+// addressOf is the prefix of some flows, or their address without its length.
+func addressOf(u *command.FlowUsage) string {
+	if strings.Contains(u.Address, ":") {
+		return strings.TrimSuffix(u.Address, "/128")
+	}
+	return strings.TrimSuffix(u.Address, "/32")
+}
+
 // meterFor finds or opens the meter of some flows.
 func (s *State) meterFor(sub *Subscription, o *version, nas string, u *command.FlowUsage) *Session {
 	address := ""
 	if u.Fixed {
-		if address = strings.TrimSuffix(u.Address, "/128"); !strings.Contains(address, ":") {
-			address = strings.TrimSuffix(address, "/32")
-		}
+		address = addressOf(u)
 	}
 	day, _ := o.plan.Local(u.To)
 	for _, sess := range s.meters.of[sub.ID] {

@@ -130,6 +130,7 @@ func naiveHash(s *State, p part) journal.Hash {
 	if p.of != everything {
 		if p.of != theRest {
 			only.versions, only.nas, only.operators, only.offerings, only.effects, only.answeredLog, only.waiting = nil, nil, nil, nil, nil, nil, nil
+			only.records = nil
 		}
 		only.subscriptions = chooseOf(s.subscriptions, p, theSubscriptions)
 		only.buckets = chooseOf(s.buckets, p, theBuckets)

@@ -107,20 +107,7 @@ func (s *State) fixedOf(sub *Subscription) (list []netip.Prefix) {
 		Attributes []string `json:"attributes"`
 	}
 	_ = json.Unmarshal([]byte(value), &extra) // the centre has validated it
-	for _, f := range pool.FixedIn(extra.Attributes) {
-		list = append(list, f.Prefix)
-	}
-	for _, line := range extra.Attributes {
-		name, route, _ := strings.Cut(line, "=")
-		if name = strings.ToLower(strings.Trim(name, " \t+:")); name != "framed-route" && name != "framed-ipv6-route" {
-			continue
-		}
-		route, _, _ = strings.Cut(strings.Trim(route, " \t\","), " ")
-		if p, err := netip.ParsePrefix(route); err == nil && p.Bits() > 0 {
-			list = append(list, p.Masked())
-		}
-	}
-	return list
+	return append(list, pool.PrefixesIn(extra.Attributes)...)
 }
 
 // vacatedRecord lists the fixed prefixes that subscriptions have lately given up, one a line, the oldest first.

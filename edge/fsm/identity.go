@@ -198,7 +198,9 @@ func (s *State) begin(nas *NAS, c *command.Accounting, r session.Report, via str
 	skew := s.skewOf(c, sub, reserved)
 	resolved, sent := *c, r
 	resolved.Event, r.Event = c.Event-skew, r.Event-skew
-	if sub != nil {
+	if s.ownerInDoubt(c, sub, reserved) {
+		sub, resolved.Login = nil, ""
+	} else if sub != nil {
 		resolved.Login = sub.Login
 	}
 	if s.expired(r.Event) {
@@ -231,6 +233,16 @@ func (s *State) begin(nas *NAS, c *command.Accounting, r session.Report, via str
 	}
 	s.report(sess, nas, c, r)
 	return command.Result{}
+}
+
+// ownerInDoubt reports whether a session whose Start was lost has one subscriber's name and another's Class, and no
+// recent login says which is right. Nobody is charged for it.
+func (s *State) ownerInDoubt(c *command.Accounting, sub *Subscription, reserved *Reservation) bool {
+	if s.Level < command.LevelRouters || c.Status == command.Start || sub == nil || reserved != nil || !c.Details.HasClass {
+		return false
+	}
+	class := s.subscriptions.get(c.Details.Subscription)
+	return class != nil && class != sub && !class.Terminated
 }
 
 // freeStart is the first second from start on at which no session with the request's id is known to have begun.

@@ -195,22 +195,26 @@ func (s *State) reportLeg(sess *Session, l *leg, c *command.Accounting, r sessio
 	if l.ended && r.Seconds > l.meter.Seconds && hasCounted(r, l.meter) && c.Status != command.Start { // the device has come back
 		resumed = true
 	}
-	d := l.meter.Advance(sess.Key.Start, r, s.speed(sess))
+	heard := sess.Key.Start + l.meter.Seconds
+	overtaken := r.Seconds < l.meter.Seconds && s.Level >= command.LevelRouters
+	d := s.advance(sess, &l.meter, l.counter, l.key.NAS, r)
 	for _, o := range legs {
 		if o.counter == l.counter {
 			o.meter, o.ended = l.meter, o.ended || resumed
 		}
 	}
 	l.ended = l.ended && !resumed || c.Status == command.Stop
-	s.keepLeg(l, c)
+	if !overtaken || resumed {
+		s.keepLeg(l, c)
+	}
 	total := session.Report{Event: sess.Meter.Event, Seconds: sess.Meter.Seconds, In: sess.Meter.In, Out: sess.Meter.Out, Giga: true}
 	if !l.inside(legs) {
 		total.Event, total.Seconds, total.In, total.Out = r.Event, max(r.Seconds, total.Seconds), total.In+d.In, total.Out+d.Out
 	}
-	if d.Outcome == session.Implausible {
-		s.Anomalies++
-	}
 	s.showLegs(sess)
+	if x := sess.remarks; x != nil && x.Readdressed && !resumed { // another leg may have reported meanwhile
+		x.Since = min(x.Since, heard)
+	}
 	if resumed && !l.ended && !l.inside(legs) {
 		s.resumeLine(sess)
 	}
@@ -234,7 +238,7 @@ func (s *State) asSession(sess *Session, l *leg, c *command.Accounting) *command
 
 func (s *State) keepLeg(l *leg, c *command.Accounting) {
 	s.fillSent(&l.sent, c)
-	if l.address == "" || c.FramedIP != c.Details.FramedIPv6 {
+	if s.takesAddress(l.address, c) {
 		fill(&l.address, c.FramedIP)
 	}
 	fill(&l.station, c.CallingStation)
@@ -246,7 +250,7 @@ func (s *State) keepLeg(l *leg, c *command.Accounting) {
 func (s *State) showLegs(sess *Session) {
 	main, d := carriers(sess.legs())[0], sess.details
 	address := sess.FramedIP
-	if s.flatVersion(sess) != nil {
+	if s.flatVersion(sess) != nil || s.Level >= command.LevelRouters {
 		defer s.noteLegAddresses(sess, address, d.Sent)
 	}
 	d.Sent, d.ppp, sess.FramedIP, sess.CallingStation, sess.NASPort = main.sent, main.ppp, main.address, main.station, main.port

@@ -326,6 +326,9 @@ func (s *State) settleEffect(sess *Session, e *Effect, outcome command.EffectOut
 		if failed && sess.surplus() {
 			sess.details.unreachable = true
 		}
+		if failed && s.Level >= command.LevelRouters {
+			sess.remark().unreachable = true
+		}
 	case e.Kind == EffectLimit && failed && sess.details != nil && sess.details.granted == e.Limit:
 		s.beforeSession(sess)
 		sess.details.granted = 0

@@ -79,8 +79,11 @@ type Session struct {
 
 	Offering string // version by which the usage since the last cut is rated
 	Version  uint32
-	Rating   rating.State
-	rated    *rated // in place of Rating, CutBefore and Slices where the offering is not plain
+
+	gigawords bool // it has sent them; false before command.LevelRouters
+
+	Rating rating.State
+	rated  *rated // in place of Rating, CutBefore and Slices where the offering is not plain
 
 	Cuts      uint32 // usage records written
 	CutMeter  session.Meter
@@ -102,6 +105,7 @@ type Session struct {
 	wake    int64
 	details *details // nil before command.LevelIdentity
 	credit  *credit  // nil unless a command.Credit has made it
+	remarks *remarks
 
 	// Where they are, unless the subscription is forgotten; no account ever is. Nil until share.
 	sub     *Subscription

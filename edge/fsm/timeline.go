@@ -26,6 +26,7 @@ func (s *State) noteReport(sess *Session, from int64, d session.Delta) {
 	if !s.keepsTimelines() {
 		return
 	}
+	s.noteOneWay(sess, from, d)
 	if sess.timeline == nil {
 		sess.timeline = make(journal.Timeline, 0, hourOfTimeline)
 	}

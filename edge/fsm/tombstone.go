@@ -6,6 +6,7 @@ import (
 	"math"
 
 	"meridian/edge/command"
+	"meridian/edge/internal/counter"
 	"meridian/edge/session"
 	"meridian/internal/canon"
 	"meridian/internal/journal"
@@ -200,10 +201,8 @@ func (s *State) findTombstone(c *command.Accounting, r session.Report, whole *Se
 func (s *State) late(t tombstone, c *command.Accounting, r session.Report) command.Result {
 	m, start := t.meter(), int64(t.start)
 	before := m
-	d := m.Advance(start, r, s.lineOf(s.logins.get(s.loginOf(c)), s.nas[c.NAS].gives(c.Called)))
-	if d.Outcome == session.Implausible {
-		s.Anomalies++
-	}
+	speed := s.lineOf(s.logins.get(s.loginOf(c)), s.nas[c.NAS].gives(c.Called))
+	d := s.countBytes(&m, counter.Session{Start: start, Meter: m, Speed: speed}, &counter.Resets{}, c.NAS, r)
 	t.setHour(max(t.hour(), s.forgottenAfter(m.Event)))
 	if !t.count(m) {
 		s.quarantine(c, "the session was closed, and its counters are beyond what is remembered of one")

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"net/netip"
 	"slices"
 
 	"meridian/internal/addrlist"
@@ -131,4 +132,18 @@ func (s *State) fixedLine(id string, sub *Subscription, classes []string) addrli
 		l.State = addrlist.Redirected
 	}
 	return l
+}
+
+// EndedAddresses lists, in order, the prefixes that stay blocked after their line has ended. Those of a pool are left
+// out, because the pool gives them to others.
+func (s *State) EndedAddresses() (list []netip.Prefix) {
+	s.EachSetting(addrlist.KindEnded, func(key, _ string) {
+		if p, err := netip.ParsePrefix(key); err == nil {
+			if owner, _ := s.poolOf(p); owner == nil {
+				list = append(list, p)
+			}
+		}
+	})
+	slices.SortFunc(list, netip.Prefix.Compare)
+	return list
 }

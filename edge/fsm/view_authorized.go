@@ -13,6 +13,7 @@ type Authorization struct {
 	InterimExact   bool  // as in Login
 	Limit          int64 // total since the session's start, 0 = none
 	Seconds        bool  // Limit counts seconds, not octets
+	Elapsed        int64 // seconds since the session's start
 
 	Subscription, Offering string
 }
@@ -41,5 +42,6 @@ func (s *State) Authorization(key journal.SessionKey) (Authorization, bool) {
 	return Authorization{
 		UpBps: p.UpBps, DownBps: p.DownBps, Garden: p.Garden, Interim: int(s.interim(o, key.NAS)), InterimExact: s.paceAt(key.NAS).Step > 0,
 		Limit: sess.told(), Seconds: o.metersIn(tariff.Seconds), Subscription: sub.ID, Offering: o.ID,
+		Elapsed: sess.Meter.Seconds + max(s.seconds()-sess.Seen, 0),
 	}, true
 }

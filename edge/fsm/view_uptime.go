@@ -24,7 +24,7 @@ func (s *State) Uptime(subscription string, since int64) (line uptime.Line) {
 		return line
 	}
 	var newest int64
-	var worked []uptime.Span
+	var worked, unproven []uptime.Span
 	for _, sess := range slices.Concat(sub.open(), s.closed[sub.ID], s.meters.of[sub.ID]) {
 		if s.isCall(sess.nas(), sess.Called) {
 			continue
@@ -32,14 +32,20 @@ func (s *State) Uptime(subscription string, since int64) (line uptime.Line) {
 		if sess.Key.Start > newest && (!sess.ofFlows() || sess.FramedIP != "") {
 			newest, line.Place = sess.Key.Start, sess.attachment()
 		}
-		spans := uptime.Worked(sess.Key.Start, openRecord(sess))
-		worked = append(worked, spans...)
+		record := journal.Entry{Session: sess.Key, Usage: openRecord(sess), Ref: sess.ref()}
+		spans, proven := uptime.Worked(&record)
 		last := sess.Meter.Event
 		if last > since && (spans.Hull().To == last || last == sess.Key.Start) && s.reportsInTime(sub, sess) {
-			worked = append(worked, uptime.Span{From: last, To: max(last, s.seconds()) + 1})
+			spans = append(spans, uptime.Span{From: last, To: max(last, s.seconds()) + 1})
+		}
+		if proven {
+			worked = append(worked, spans...)
+		} else {
+			unproven = append(unproven, spans...)
 		}
 	}
 	line.Worked = uptime.Union(worked...).Within(since, math.MaxInt64)
+	line.Unproven = uptime.Union(unproven...).Within(since, math.MaxInt64)
 	return line
 }
 

@@ -21,7 +21,7 @@ var sharedCore = []string{
 }
 
 // The pure part of the edge.
-var edgeCore = []string{"edge/session", "edge/balance", "edge/command", "edge/fsm"}
+var edgeCore = []string{"edge/session", "edge/balance", "edge/command", "edge/fsm", "edge/internal/counter"}
 
 // importTable is the layering, first match first. A package that no line names
 // is a violation: its place has to be decided.
@@ -90,6 +90,7 @@ func importTable() []importRule {
 		{"internal/grant", []string{"internal/feed", "internal/money"}, "the centre writes grants and the edges read them"},
 		{"internal/verify", sharedCore, "an auditor that shares the code it audits proves nothing"},
 		{"edge/session", []string{"internal/invariant", "internal/canon"}, "counters know no money"},
+		{"edge/internal/counter", []string{"edge/session"}, "counters know no money"},
 		{"edge/balance", []string{"internal/journal", "internal/money", "internal/invariant", "internal/canon"}, "buckets count in the ledger's units; they know no sessions and no tariffs"},
 		{"edge/command", with(sharedCore, "edge/session", "edge/balance"), "commands are data"},
 		{"edge/fsm", core, "the state machine is pure"},

@@ -36,6 +36,9 @@ type AddressHolders struct {
 	Seq      int64           `json:"seq"` // the last entry of the ledger, which has all sessions that are closed
 	Sessions []AddressHolder `json:"sessions,omitempty"`
 	More     bool            `json:"more,omitempty"` // there are more than MaxAddressHolders
+
+	// Heard is the time since which every open session with an address has reported, in Unix seconds. 0 if there is none.
+	Heard int64 `json:"heard,omitempty"`
 }
 
 // MaxAddressHolders bounds the sessions of an AddressHolders.

@@ -92,7 +92,7 @@ func Groups(names []string, prefix string) []Group {
 
 // withNextWord cuts a name at the end of the first word after a position.
 func withNextWord(name string, after int) string {
-	const separators = " /:.#"
+	const separators = " /:.#;"
 	rest := strings.TrimLeft(name[after:], separators)
 	if end := strings.IndexAny(rest, separators); end >= 0 {
 		return name[:len(name)-len(rest)+end]

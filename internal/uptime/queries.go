@@ -23,8 +23,9 @@ type Lines struct {
 
 // Line is what the open usage records of a subscription show.
 type Line struct {
-	Place        // of its newest session
-	Worked Spans `json:"worked,omitempty"`
+	Place          // of its newest session
+	Worked   Spans `json:"worked,omitempty"`
+	Unproven Spans `json:"unproven,omitempty"` // see the function Worked
 }
 
 // NAS is the state of one NAS. Times are Unix seconds of the real clock, and 0 for never.
@@ -33,7 +34,8 @@ type NAS struct {
 	Heard    int64  `json:"heard"`
 	Fetched  int64  `json:"fetched"` // its address list
 	Sessions int    `json:"sessions"`
-	Silent   bool   `json:"silent"` // the alarm nas_silent names it
+	Silent   bool   `json:"silent"`             // the alarm nas_silent names it
+	Doubtful uint64 `json:"doubtful,omitempty"` // its reports whose counters could be read in two ways
 
 	// The sums of so many nodes, each since its start.
 	Nodes   int    `json:"nodes"`

@@ -71,12 +71,25 @@ func TestWorked(t *testing.T) {
 		{"traffic", journal.UsageRecord{From: 100, To: 400, InOctets: 1, CumulativeIn: 9}, 300},
 		{"an idle session", journal.UsageRecord{From: 100, To: 400, Seconds: 300, CumulativeOut: 9}, 0},
 		{"nothing sent", journal.UsageRecord{From: 100, To: 400, OutOctets: 1, CumulativeIn: 9, CumulativeOut: 9}, 0},
+		{"nothing received", journal.UsageRecord{From: 100, To: 400, InOctets: 1, CumulativeIn: 9, CumulativeOut: 9}, 0},
 		{"no counters", journal.UsageRecord{From: 100, To: 400, Seconds: 300}, 300},
 		{"a silence", journal.UsageRecord{From: 100, To: 9000, InOctets: 1, CumulativeIn: 9}, 0},
 		{"no Interim-Updates", journal.UsageRecord{To: 9000, InOctets: 9, CumulativeIn: 9}, 9000},
 	} {
-		if got := Worked(0, &c.record).Seconds(); got != c.want {
-			t.Errorf("%s: %d seconds, want %d", c.name, got, c.want)
+		if got, _ := Worked(&journal.Entry{Usage: &c.record}); got.Seconds() != c.want {
+			t.Errorf("%s: %d seconds, want %d", c.name, got.Seconds(), c.want)
+		}
+	}
+}
+
+// A session has used 2 GB in an hour. Its next report comes two hours later.
+func TestASilenceCountsByItsTraffic(t *testing.T) {
+	const gb = 1_000_000_000
+	for bytes, want := range map[uint64]int64{54 * gb / 10: 7200, 21 * gb / 10: 7200, gb / 5: 0} {
+		e := journal.Entry{Usage: &journal.UsageRecord{From: 3600, To: 10800, Seconds: 7200, InOctets: 1000, OutOctets: bytes,
+			CumulativeIn: 2000, CumulativeOut: 2*gb + bytes}}
+		if worked, proven := Worked(&e); worked.Seconds() != want || !proven {
+			t.Errorf("with %d bytes it worked for %d s, want %d", bytes, worked.Seconds(), want)
 		}
 	}
 }

@@ -45,6 +45,8 @@ type Lists struct {
 	lines     map[string]*line // by subscription
 	sorted    []*addrlist.Line // nil when a line has come or gone
 	documents map[documentKey]Document
+	ended     []netip.Prefix
+	endedAsOf uint64 // the version of their settings; 0 if the region has never had one
 
 	fetched sync.Map // time.Time by NAS
 }
@@ -64,8 +66,8 @@ func (l *Lists) Get(view View, nas string, s *addrlist.Settings, f addrlist.Form
 	key := documentKey{nas, f.Name}
 	d := l.documents[key]
 	if d.settings != s {
-		list := s.Select(l.inOrder())
-		if len(list.Lines) == 0 {
+		list := s.Select(l.inOrder(), l.ended...)
+		if len(list.Lines) == 0 && l.endedAsOf == 0 { // after the end of a router's last line, an empty list is right
 			return Document{}, ErrEmpty
 		}
 		d.settings = s
@@ -81,7 +83,10 @@ func (l *Lists) refresh(view View, now time.Time) error {
 		l.lines, l.documents = map[string]*line{}, map[documentKey]Document{}
 	}
 	all := now.Sub(l.readAt) >= rereadEvery
-	view(func(s *fsm.State) { all = all || l.reader.Lost(s) })
+	view(func(s *fsm.State) {
+		all = all || l.reader.Lost(s)
+		l.readEnded(s, all)
+	})
 	if all {
 		l.reader, l.readAt = fsm.LineReader{}, now
 		l.reading++
@@ -100,6 +105,18 @@ func (l *Lists) refresh(view View, now time.Time) error {
 		l.dropUnseen()
 	}
 	return nil
+}
+
+// readEnded follows the addresses of ended lines. Without again, it does nothing while their settings are unchanged.
+func (l *Lists) readEnded(s *fsm.State, again bool) {
+	version := s.SettingsVersion(addrlist.KindEnded)
+	if version == l.endedAsOf && !again {
+		return
+	}
+	if ended := s.EndedAddresses(); version != l.endedAsOf || !slices.Equal(ended, l.ended) {
+		l.ended, l.endedAsOf = ended, version
+		clear(l.documents)
+	}
 }
 
 func (l *Lists) dropUnseen() {

@@ -123,6 +123,24 @@ func TestAListFollowsTheRegion(t *testing.T) {
 	}
 }
 
+func TestTheLastLineStaysBlockedAfterItsEnd(t *testing.T) {
+	r := newRegion(t, 1)
+	ended := setting.Ref{Kind: addrlist.KindEnded, Region: "north", Key: "10.0.0.0/32"}
+	for _, step := range []struct {
+		do   func()
+		want string
+	}{
+		{func() { r.put(feed.KindOperator, ended.ID(), ended.Row("{}")) }, `"up_bps":0}]}`}, // the order is still to come
+		{func() { r.subscribe(0, true) }, `{"lines":[],"unknown":["10.0.0.0/32"]}`},
+		{func() { r.put(feed.KindOperator, ended.ID(), ended.Row("")) }, `{"lines":[]}`},
+	} {
+		step.do()
+		if got := string(r.get(0).Body); !strings.HasSuffix(got, step.want) {
+			t.Errorf("the list is %s, want %s", got, step.want)
+		}
+	}
+}
+
 func BenchmarkPoll(b *testing.B) {
 	r, paid := newRegion(b, 200_000), 0
 	for _, c := range []struct {

@@ -17,6 +17,7 @@ import (
 type Credit struct {
 	Account, Subscription, Outage string
 	Currency                      money.Currency
+	Line                          string // of an add-on: the line that was down
 
 	Lost   uptime.Spans // no other credit of the service has any of this time
 	Fixed  money.Amount // in place of the fees for that time; 0 if there is none
@@ -28,10 +29,11 @@ type Credit struct {
 	Invoices []string     // whose fees are done
 }
 
-// Amounts is a subquery with the amount of each credit.
-const Amounts = `(SELECT account, subscription, outage, currency, fixed, given + pending AS amount FROM outage_credits)`
+// Amounts is a subquery with the amount of each credit, and the line that it is for.
+const Amounts = `(SELECT account, subscription, outage, currency, fixed, given + pending AS amount,
+	coalesce(nullif(line, ''), subscription) AS line FROM outage_credits)`
 
-const columns = `account, subscription, outage, currency, lost, fixed, set_off, given, pending, counted, invoices`
+const columns = `account, subscription, outage, currency, lost, fixed, set_off, given, pending, counted, invoices, line`
 
 func read(ctx context.Context, tx store.Tx, where string, args ...any) ([]Credit, error) {
 	return db.Rows[Credit](ctx, tx, "read credits for outages",
@@ -63,10 +65,10 @@ func Credited(ctx context.Context, tx store.Tx, account, subscription string) (a
 // Save stores the credit.
 func (c *Credit) Save(ctx context.Context, tx store.Tx) error {
 	_, err := db.Exec(ctx, tx, "store a credit for an outage", `INSERT INTO outage_credits (`+columns+`)
-		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11::TEXT[]) ON CONFLICT (account, subscription, outage)
+		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11::TEXT[], $12) ON CONFLICT (account, subscription, outage)
 		DO UPDATE SET set_off = $7, given = $8, pending = $9, counted = $10, invoices = excluded.invoices`,
 		c.Account, c.Subscription, c.Outage, string(c.Currency), c.Lost, int64(c.Fixed), int64(c.SetOff),
-		int64(c.Given), int64(c.Pending), int64(c.Counted), append([]string{}, c.Invoices...))
+		int64(c.Given), int64(c.Pending), int64(c.Counted), append([]string{}, c.Invoices...), c.Line)
 	return err
 }
 

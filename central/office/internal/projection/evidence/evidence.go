@@ -49,7 +49,7 @@ func LastNAS(subscription, before string) string {
 const RecordedWithin = 27 * time.Hour
 
 // Worked returns, by subscription, the times around an interval in which usage records show service.
-func Worked(ctx context.Context, tx store.Tx, accounts []string, from, to time.Time) (map[string][]uptime.Span, error) {
+func Worked(ctx context.Context, tx store.Tx, accounts []string, from, to time.Time) (map[string]uptime.Line, error) {
 	const clockAhead = time.Hour // of a NAS
 	records, err := db.Values[[]byte](ctx, tx, "read usage records", `
 		SELECT e.raw FROM (SELECT DISTINCT id FROM unnest($1::TEXT[]) AS a (id)) AS t,
@@ -59,17 +59,31 @@ func Worked(ctx context.Context, tx store.Tx, accounts []string, from, to time.T
 	if err != nil {
 		return nil, err
 	}
-	worked := map[string][]uptime.Span{}
+	worked := map[string]uptime.Line{}
 	for _, raw := range records {
 		e, err := journal.DecodeEntry(raw)
 		if err != nil {
 			return nil, fmt.Errorf("decode a usage record: %w", err)
 		}
-		if e.Session.NAS != journal.SoldNAS {
-			worked[e.Subscription] = append(worked[e.Subscription], uptime.Worked(e.Session.Start, e.Usage)...)
+		if e.Session.NAS == journal.SoldNAS {
+			continue
 		}
+		line := worked[e.Subscription]
+		if spans, proven := uptime.Worked(&e); proven {
+			line.Worked = append(line.Worked, spans...)
+		} else {
+			line.Unproven = append(line.Unproven, spans...)
+		}
+		worked[e.Subscription] = line
 	}
 	return worked, nil
+}
+
+// CountBytes returns those of the subscriptions that have had a session with traffic in both directions.
+func CountBytes(ctx context.Context, tx store.Tx, subscriptions []string) ([]string, error) {
+	return db.Values[string](ctx, tx, "find lines with byte counters", `SELECT id FROM unnest($1::TEXT[]) AS t (id),
+		LATERAL (SELECT 1 FROM network_sessions WHERE subscription = t.id AND bytes_in > 0 AND bytes_out > 0 LIMIT 1) AS n`,
+		subscriptions)
 }
 
 // Projected reports whether the projections have a region's ledger up to an entry.
