@@ -40,6 +40,7 @@ type traffic struct{ BytesIn, BytesOut, Seconds int64 }
 type batch struct {
 	sessions   map[sessionKey]Session
 	addresses  map[addressKey]span
+	changes    []addressChange
 	traffic    map[trafficKey]traffic
 	charges    map[Charge]money.Amount // the keys have no Amount
 	details    map[Charge]*detail
@@ -61,7 +62,7 @@ type batch struct {
 // rows is about how many rows the batch changes.
 func (b *batch) rows() int {
 	return len(b.sessions) + len(b.addresses) + len(b.traffic) + len(b.details) + len(b.movements) + len(b.promotions) + len(b.contracts) + len(b.actions) +
-		len(b.samples) + len(b.natEvents) + len(b.natSpans)
+		len(b.samples) + len(b.natEvents) + len(b.natSpans) + len(b.changes)
 }
 
 func newBatch() *batch {
@@ -201,13 +202,7 @@ func (b *batch) addSession(e *journal.Entry) {
 		Cause: int64(u.TerminateCause), MAC: macOf(u.CallingStation), CallingStation: u.CallingStation,
 		CalledStation: u.CalledStation, NASPort: u.NASPort,
 		Circuit: e.Circuit()}
-	for _, network := range s.setAddresses(append([]string{u.FramedIP}, e.IPv6()...)) {
-		k, seen := addressKey{network, key}, span{instant(u.From), s.LastSeen}
-		if old, ok := b.addresses[k]; ok {
-			seen = span{earliest(old.FirstSeen, seen.FirstSeen), latest(old.LastSeen, seen.LastSeen)}
-		}
-		b.addresses[k] = seen
-	}
+	b.addAddresses(e, key, s.setAddresses(append([]string{u.FramedIP}, e.IPv6()...)))
 	if old, ok := b.sessions[key]; ok {
 		if old.LastSeen.After(s.LastSeen) {
 			s, old = old, s

@@ -31,7 +31,7 @@ const (
 
 // Holder is a subscriber who had an address.
 type Holder struct {
-	Match          Match      `doc:"confirmed: accounting covers the time. probable: the session had no known end, but was last reported earlier, or the NAT's records leave a doubt. assigned: a fixed address, without a session at the time. ambiguous: one of those who shared a NAT's address." enum:"confirmed,probable,assigned,ambiguous" json:"match"`
+	Match          Match      `doc:"confirmed: accounting covers the time. probable: the session had no known end, but was last reported earlier, or its address changed about then, or the records leave a doubt. assigned: a fixed address, without a session at the time. ambiguous: one of those who shared a NAT's address." enum:"confirmed,probable,assigned,ambiguous" json:"match"`
 	Region         string     `json:"region"`
 	Network        string     `doc:"The address or the prefix that matched." json:"network"`
 	Customer       string     `doc:"Absent when the session's login is unknown." json:"customer,omitempty"`
@@ -75,7 +75,7 @@ type Lookup struct {
 	Port      int                    `json:"port,omitempty"`
 	Ambiguous bool                   `doc:"The address is a NAT's, and the answer does not single out one subscriber." json:"ambiguous,omitempty"`
 	Unmatched []cgnat.NATTranslation `doc:"Private addresses behind the NAT for which no subscriber was found." json:"unmatched,omitempty"`
-	Doubts    []cgnat.Doubt          `doc:"Why an answer about a NAT is not confirmed, as codes that the manual lists." json:"doubts,omitempty"`
+	Doubts    []cgnat.Doubt          `doc:"Why the answer is not confirmed, as codes that the manual lists." json:"doubts,omitempty"`
 	Why       []string               `doc:"Each of the doubts in English." json:"why,omitempty"`
 }
 
@@ -147,8 +147,12 @@ func (p *Projector) lookup(ctx context.Context, ip netip.Addr, port int, at time
 		if err := out.find(ctx, tx, ip, live, false); err != nil {
 			return out, err
 		}
+		out.doubtRivals()
 		if translated, err = out.translate(ctx, tx, ip, visible); err != nil {
 			return out, err
+		}
+		for _, reply := range live { // a session may have got the address since its last report
+			out.incompleteIf(len(out.Holders)+len(translated) == 0 && reply.Heard != 0 && at.Unix() > reply.Heard, cgnat.NotHeard)
 		}
 		return out, out.identify(ctx, tx)
 	})
@@ -238,6 +242,9 @@ func (l *Lookup) find(ctx context.Context, tx store.Tx, ip netip.Addr, live map[
 		}
 	}
 	l.dropSuperseded()
+	if err := l.followChanges(ctx, tx, ip); err != nil {
+		return err
+	}
 	l.mergeFlows()
 	fixed, err := l.fixedHolders(ctx, tx, ip)
 	if err != nil {
@@ -326,7 +333,8 @@ func (l *Lookup) addOpen(ctx context.Context, tx store.Tx, ip netip.Addr, region
 	if err != nil {
 		return err
 	}
-	if h.From = &since; h.To.Before(l.At) {
+	behind := slices.ContainsFunc(l.Regions, func(c Coverage) bool { return c.Region == region && !c.Complete })
+	if h.From = &since; h.To.Before(l.At) || behind { // the records that are missing may show another address
 		h.Match = Probable
 	}
 	if !since.After(l.At) {

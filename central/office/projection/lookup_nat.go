@@ -19,8 +19,6 @@ const (
 	maxTranslations = 1024
 	// askAtOnce is how many private addresses a region is asked for at a time.
 	askAtOnce = 8
-	// recordLength is how long a usage record may be. A session's change of address is dated to its record's start.
-	recordLength = time.Hour
 )
 
 // translate returns the private addresses that may have been behind a public one, by port blocks and by rules.
@@ -193,9 +191,9 @@ func (s *inside) holdersAt(ctx context.Context, tx store.Tx, at time.Time) (out 
 			continue
 		}
 		h.NAT = new(s.NATTranslation)
-		changed := h.Match != Assigned && !h.ofFlows() && !cgnat.Near(*h.From, h.StartedAt) && at.Sub(*h.From) <= recordLength
+		changed := h.Match == Probable && slices.Contains(l.Doubts, cgnat.AddressChanged)
 		h.NAT.DoubtIf(changed || cgnat.Near(at, *h.From) || h.To != nil && !h.Online && cgnat.Near(at, *h.To), cgnat.NearBoundary)
-		h.NAT.DoubtIf(h.Match == Probable, cgnat.SessionSilent)
+		h.NAT.DoubtIf(h.Match == Probable && !changed, cgnat.SessionSilent)
 		h.NAT.DoubtIf(!sure, cgnat.OtherSession)
 		out = append(out, h)
 	}

@@ -44,7 +44,7 @@ func lookupPage(r *console.Request) error {
 			result = &found
 		}
 	}
-	return r.Render(web.T(r, "IP lookup"), lookupView(r.Form, result, holderColumns(r)))
+	return r.Render(web.T(r, "IP lookup"), lookupView(r.Form, result, holderColumns(r, result)))
 }
 
 // parseTime reads a time as abuse reports write it: with or without seconds, and in zone unless it
@@ -72,7 +72,7 @@ func exactTime(ctx context.Context, t *time.Time) web.Cell {
 	return cell
 }
 
-func holderColumns(r *console.Request) []web.Column[Holder] {
+func holderColumns(r *console.Request, l *Lookup) []web.Column[Holder] {
 	return []web.Column[Holder]{
 		{Title: web.T(r, "Customer"), Cell: func(h Holder) web.Cell {
 			cell := web.Cell{Text: h.Name, Note: h.Login}
@@ -88,7 +88,7 @@ func holderColumns(r *console.Request) []web.Column[Holder] {
 			return cell
 		}},
 		{Title: web.T(r, "Evidence"), Cell: func(h Holder) web.Cell {
-			if h.Match == Probable && h.NAT != nil {
+			if h.Match == Probable && (h.NAT != nil || len(l.Doubts) > 0) {
 				return web.Tag(web.Warn, web.T(r, "Probable")).WithNote(web.T(r, "See the reasons above"))
 			}
 			return map[Match]web.Cell{

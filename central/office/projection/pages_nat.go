@@ -28,6 +28,9 @@ func explanation(d cgnat.Doubt) string {
 		cgnat.EarlierHolder: web.Mark("A listed subscriber had the private address when the port was given out, but no longer at this time."),
 		cgnat.NotRead:       web.Mark("The NAT device sent records that Meridian does not read. Check the device’s own log."),
 		cgnat.EndLost:       web.Mark("A connection had this address in the hour before, and its end may not have been reported."),
+		cgnat.AddressChanged: web.Mark(
+			"A connection got or gave up this address between two of its reports. The exact time is not known."),
+		cgnat.NotHeard: web.Mark("Some connections have not reported since this time, and may have got the address. Look again later."),
 	}[d]
 }
 

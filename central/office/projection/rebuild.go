@@ -46,6 +46,7 @@ func clearBatch(ctx context.Context, tx store.Tx) error {
 	for _, t := range []struct{ table, key string }{
 		{"network_sessions", sessionKeyColumns},
 		{"session_addresses", addressColumns},
+		{"address_changes", changeKey},
 		{"daily_traffic", "subscription, day"},
 		{"rate_samples", "subscription, at"},
 		{"daily_movements", movementKey},

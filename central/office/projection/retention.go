@@ -38,6 +38,7 @@ func (b *batch) dropBefore(since time.Time) {
 		}
 	}
 	maps.DeleteFunc(b.addresses, func(_ addressKey, s span) bool { return s.LastSeen.Before(since) })
+	b.changes = slices.DeleteFunc(b.changes, func(c addressChange) bool { return c.To.Before(since) })
 	b.natEvents = slices.DeleteFunc(b.natEvents, func(e natEvent) bool { return e.At.Before(since) })
 	b.natSpans = slices.DeleteFunc(b.natSpans, func(s natSpan) bool { return s.To.Before(since) })
 }
@@ -54,6 +55,7 @@ func (p *Projector) expireSessions(ctx context.Context, tx store.Tx, _ *jobs.Job
 	tables := []struct{ name, first, key, last string }{
 		{"session_addresses", "network", addressColumns, "last_seen"}, {"network_sessions", "subscription", sessionKeyColumns, "last_seen"},
 		{"nat_events", "public", natEventKey, "at"}, {"nat_spans", "region", natSpanKey, "to_at"}, {"former_addresses", "subscription", formerKey, "until_at"},
+		{"address_changes", "network", changeKey, "to_at"},
 	}
 	var table int
 	var from string

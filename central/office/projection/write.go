@@ -22,7 +22,7 @@ const (
 func (b *batch) write(ctx context.Context, tx store.Tx) error {
 	for _, table := range []func(context.Context, store.Tx) error{b.writeSessions, b.writeAddresses, b.writeTraffic,
 		b.writeCharges, b.writeMovements, b.writePromotions,
-		b.writePortBlocks} {
+		b.writePortBlocks, b.writeAddressChanges} {
 		if err := table(ctx, tx); err != nil {
 			return err
 		}

@@ -30,6 +30,9 @@ const (
 	EarlierHolder Doubt = "earlier_holder"
 	NotRead       Doubt = "records_not_read"
 	EndLost       Doubt = "session_end_lost"
+
+	AddressChanged Doubt = "address_changed"
+	NotHeard       Doubt = "sessions_not_reported"
 )
 
 // Sources of a translation.

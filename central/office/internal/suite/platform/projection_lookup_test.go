@@ -52,11 +52,12 @@ func TestWhoHadThisAddress(t *testing.T) {
 	for _, tc := range []struct{ ip, at, want string }{
 		{"10.0.0.7", "10 10:30", "north anna confirmed, south layla confirmed"},
 		{"::ffff:10.0.0.7", "10 11:00", "north anna confirmed"},
-		{"10.0.0.7", "10 11:15", ""},
-		{"10.0.0.7", "10 11:45", "north boris confirmed"},
+		{"10.0.0.7", "10 11:15", "north anna probable"}, // as below level 9, her record does not say when she changed
+		{"10.0.0.7", "10 12:15", "north boris confirmed"},
 		{"10.0.0.7", "10 14:01", ""},
 		{"10.0.0.8", "10 10:30", ""},
-		{"10.0.0.8", "10 11:45", "north anna confirmed"},
+		{"10.0.0.8", "10 11:45", "north anna probable"},
+		{"10.0.0.8", "10 12:00", "north anna confirmed"},
 		{"2001:DB8:1:0::2", "10 11:45", "north anna confirmed"},
 		{"2001:db8:100:ff:1:2:3:4", "10 10:00", "north anna confirmed"},
 		{"2001:db8:100:100::1", "10 10:30", ""},
