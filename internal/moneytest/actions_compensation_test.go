@@ -17,7 +17,8 @@ func compensateOutage(t *turn) string {
 		return ""
 	}
 	from, to := first.inBerlin(), t.today.inBerlin()
-	m := t.compensate(t.pastOutage(object{"customers": []string{t.service.login}}, from, to))
+	id := t.pastOutage(object{"customers": []string{t.service.login}}, from, to)
+	m := t.mass(object{"action": "compensate", "outage": id, "declared_time": first%2 == 0}, "") // both are the same here
 	t.same(fmt.Sprint("the rows that failed ", m.Notes), m.Rows["failed"], 0)
 	paid.outages = append(paid.outages, &lostTime{from: first, until: t.today})
 	if paid.debt != nil {

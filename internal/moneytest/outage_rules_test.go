@@ -184,10 +184,18 @@ func TestALineIsNotCreditedWhileItsNextReportIsDue(t *testing.T) {
 	dead.want("before the hourly report", []any{early.Rows, early.Notes},
 		"[map[skipped:2] [{the line may still report traffic: compensate again two hours after the end}]]")
 
+	waiting := func() int {
+		var list struct{ Items []object }
+		dead.get("/v1/outages?state=compensate", &list)
+		return len(list.Items)
+	}
 	w.moveTo(april(10, 11, 0))
 	w.reportAll(lines[:1], acctInterim)
+	dead.want("outages to compensate while the line is undecided", waiting(), "0")
 	w.moveTo(april(10, 12, 51))
 	dead.awaitMeasure(id)
+	dead.want("and once it is decided", waiting(), "1")
 	later := dead.compensate(id)
+	dead.want("and after that", waiting(), "0")
 	dead.want("48 minutes of the dead line alone", []any{later.Rows, later.Totals}, "[map[done:1] [{-0.04}]]")
 }

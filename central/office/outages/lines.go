@@ -1,7 +1,9 @@
 package outages
 
 import (
+	"cmp"
 	"context"
+	"time"
 
 	"meridian/central/access"
 	"meridian/central/api"
@@ -19,6 +21,7 @@ func (s *service) impactRoutes() {
 	readtx.Get(s.Env, lines, s.listLines)
 	readtx.Report(s.Env, op("/{id}/impact", "get-outage-impact", "Count an outage's lines and credits",
 		"A mass change with the action compensate credits them.", read), summarise)
+	api.Query(s.API, op("/preview", "preview-outage", "Find the lines that an outage would affect", "", write), s.preview)
 	api.Post(s.API, op("/{id}/measure", "measure-outage", "List and measure an outage's lines again", "", write), s.measure)
 	api.Post(s.API, op("/{id}/correct", "correct-outage", "Correct the scope or the times of a resolved outage",
 		"It is refused once a line is credited.", write), s.correct)
@@ -69,4 +72,27 @@ func (s *service) setRule(
 	c.Before = before
 	err = in.Save(ctx, tx, s.Installation.Currency)
 	return in, err
+}
+
+// outageDraft has the fields of an Announcement that choose its lines.
+type outageDraft struct {
+	Regions    []string            `json:"regions,omitempty"`
+	AllRegions bool                `json:"all_regions,omitempty"`
+	StartedAt  *time.Time          `json:"started_at,omitempty"`
+	Scope      *impact.OutageScope `json:"scope,omitempty"`
+	Customers  []string            `json:"customers,omitempty" maxItems:"10000"`
+}
+
+func (s *service) preview(ctx context.Context, c *api.Call, in outageDraft) (impact.OutagePreview, error) {
+	terms := Announcement{Regions: in.Regions, AllRegions: in.AllRegions, Scope: in.Scope, Customers: in.Customers}
+	d, err := store.Read(ctx, s.DB, "outages.preview", func(ctx context.Context, tx store.Tx) (impact.Draft, error) {
+		var o Outage
+		listed, err := s.setScope(ctx, tx, c.User, &o, &terms)
+		return impact.Draft{Regions: o.Regions, Services: listed, Scope: *cmp.Or(o.Scope, &impact.OutageScope{}),
+			StartedAt: *cmp.Or(in.StartedAt, new(s.Now()))}, err
+	})
+	if err != nil {
+		return impact.OutagePreview{}, err
+	}
+	return s.surveys.Preview(ctx, d)
 }

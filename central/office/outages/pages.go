@@ -104,7 +104,7 @@ func listPage(r *console.Request) error {
 		Actions: []web.Action{{Label: web.T(r, "Announce an outage"), Href: home + "/new", Primary: true, Hide: !r.Can(access.TicketsWrite)}},
 		Filters: []web.Field{{Name: "state", Label: web.T(r, "Status"), Options: []web.Option{
 			{Value: "active", Label: web.T(r, "Ongoing")}, {Value: "planned", Label: web.T(r, "Planned")},
-			{Value: "resolved", Label: web.T(r, "Resolved")}}}},
+			{Value: "resolved", Label: web.T(r, "Resolved")}, {Value: "compensate", Label: web.T(r, "To compensate again")}}}},
 		Columns: []web.Column[Outage]{
 			{Title: web.T(r, "Outage"), Cell: func(o Outage) web.Cell { return web.Link(o.Title, web.Path(home, o.ID)) }},
 			{Title: web.T(r, "Status"), Cell: func(o Outage) web.Cell { return o.tag(r) }},

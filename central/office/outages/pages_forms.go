@@ -46,7 +46,14 @@ func editPage(r *console.Request, o Outage) error {
 	if o.ID != "" {
 		title, target = web.T(r, "Post an update"), web.Path(apiPath, o.ID)
 	}
+	affected := web.Group()
 	switch {
+	case r.Submitted() && f.Get("show") != "":
+		in, found := web.Bind(r, f, Announcement{}), impact.OutagePreview{}
+		draft := outageDraft{in.Regions, in.AllRegions, in.StartedAt, readScope(r, o), in.Customers}
+		if !f.Failed() && r.Check(r.Post(apiPath+"/preview", draft, &found)) {
+			affected = affectedView(found, lineColumns(r, Outage{}))
+		}
 	case r.Submitted():
 		in := web.Bind(r, f, Announcement{Scope: readScope(r, o), Notify: new(f.Checked("notify"))})
 		in.StartedAt = changedTime(in.StartedAt, &o.StartedAt)
@@ -65,7 +72,7 @@ func editPage(r *console.Request, o Outage) error {
 	if err := r.Get(apiPath+"/regions", &names); err != nil {
 		return err
 	}
-	return r.Render(title, editView(title, f, o, names.Regions, !r.User.Limited()))
+	return r.Render(title, editView(title, f, o, names.Regions, !r.User.Limited(), affected))
 }
 
 func correctPage(r *console.Request, o Outage) error {

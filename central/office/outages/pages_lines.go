@@ -54,7 +54,9 @@ func (v *impactView) head() web.Head {
 			{Label: web.T(r, "Correct the outage"), Href: path("correct"), Hide: !writes || !over || v.Credited > 0},
 			{Label: web.T(r, "Measure again"), Href: path("measure"), Post: true, Hide: !writes || !over},
 			{Label: web.T(r, "Preview the compensation"), Href: path("compensate"), Post: true, Primary: v.Credited == 0,
-				Hide: !r.Can(access.BalancesAdjust) || v.MeasuredAt == nil || v.Lost == v.Credited},
+				Hide: !r.Can(access.BalancesAdjust) || v.MeasuredAt == nil || v.Lost <= v.Credited},
+			{Label: web.T(r, "Credit the declared time"), Href: web.URL(path("compensate"), "time", "declared"), Post: true,
+				Hide: !r.Can(access.BalancesAdjust) || v.MeasuredAt == nil || !over || v.Lines == v.Credited},
 		}}
 }
 
@@ -173,7 +175,8 @@ func measureButton(r *console.Request) error {
 
 func compensateButton(r *console.Request, o Outage) error {
 	var made struct{ ID string }
-	in := map[string]string{"action": "compensate", "outage": o.ID, "reason": fmt.Sprintf("%.100s", o.Title)}
+	in := map[string]any{"action": "compensate", "outage": o.ID, "reason": fmt.Sprintf("%.100s", o.Title),
+		"declared_time": r.Query("time") == "declared"}
 	if err := r.Post("/v1/mass-changes", in, &made); err != nil {
 		return err
 	}

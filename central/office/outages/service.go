@@ -12,6 +12,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/clause"
+	"meridian/central/office/internal/outages/impact"
 	"meridian/central/office/tickets"
 	"meridian/central/store"
 )
@@ -89,7 +90,7 @@ func (s *service) get(ctx context.Context, tx store.Tx, c *api.Call, in ref) (Ou
 
 type filter struct {
 	api.Page
-	State  string `enum:"active,planned,resolved" json:"-" query:"state"`
+	State  string `doc:"compensate: lines that were undecided can be credited now." enum:"active,planned,resolved,compensate" json:"-" query:"state"`
 	Ticket string `doc:"Only the outage that this ticket is linked to." json:"-" query:"ticket"`
 
 	Around string `doc:"Only those that affect this ticket's customer, now or in the day before it." json:"-" query:"around"`
@@ -105,6 +106,8 @@ func (s *service) list(ctx context.Context, tx store.Tx, c *api.Call, in filter)
 		where.And(`resolved_at IS NULL AND planned_until IS NOT NULL AND started_at > ?`, s.Now())
 	case "resolved":
 		where.And(`resolved_at IS NOT NULL`)
+	case "compensate":
+		where.And(impact.Decided)
 	}
 	where.Filter(`id = (SELECT l.outage FROM outage_tickets AS l JOIN tickets AS t ON t.id = l.ticket
 		WHERE l.ticket = ? AND `+inRegions(1)+`)`, in.Ticket)

@@ -20,7 +20,7 @@ const Compensate = "compensate"
 
 func outageAction() *Action {
 	return &Action{Name: Compensate, Permission: access.BalancesAdjust, unit: corerows.BySubscription, required: "outage",
-		estimate: (*worker).estimateCompensation, apply: (*worker).compensate}
+		optional: "declared_time", estimate: (*worker).estimateCompensation, apply: (*worker).compensate}
 }
 
 // selectOutage fixes the rule, and selects the lines that are not credited yet.
@@ -33,40 +33,46 @@ func selectOutage(ctx context.Context, tx store.Tx, user access.Principal, c *ch
 		return err
 	}
 	c.Terms.Rule = &rule
-	ids, err := impact.Uncredited(ctx, tx, user, c.Terms.Outage, MaxRows)
+	ids, err := impact.Uncredited(ctx, tx, user, c.Terms.Outage, c.Terms.DeclaredTime, MaxRows)
 	if err != nil {
 		return err
 	}
 	return insertIDs(ctx, tx, c.ID, corerows.BySubscription, ids)
 }
 
-// grant stores a row's credit. A fee that is not invoiced can have no credit note, so a prepaid account is to be invoiced
+// grant stores a row's credits. A fee that is not invoiced can have no credit note, so a prepaid account is to be invoiced
 // at once. For a postpaid one that would bring its due date forward.
-func (w *worker) grant(ctx context.Context, tx store.Tx, r *row) (g *impact.Grant, invoiceNow bool, _ error) {
-	g, err := w.Terms.Rule.Grant(ctx, tx, w.Billing, losttime.Credit{Outage: w.Terms.Outage, Account: r.Account,
-		Subscription: r.Subscription, Currency: money.Currency(r.Currency)})
+func (w *worker) grant(ctx context.Context, tx store.Tx, r *row) (grants []*impact.Grant, invoiceNow bool, _ error) {
+	line := losttime.Credit{Outage: w.Terms.Outage, Account: r.Account, Subscription: r.Subscription,
+		Currency: money.Currency(r.Currency)}
+	grants, err := w.Terms.Rule.Grant(ctx, tx, w.Env, w.Billing, impact.Claim{Credit: line, Declared: w.Terms.DeclaredTime})
 	if err != nil {
 		return nil, false, err
 	}
-	if err := w.giveCredit(ctx, tx, r, g.Pending); err != nil {
-		return nil, false, err
+	r.Amount = 0
+	waits := false
+	for _, g := range grants {
+		if err := w.giveCredit(ctx, tx, r, g); err != nil {
+			return nil, false, err
+		}
+		if r.Amount -= g.Pending; g.SetOff > 0 {
+			r.Note = "an SLA credit for the same hours is deducted"
+		}
+		waits = waits || !g.Invoiced && g.Pending > 0
 	}
-	if r.Amount = -g.Pending; g.SetOff > 0 {
-		r.Note = "an SLA credit for the same hours is deducted"
-	}
-	if g.Invoiced || g.Pending == 0 {
-		return g, false, nil
+	if !waits {
+		return grants, false, nil
 	}
 	onCredit, err := w.Core.Payments.PostpaidTx(ctx, tx, []string{r.Account})
 	if onCredit[r.Account] {
 		r.Note = "the credit note comes with the fee's invoice"
 	}
-	return g, !onCredit[r.Account], err
+	return grants, !onCredit[r.Account], err
 }
 
-func (w *worker) giveCredit(ctx context.Context, tx store.Tx, r *row, amount money.Amount) error {
-	gift := w.gift(r, giveaway.Outage, amount)
-	gift.Source = giveaway.OutageOf(w.Terms.Outage, r.Subscription)
+func (w *worker) giveCredit(ctx context.Context, tx store.Tx, r *row, g *impact.Grant) error {
+	gift := w.gift(r, giveaway.Outage, g.Pending)
+	gift.Subscription, gift.Source = g.Subscription, giveaway.OutageOf(w.Terms.Outage, g.Subscription)
 	late, err := impact.DeclaredLateBy(ctx, tx, w.Terms.Outage, author.Of(ctx).Author)
 	if err != nil {
 		return err
@@ -87,12 +93,17 @@ func (w *worker) compensate(ctx context.Context, tx store.Tx, r *row) error {
 		return nil
 	}
 	approved := -r.Amount
-	g, invoiceNow, err := w.grant(ctx, tx, r)
+	grants, invoiceNow, err := w.grant(ctx, tx, r)
 	if err != nil {
 		return err
 	}
-	if g.Pending > approved {
+	if -r.Amount > approved {
 		return refuse("the credit has grown since the preview, so compensate the outage again")
 	}
-	return w.Billing.CreditLostTime(ctx, tx, &g.Credit, invoiceNow)
+	for i, g := range grants { // the invoice comes last, because it issues the notes of all that wait for it
+		if err := w.Billing.CreditLostTime(ctx, tx, &g.Credit, invoiceNow && i == len(grants)-1); err != nil {
+			return err
+		}
+	}
+	return nil
 }

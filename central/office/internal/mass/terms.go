@@ -54,6 +54,8 @@ type MassTerms struct {
 
 	Outage string                   `doc:"Of compensate, in place of a selection." form:"-" json:"outage,omitempty" maxLength:"200"`
 	Rule   *impact.CompensationRule `doc:"In responses: the rule at the preview." form:"-" json:"rule,omitempty"`
+
+	DeclaredTime bool `doc:"Of compensate: credit the outage's whole time, not the measured one." form:"-" json:"declared_time,omitempty"`
 }
 
 // checkFields wants the action's required fields, and none of another action.
@@ -65,6 +67,7 @@ func (t *MassTerms) checkFields(faults *fault.Collector) {
 		"text": t.Text != "", "cause": t.Cause != "", "tax_code": t.TaxCode != nil, "force": t.Force,
 		"outage": t.Outage != "", "rule": t.Rule != nil, "caused_by": t.CausedBy != "", "undoes": t.Undoes != "",
 		"kind": t.Kind != "", "branch": t.Branch != "", "only": t.Only != "", "from_today": t.FromToday,
+		"declared_time": t.DeclaredTime,
 	}
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		require(faults, name, given[name] || !a.Requires(name))

@@ -61,6 +61,8 @@ var queues = []queue{
 		count: field("/v1/tickets/counts", "disputes")},
 	{page: page{label: web.Mark("Proposed SLA credits"), path: "tickets?show=penalty", also: access.BalancesAdjust},
 		count: field("/v1/tickets/counts", "penalties")},
+	{page: page{label: web.Mark("Outages to compensate again"), path: "outages?state=compensate", also: access.BalancesAdjust},
+		count: items("/v1/outages?state=compensate")},
 	{page: page{label: web.Mark("Terminations with money to return"), path: "terminations?state=refund", also: access.BalancesAdjust},
 		count: items("/v1/terminations?state=refund")},
 	{page: page{label: web.Mark("Credit checks to decide"), path: "credit-checks?state=manual", also: access.CreditWrite},

@@ -142,7 +142,7 @@ func (v *view) facts() (facts []web.Fact) {
 		}
 	}
 	if t.Rule != nil {
-		return ruleFacts(r, t.Rule)
+		return ruleFacts(r, t.Rule, t.DeclaredTime)
 	}
 	given := web.NewForm()
 	given.Fill(t)
@@ -185,13 +185,14 @@ func (v *view) filterFacts() []web.Fact {
 	return []web.Fact{{Label: web.T(r, "All that match the filters"), Value: web.Text(text)}}
 }
 
-func ruleFacts(ctx context.Context, rule *impact.CompensationRule) []web.Fact {
+func ruleFacts(ctx context.Context, rule *impact.CompensationRule, declared bool) []web.Fact {
 	credit := web.T(ctx, "The fee for the lost time")
 	if rule.PerDay != "" {
 		credit = web.T(ctx, "{amount} for each begun day", web.Money(ctx, rule.PerDay, rule.Currency))
 	}
 	return []web.Fact{
 		{Label: web.T(ctx, "Compensation"), Value: web.Text(credit)},
+		{Label: web.T(ctx, "Time lost"), Value: web.Text(web.T(ctx, "The whole declared time")), Hide: !declared},
 		{Label: web.T(ctx, "Minimum duration"),
 			Value: web.Text(web.Duration(ctx, time.Duration(rule.MinimumMinutes)*time.Minute))},
 	}

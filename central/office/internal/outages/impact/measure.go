@@ -47,6 +47,10 @@ func (v *survey) measureSome(ctx context.Context, tx store.Tx, lines []*line) er
 	if err != nil {
 		return err
 	}
+	counting, err := evidence.CountBytes(ctx, tx, idsOf(lines))
+	if err != nil {
+		return err
+	}
 	all, err := events.Since(ctx, tx, customersOf(lines), time.Time{},
 		events.ServiceSuspended, events.ServiceResumed, events.PauseStarted, events.PauseEnded, observe.OrderExecuted)
 	if err != nil {
@@ -58,15 +62,19 @@ func (v *survey) measureSome(ctx context.Context, tx store.Tx, lines []*line) er
 	}
 	declared := uptime.Span{From: v.StartedAt.Unix(), To: v.ResolvedAt.Unix()}
 	for _, l := range lines {
-		owed := uptime.Union(declared).Without(l.stops(history[l.ID])...)
-		worked := uptime.Union(slices.Concat(l.worked, recorded[l.ID])...)
-		l.lost = owed.Without(worked...)
+		l.declared = uptime.Union(declared).Without(l.stops(history[l.ID])...)
+		worked := uptime.Union(slices.Concat(l.live.Worked, recorded[l.ID].Worked)...)
+		if len(worked) == 0 && !slices.Contains(counting, l.ID) { // its NAS may count no bytes
+			worked = uptime.Union(slices.Concat(l.live.Unproven, recorded[l.ID].Unproven)...)
+		}
+		l.lost = l.declared.Without(worked...)
+		redialled := newest[l.ID].StartedAt.Unix() >= declared.To || l.live.Unproven.Hull().From >= declared.To
 		switch {
 		case declared.To <= declared.From: // planned work was cancelled
 			l.state = Back
-		case len(owed) == 0:
+		case len(l.declared) == 0:
 			l.state = Stopped
-		case worked.Hull().To >= declared.To || newest[l.ID].StartedAt.Unix() >= declared.To:
+		case worked.Hull().To >= declared.To || redialled:
 			l.state = Back
 		case l.place.NAS == "":
 			l.state, l.place.NAS = Unseen, v.Scope.NAS

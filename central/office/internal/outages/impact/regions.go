@@ -31,7 +31,7 @@ func (s *Surveyor) ask(ctx context.Context, o *outage, region string, lines []*l
 			return s.settled(ctx, o, region)
 		}
 		for i, live := range got.Lines {
-			lines[i].place, lines[i].worked = cmp.Or(lines[i].place, live.Place), live.Worked
+			lines[i].place, lines[i].live = cmp.Or(lines[i].place, live.Place), live
 		}
 		if lines = lines[len(got.Lines):]; len(lines) == 0 {
 			return s.projected(ctx, region, got.Epoch, got.Seq)

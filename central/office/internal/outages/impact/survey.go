@@ -27,10 +27,11 @@ type line struct {
 	Barred, Terminated                             bool
 	CreatedAt, ClosedAt                            int64 // Unix microseconds
 
-	place  uptime.Place
-	worked []uptime.Span
-	state  string
-	lost   uptime.Spans
+	place    uptime.Place
+	live     uptime.Line
+	state    string
+	lost     uptime.Spans
+	declared uptime.Spans // the outage's time in which it had a right to service
 }
 
 func idsOf(lines []*line) []string { return db.Column(lines, func(l *line) string { return l.ID }) }
@@ -103,18 +104,22 @@ func (v *survey) saveState(ctx context.Context, tx store.Tx, state string) error
 	return corerows.NoteDays(ctx, tx, []time.Time{v.StartedAt.AddDate(0, 0, -1)}, corerows.MonthsStale)
 }
 
-// next surveys one page of services.
-func (v *survey) next(ctx context.Context) error {
-	var lines []*line
-	var last string
-	err := v.read(ctx, func(ctx context.Context, tx store.Tx) (err error) {
+// nextLines returns the affected lines among the next page of services. last is empty after the last page.
+func (v *survey) nextLines(ctx context.Context) (lines []*line, last string, err error) {
+	err = v.read(ctx, func(ctx context.Context, tx store.Tx) (err error) {
 		lines, last, err = v.candidates(ctx, tx)
 		return err
 	})
-	if err != nil {
-		return err
+	if err == nil {
+		lines, err = v.locate(ctx, lines)
 	}
-	if lines, err = v.locate(ctx, lines); err != nil {
+	return lines, last, err
+}
+
+// next surveys one page of services.
+func (v *survey) next(ctx context.Context) error {
+	lines, last, err := v.nextLines(ctx)
+	if err != nil {
 		return err
 	}
 	if err := v.measure(ctx, lines); err != nil {
@@ -192,22 +197,25 @@ func (v *survey) replaceLines(ctx context.Context, tx store.Tx, lines []*line, a
 	}
 	text := func(get func(*line) string) []string { return db.Column(lines, get) }
 	_, err := db.Exec(ctx, tx, "store affected lines", `
-		INSERT INTO outage_lines AS l (outage, subscription, account, region, nas, state, lost, lost_seconds)
-		SELECT $1::TEXT, id, account, region, nas, state, lost::JSONB, seconds
-		FROM unnest($2::TEXT[], $3::TEXT[], $4::TEXT[], $5::TEXT[], $6::TEXT[], $7::TEXT[], $8::INT8[])
-			AS t (id, account, region, nas, state, lost, seconds)
+		INSERT INTO outage_lines AS l (outage, subscription, account, region, nas, state, lost, lost_seconds, declared)
+		SELECT $1::TEXT, id, account, region, nas, state, lost::JSONB, seconds, declared::JSONB
+		FROM unnest($2::TEXT[], $3::TEXT[], $4::TEXT[], $5::TEXT[], $6::TEXT[], $7::TEXT[], $8::INT8[], $9::TEXT[])
+			AS t (id, account, region, nas, state, lost, seconds, declared)
 		ON CONFLICT (outage, subscription) DO UPDATE SET nas = excluded.nas, state = excluded.state,
+			declared = excluded.declared,
 			lost = CASE WHEN l.credited THEN l.lost ELSE excluded.lost END,
 			lost_seconds = CASE WHEN l.credited THEN l.lost_seconds ELSE excluded.lost_seconds END
-		WHERE excluded.state <> 'affected' AND (l.state <> excluded.state OR l.lost <> excluded.lost)`,
+		WHERE excluded.state <> 'affected'
+			AND (l.state <> excluded.state OR l.lost <> excluded.lost OR l.declared <> excluded.declared)`,
 		v.ID, idsOf(lines), text(func(l *line) string { return l.Account }), text(func(l *line) string { return l.Home }),
 		text(func(l *line) string { return l.place.NAS }), text(func(l *line) string { return cmp.Or(l.state, Affected) }),
-		text((*line).lostJSON), db.Column(lines, func(l *line) int64 { return l.lost.Seconds() }))
+		text(func(l *line) string { return asJSON(l.lost) }), db.Column(lines, func(l *line) int64 { return l.lost.Seconds() }),
+		text(func(l *line) string { return asJSON(l.declared) }))
 	return err
 }
 
-func (l *line) lostJSON() string {
-	text, _ := json.Marshal(uptime.Union(l.lost...)) // numbers always encode
+func asJSON(spans uptime.Spans) string {
+	text, _ := json.Marshal(uptime.Union(spans...)) // numbers always encode
 	return string(text)
 }
 

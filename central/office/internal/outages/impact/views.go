@@ -1,6 +1,7 @@
 package impact
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -18,8 +19,9 @@ import (
 const (
 	// visibleLines keeps the lines l of the outage $1 that are in the regions $2, or all without such a limit.
 	visibleLines = `l.outage = $1 AND (coalesce(cardinality($2::TEXT[]), 0) = 0 OR l.region = ANY($2::TEXT[]))`
-	withCredit   = ` JOIN ` + losttime.Amounts + ` AS c
-		ON c.account = l.account AND c.subscription = l.subscription AND c.outage = l.outage `
+	withCredit   = ` JOIN ` + losttime.Amounts + ` AS c ON ` + ofLine + ` `
+	// ofLine keeps the credits c of the line l and of its add-ons.
+	ofLine = `c.account = l.account AND c.line = l.subscription AND c.outage = l.outage`
 )
 
 // Credits is a subquery for reports: each credit, with the start of its outage.
@@ -93,7 +95,7 @@ type OutageLine struct {
 
 	State       string `doc:"unseen: it has no sessions. stopped: it had no service anyway." enum:"affected,back,down,unseen,stopped" json:"state"`
 	LostSeconds int64  `json:"lost_seconds"`
-	Credit      string `doc:"With tax. Absent until it is granted." json:"credit,omitempty" needs:"money:read"`
+	Credit      string `doc:"With tax and with that of its add-ons. Absent until it is granted." json:"credit,omitempty" needs:"money:read"`
 	Currency    string `json:"currency,omitempty"`
 }
 
@@ -113,28 +115,38 @@ func (s *Surveyor) Lines(
 		Amount *money.Amount
 	}
 	rows, err := db.Rows[row](ctx, tx, "list an outage's lines", `SELECT l.subscription, l.account, a.customer, a.currency,
-			s.login, l.region, l.nas, l.state, l.lost_seconds, c.amount
+			s.login, l.region, l.nas, l.state, l.lost_seconds,
+			(SELECT sum(c.amount)::INT8 FROM `+losttime.Amounts+` AS c WHERE `+ofLine+`) AS amount
 		FROM (SELECT outage, subscription, account, region, nas, state, lost_seconds FROM outage_lines AS l
 			WHERE `+visibleLines+` AND subscription > $3 AND $4::TEXT IN ('', state) ORDER BY subscription LIMIT $5) AS l
 		JOIN published.subscriptions AS s ON s.id = l.subscription JOIN published.accounts AS a ON a.id = l.account
-		LEFT`+withCredit+`ORDER BY l.subscription`, in.ID, user.Regions, in.After, in.State, in.Limit+1)
+		ORDER BY l.subscription`, in.ID, user.Regions, in.After, in.State, in.Limit+1)
 	if err != nil {
 		return nil, err
 	}
-	seen, err := evidence.LastSeen(ctx, tx, db.Column(rows, func(r row) string { return r.Subscription }), at)
-	if err != nil {
-		return nil, err
-	}
-	people, err := s.env.DB.Accounts(tx).Customers(ctx, db.Column(rows, func(r row) string { return r.Customer }))
-	names := map[string]string{}
-	for _, c := range people {
-		names[c.ID] = c.Name
-	}
-	return db.Column(rows, func(r row) OutageLine {
-		r.Name, r.Port, r.Circuit = names[r.Customer], seen[r.Subscription].Port, seen[r.Subscription].Circuit
+	lines := db.Column(rows, func(r row) OutageLine {
 		if r.Amount != nil {
 			r.Credit = invoices.AmountText(*r.Amount, money.Currency(r.Currency))
 		}
 		return r.OutageLine
-	}), err
+	})
+	return lines, s.describe(ctx, tx, lines, at)
+}
+
+// describe adds the names of the lines' customers, and their places at an instant.
+func (s *Surveyor) describe(ctx context.Context, tx store.Tx, lines []OutageLine, at time.Time) error {
+	seen, err := evidence.LastSeen(ctx, tx, db.Column(lines, func(l OutageLine) string { return l.Subscription }), at)
+	if err != nil {
+		return err
+	}
+	people, err := s.env.DB.Accounts(tx).Customers(ctx, db.Column(lines, func(l OutageLine) string { return l.Customer }))
+	names := map[string]string{}
+	for _, c := range people {
+		names[c.ID] = c.Name
+	}
+	for i := range lines {
+		l, place := &lines[i], seen[lines[i].Subscription]
+		l.Name, l.NAS, l.Port, l.Circuit = names[l.Customer], cmp.Or(l.NAS, place.NAS), place.Port, place.Circuit
+	}
+	return err
 }

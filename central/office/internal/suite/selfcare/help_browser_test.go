@@ -26,7 +26,10 @@ func TestBrowserHelp(t *testing.T) {
 	noc.Fill("Title", "Cable cut")
 	noc.Tick("north", true)
 	noc.Fill("Message to customers", "A cable was damaged by roadworks.")
+	noc.Click("Show who is affected")
+	noc.See("Affected lines", "anna")
 	noc.Axe()
+	noc.Screenshot("outage-affected")
 	noc.Click("Announce an outage")
 
 	b.Open("/my/help/new")

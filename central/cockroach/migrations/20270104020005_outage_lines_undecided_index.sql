@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS outage_lines_undecided ON outage_lines (outage) WHERE undecided
