@@ -269,7 +269,7 @@ var corrected = regexp.MustCompile(strings.Join([]string{
 
 // correctedSince matches the differences that the changelog announces after 0.4.0.
 var correctedSince = regexp.MustCompile(strings.Join([]string{
-	`^/v1/assurance \.rules had 2[068] items and has 33$`,
+	`^/v1/assurance \.rules had 2[068] items and has 34$`,
 	`^/v1/notification-topics \.items had (22|23|30) items and has 34$`,
 	`^/v1/accounts/rita/credit \.limit_needed was "10.00" and is "13.00"$`, // it covers the scheduled plan
 	`^/v1/offerings/fixed/results \.revenue was "20.01" and is "18.01"$`,   // less a credit note

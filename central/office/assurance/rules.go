@@ -26,6 +26,7 @@ const (
 	wrongEntity      = "wrong-entity"
 	nearlyFree       = "nearly-free"
 	unexplained      = "unexplained"
+	falseWrap        = "false-wrap"
 
 	PartnerDifference = "partner-difference"
 
@@ -124,6 +125,8 @@ func rules() []rule {
 			web.Mark("Check who approved these terms, and whether they still apply.")},
 		{unexplained, (*scan).unexplained, line, web.Mark("A fee is missing from the books"), web.Mark("Due less booked"),
 			web.Mark("Compare the service's timeline with its statement, and ask an admin to verify the ledger. Charge what was missed.")},
+		{falseWrap, (*scan).falseWraps, line, web.Mark("Charged for a counter that did not wrap"), web.Mark("Charged too much"),
+			web.Mark("Compare the session with the log of its NAS, and credit the amount. Then close the case as accepted.")},
 	}
 }
 
