@@ -25,3 +25,8 @@ func (w *nasWatcher) notify(ctx context.Context, tx store.Tx, before, after NAS)
 	}
 	return nil
 }
+
+// WatchNewNAS has fn called in the transaction that registers a NAS. Call it before requests are served.
+func (s *Service) WatchNewNAS(fn func(ctx context.Context, tx store.Tx, n NAS) error) {
+	s.onNewNAS = &nasWatcher{func(ctx context.Context, tx store.Tx, _, n NAS) error { return fn(ctx, tx, n) }, s.onNewNAS}
+}

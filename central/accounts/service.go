@@ -67,9 +67,10 @@ type Deps struct {
 // Service creates and reads accounts.
 type Service struct {
 	Deps
-	rules  rules
-	others *otherSealed
-	onNAS  *nasWatcher
+	rules    rules
+	others   *otherSealed
+	onNAS    *nasWatcher
+	onNewNAS *nasWatcher
 }
 
 // New builds the service.
@@ -232,6 +233,9 @@ func (s *Service) RegisterNASTx(ctx context.Context, tx store.Tx, in NewNAS) (NA
 	}
 	row, err := n.row()
 	if err != nil {
+		return NAS{}, err
+	}
+	if err := s.onNewNAS.notify(ctx, tx, NAS{}, n); err != nil { // the region has its settings before it serves it
 		return NAS{}, err
 	}
 	return n, s.Feed.Append(ctx, tx, row)

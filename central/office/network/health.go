@@ -30,6 +30,8 @@ type routerHealth struct {
 	Logins   int64 `doc:"Its Access-Requests in about the last hour." json:"logins"`
 	Refused  int64 `doc:"Those that were rejected." json:"refused"`
 
+	DoubtfulCounters uint64 `doc:"Its reports with a byte counter that went down or was missing." json:"doubtful_counters"`
+
 	HasList     bool      `doc:"It has an address list." json:"has_list"`
 	ListFetched time.Time `json:"list_fetched,omitzero"`
 }
@@ -110,6 +112,7 @@ func (s service) health(ctx context.Context, region RegionState, ids []string) (
 			h := &rows[i]
 			f := last[h.ID].Figures
 			h.AsOf, h.Stale, h.Sessions, h.Silent = last[h.ID].At.UTC(), gap != nil, f.Sessions, f.Silent
+			h.DoubtfulCounters = f.Doubtful
 			h.LastHeard, h.ListFetched = timeOrZero(f.Heard), timeOrZero(f.Fetched)
 			h.HasList = slices.ContainsFunc(lists, func(l regionsettings.Item[addrlist.Settings]) bool {
 				return l.Key == h.ID

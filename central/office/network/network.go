@@ -26,6 +26,8 @@ func Register(env *feature.Env) {
 	s.nameRoutes()
 	s.healthRoutes()
 	s.addressListRoutes()
+	s.endedAddressRoutes()
+	s.dailyLoginRoutes()
 	s.watchAway()
 
 	pages := env.Console.Pages(textContext)
@@ -36,6 +38,7 @@ func Register(env *feature.Env) {
 	pages.Get("/console/nas/{id}", access.NetworkRead, nasPage)
 	pages.Form("/console/nas/{id}/address-list", access.NASWrite, addressListPage)
 	pages.Post("/console/nas/{id}/address-list/remove", access.NASWrite, removeAddressListButton)
+	pages.Post("/console/nas/{id}/address-list/release", access.NASWrite, releaseAddressButton)
 	pages.Get("/console/nas/{id}/connect", access.NetworkRead, connectPage)
 	pages.Form("/console/nas/{id}/edit", access.NASWrite, editNASPage)
 	pages.Form("/console/nas/{id}/remove", access.NASWrite, removeNASPage)

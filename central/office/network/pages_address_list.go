@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"meridian/central/access"
+	"meridian/central/api"
 	"meridian/central/office/console"
 	"meridian/internal/web"
 )
@@ -39,7 +41,35 @@ func addressListPage(r *console.Request) error {
 	if err != nil {
 		return err
 	}
-	return r.Render(head.Title, web.Header(head), addressListView(f, list, takeSecret(r, here), urls))
+	ended := web.Group()
+	if list.Enabled && r.Can(access.PersonalRead) {
+		var blocked api.List[endedAddress]
+		if err := r.Get(web.URL(route+"/ended", "after", r.Query("after")), &blocked); err != nil {
+			return err
+		}
+		ended = endedView(endedColumns(r, here), blocked)
+	}
+	return r.Render(head.Title, web.Header(head), addressListView(f, list, takeSecret(r, here), urls, ended))
+}
+
+func endedColumns(r *console.Request, here string) []web.Column[endedAddress] {
+	return []web.Column[endedAddress]{
+		{Title: web.T(r, "Address"), Cell: func(x endedAddress) web.Cell { return web.ID(x.Address) }},
+		{Title: web.T(r, "Login"), Cell: func(x endedAddress) web.Cell { return web.ID(x.Login) }},
+		{Cell: func(x endedAddress) web.Cell {
+			return web.Custom(web.Button(web.Action{Label: web.T(r, "Release the address"), Post: true,
+				Href: web.URL(here+"/release", "address", x.Address)}))
+		}},
+	}
+}
+
+func releaseAddressButton(r *console.Request) error {
+	id := r.Param("id")
+	in := releaseRequest{Address: r.Query("address")}
+	if err := r.Post(web.Path("/v1/nas", id, "address-list", "release"), in, nil); err != nil {
+		return err
+	}
+	return r.Redirect(nasPath(id)+"/address-list", web.T(r, "Saved. It applies as soon as the change reaches the region."))
 }
 
 // addressListURLs returns a line for each node that serves a router's list.

@@ -101,6 +101,7 @@ func vendorHint(ctx context.Context, vendor string) string {
 	return web.T(ctx, cmp.Or(map[string]string{
 		"mikrotik":    web.Mark("Paste these lines into the router's terminal."),
 		"accel-ppp":   web.Mark("Add these lines to accel-ppp.conf, and load the modules radius and shaper."),
+		"pppd":        web.Mark("Add these lines to the two files in /etc/radiusclient. The manual’s page on PPPoE has the rest."),
 		"coovachilli": web.Mark("Add these lines to chilli.conf."),
 		"cisco":       web.Mark("These lines are for IOS XE. They replace the default methods for PPP."),
 		"juniper":     web.Mark("These lines replace the router's access profile. Speeds also need the dynamic profile rate-limit."),

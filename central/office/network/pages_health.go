@@ -10,14 +10,12 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/console"
+	"meridian/internal/addrlist"
 	"meridian/internal/uptime"
 	"meridian/internal/web"
 )
 
 func nasPath(id string) string { return web.Path("/console/nas", id) }
-
-// fetchOverdue is when a router's list counts as out of date.
-const fetchOverdue = 5 * time.Minute
 
 func agoCell(ctx context.Context, at time.Time) web.Cell {
 	if at.IsZero() {
@@ -51,12 +49,16 @@ func (h routerHealth) refusals(ctx context.Context) web.Cell {
 		WithNote(web.T(ctx, "{part} of {all} in an hour", web.Number(ctx, h.Refused), web.Number(ctx, h.Logins)))
 }
 
+func (h routerHealth) doubts(ctx context.Context) web.Cell {
+	return web.Text(web.Number(ctx, h.DoubtfulCounters))
+}
+
 func (h routerHealth) fetched(ctx context.Context) web.Cell {
 	if !h.HasList {
 		return web.Cell{}
 	}
 	c := agoCell(ctx, h.ListFetched)
-	if h.AsOf.Sub(h.ListFetched) > fetchOverdue {
+	if h.AsOf.Sub(h.ListFetched) > addrlist.FetchOverdue {
 		c.Tone = web.Warn
 	}
 	return c
@@ -77,6 +79,8 @@ func healthColumns(ctx context.Context, all []routerHealth) []web.Column[NAS] {
 		{Title: web.T(ctx, "Last heard"), Cell: cell(routerHealth.heard)},
 		{Title: web.T(ctx, "Sessions"), Numeric: true, Cell: cell(routerHealth.sessions)},
 		{Title: web.T(ctx, "Refused logins"), Numeric: true, Cell: cell(routerHealth.refusals)},
+		{Title: web.T(ctx, "Doubtful counters"), Numeric: true, Cell: cell(routerHealth.doubts),
+			Hide: !slices.ContainsFunc(all, func(h routerHealth) bool { return h.DoubtfulCounters > 0 })},
 		{Title: web.T(ctx, "List fetched"), Cell: cell(routerHealth.fetched),
 			Hide: !slices.ContainsFunc(all, func(h routerHealth) bool { return h.HasList })},
 	}

@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/netip"
 	"slices"
+	"strconv"
 	"strings"
 
 	"meridian/central/access"
@@ -108,12 +109,17 @@ func editNASPage(r *console.Request) error {
 	if err := r.Get(web.Path("/v1/nas", r.Param("id")), &n); err != nil {
 		return err
 	}
+	var daily dailyLogin
+	if err := r.Get(web.Path("/v1/nas", n.ID, "daily-login"), &daily); err != nil {
+		return err
+	}
 	if !r.Submitted() {
 		r.Form.Fill(n)
+		r.Form.Set("daily_login", strconv.FormatBool(daily.Enabled))
 		r.Form.Set("name", nameOf(r, n.ID))
 		fillDiameter(r, n.ID)
 	} else if diameter, valid := readDiameter(r); valid && changeNAS(r, n) && saveDiameter(r, n.ID, diameter) &&
-		saveName(r, n.ID, r.Form.Get("name")) {
+		saveName(r, n.ID, r.Form.Get("name")) && saveDailyLogin(r, n, daily) {
 		return r.Redirect(regionPath(n.Region), web.T(r, "NAS {name} was changed.", nameOf(r, n.ID)))
 	}
 	title := web.T(r, "Edit NAS {name}", nameOf(r, n.ID))

@@ -19,7 +19,8 @@ var vendorSettings = map[string]string{
 	"mikrotik": `/radius add service=ppp,hotspot address={server} secret={secret} authentication-port={auth} accounting-port={acct} timeout=3s
 /radius incoming set accept=yes port={coa}
 /ppp aaa set use-radius=yes accounting=yes
-/ip hotspot profile set default use-radius=yes radius-interim-update=received`,
+/ip hotspot profile set default use-radius=yes radius-interim-update=received
+/ip firewall filter disable [find action=fasttrack-connection]`,
 
 	"accel-ppp": `[radius]
 nas-identifier=accel-ppp
@@ -28,6 +29,13 @@ dae-server=0.0.0.0:{coa},{secret}
 
 [shaper]
 attr=Filter-Id`,
+
+	"pppd": `# radiusclient.conf
+authserver {server}:{auth}
+acctserver {server}:{acct}
+
+# servers
+{server} {secret}`,
 
 	"coovachilli": `radiusserver1  {server}
 radiusserver2  {server}
