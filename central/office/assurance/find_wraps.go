@@ -22,10 +22,10 @@ func (s *scan) falseWraps(ctx context.Context) (found []finding, _ error) {
 		StartedAt                                               time.Time
 	}](ctx, s, `SELECT n.subscription, n.account, n.region, n.nas, n.session_id, n.started_at, a.customer, a.currency
 		FROM network_sessions AS n JOIN published.accounts AS a ON a.id = n.account
-		WHERE greatest(n.bytes_in, n.bytes_out) >= $1 AND n.session_id NOT LIKE $2 AND EXISTS (SELECT 1 FROM daily_charges AS c
+		WHERE greatest(n.bytes_in, n.bytes_out) >= $1::INT8 AND n.session_id NOT LIKE $2 AND EXISTS (SELECT 1 FROM daily_charges AS c
 			WHERE c.account = n.account AND c.subscription = n.subscription AND c.kind = 'usage' AND c.unit = 'bytes'
 				AND c.day BETWEEN (n.started_at - INTERVAL '24 hours')::DATE AND (n.last_seen + INTERVAL '24 hours')::DATE
-				AND (c.amount > 0 AND 2 * c.quantity >= $1 OR greatest(n.bytes_in, n.bytes_out) % $1 = 0))`,
+				AND (c.amount > 0 AND 2 * c.quantity >= $1::INT8 OR greatest(n.bytes_in, n.bytes_out) % $1::INT8 = 0))`,
 		counterWrap, journal.FlowsPrefix+"%")
 	if err != nil {
 		return nil, err

@@ -81,9 +81,11 @@ func Worked(ctx context.Context, tx store.Tx, accounts []string, from, to time.T
 
 // CountBytes returns those of the subscriptions that have had a session with traffic in both directions.
 func CountBytes(ctx context.Context, tx store.Tx, subscriptions []string) ([]string, error) {
-	return db.Values[string](ctx, tx, "find lines with byte counters", `SELECT id FROM unnest($1::TEXT[]) AS t (id),
-		LATERAL (SELECT 1 FROM network_sessions WHERE subscription = t.id AND bytes_in > 0 AND bytes_out > 0 LIMIT 1) AS n`,
-		subscriptions)
+	type line struct{ Subscription string }
+	found, err := db.PerKey[line](ctx, tx, "find lines with byte counters", `SELECT subscription FROM network_sessions
+		WHERE subscription = ? AND bytes_in > 0 AND bytes_out > 0 LIMIT 1`,
+		db.Column(subscriptions, func(id string) []any { return []any{id} }))
+	return db.Column(found, func(l line) string { return l.Subscription }), err
 }
 
 // Projected reports whether the projections have a region's ledger up to an entry.

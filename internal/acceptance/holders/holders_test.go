@@ -1,21 +1,24 @@
-package platform_test
+package holders_test
 
 import (
 	"fmt"
 	"math/rand/v2"
+	"net/url"
 	"slices"
 	"testing"
 	"time"
 
-	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 	"meridian/central/office/projection"
+	"meridian/central/store/storetest"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/feed"
 	"meridian/internal/journal"
 	"meridian/internal/tariff"
 )
+
+func TestMain(m *testing.M) { officetest.Main(m) }
 
 // addressWorld is a region whose lines change addresses, with the true holder of each address in each minute.
 type addressWorld struct {
@@ -102,10 +105,28 @@ func (w *addressWorld) playMinute(now int64) {
 	w.holders = append(w.holders, holders)
 }
 
+// settle has the centre ingest a region's whole ledger up to an instant.
+func settle(t *testing.T, c *officetest.Centre, region string, until time.Time, entries []journal.Entry) {
+	edge := storetest.NewEdge(region)
+	edge.Add(storetest.Epoch())
+	edge.Add(entries...)
+	edge.Add(journal.Entry{Kind: journal.KindWatermark, At: until.Add(time.Hour).UnixMicro(), Quantity: until.Unix()})
+	_, refused, err := c.Env.Core.Regions.Ingest(t.Context(), region, edge.Batch(1, uint64(len(edge.Raw))))
+	if err != nil || refused != nil {
+		t.Fatalf("ingest: %v, %v", err, refused)
+	}
+}
+
+func lookUp(c *officetest.Centre, address string, at time.Time) (out projection.Lookup) {
+	c.Get("/v1/ip-lookup?"+url.Values{"ip": {address}, "at": {at.Format(time.RFC3339)}, "reason": {"a case"}}.Encode(), &out)
+	return out
+}
+
 func TestTheLookupAgreesWithTheTrueHolders(t *testing.T) {
 	t.Parallel()
 	const minutes = 360
-	c, start := fixture.Start(t), march("10 20:00")                                 // past midnight, when daily records close
+	c := officetest.Start(t)
+	start := time.Date(2026, time.March, 10, 20, 0, 0, 0, time.UTC)                 // it runs past midnight, when daily records close
 	w := &addressWorld{t: t, dice: rand.New(rand.NewPCG(80, 1)), region: fsm.New()} //nolint:gosec // a test
 	w.apply(&command.Configure{Region: "north", Policy: command.DefaultPolicy(), Level: command.Level})
 	w.apply(&command.OpenEpoch{Epoch: 1})
@@ -122,7 +143,10 @@ func TestTheLookupAgreesWithTheTrueHolders(t *testing.T) {
 	for i, id := range plans {
 		o := &tariff.Offering{ID: id, Version: 1, Name: id, Currency: "EUR", Service: "internet", Overrun: tariff.Owed,
 			Profile: tariff.Profile{SessionLimit: 1, InterimSeconds: 600}}
-		if i == 1 {
+		if i == 0 {
+			o.Recurring = []tariff.Recurring{{Name: "fee", Every: tariff.Period{Unit: tariff.Month, Count: 1},
+				Anchor: tariff.Calendar, Due: tariff.Advance, Proration: tariff.ActualDays, Cancel: tariff.PartCredit}}
+		} else {
 			o.Usage, o.Reservation = tariff.PerUnit(tariff.Bytes, 0, 1), tariff.Reservation{Quota: 1e6, TTLSeconds: 1800}
 		}
 		add(feed.KindOffering, feed.OfferingKey(id, 1), o)
@@ -142,24 +166,26 @@ func TestTheLookupAgreesWithTheTrueHolders(t *testing.T) {
 			w.report(l, command.Stop, start.Unix()+60*minutes)
 		}
 	}
-	c.Settle("north", append(w.ledger, fixture.Watermark(march("20 00:00")))...)
-	c.Settle("south", fixture.Watermark(march("20 00:00")))
+	end := start.AddDate(0, 0, 9)
+	settle(t, c, "north", end, w.ledger)
+	settle(t, c, "south", end, nil)
+	officetest.Eventually(t, "the ledgers are projected", func() bool { return lookUp(c, "10.2.0.1", end.Add(-time.Hour)).Complete })
 
 	answers := map[projection.Match]int{}
 	for minute := 0; minute < minutes; minute += 5 {
 		for n := range sharedAddresses {
 			address := fmt.Sprint("10.1.0.", n)
 			truth := w.holders[minute][address]
-			got, out := lookUp(c.Client, address, start.Add(time.Duration(60*minute+40)*time.Second))
+			out := lookUp(c, address, start.Add(time.Duration(60*minute+40)*time.Second))
 			listed := truth == ""
 			for _, h := range out.Holders {
 				answers[h.Match]++
 				if listed = listed || h.Login == truth; h.Match == projection.Confirmed && h.Login != truth {
-					t.Errorf("minute %d, %s: %s, but the holder was %q", minute, address, got, truth)
+					t.Errorf("minute %d, %s: %s is confirmed, but the holder was %q", minute, address, h.Login, truth)
 				}
 			}
 			if !listed || !out.Complete {
-				t.Errorf("minute %d, %s: %q, complete %v, but the holder was %q", minute, address, got, out.Complete, truth)
+				t.Errorf("minute %d, %s: %+v, but the holder was %q", minute, address, out, truth)
 			}
 		}
 	}
