@@ -264,7 +264,8 @@ func (s *stage) direct(op string, a []string) {
 }
 
 func (s *stage) play(op string, arguments []string) {
-	if kept := true; s.paced {
+	if s.paced {
+		var kept bool
 		if arguments, kept = s.stretch(op, arguments); !kept {
 			return
 		}

@@ -34,10 +34,10 @@ func TestAddOnsAndTheDeclaredTimeAreCredited(t *testing.T) {
 	of["trickle"].bill()
 	for hour := 9; hour <= 14; hour++ {
 		w.moveTo(april(10, hour, 0))
-		switch {
-		case hour == 9:
+		switch hour {
+		case 9:
 			w.reportAll(lines, acctStart)
-		case hour == 11 || hour == 12: // the router itself still answers this line
+		case 11, 12: // the router itself still answers this line
 			w.reportAll(lines[3:], acctInterim)
 		default:
 			w.reportAll(lines, acctInterim)
