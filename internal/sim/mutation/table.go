@@ -7,7 +7,10 @@ func Table() []Mutation {
 	return []Mutation{
 		{
 			Name: "counter-down", Breaks: "a session's counters never go down", Seed: 1, Caught: "V",
-			Edits: []Edit{{"edge/session/session.go", "	if !newer {\n		return old, true\n	}", "	if !newer {\n		return reported, true\n	}"}},
+			Edits: []Edit{
+				{"edge/session/session.go", "	if !newer {\n		return old, true\n	}", "	if !newer {\n		return reported, true\n	}"},
+				{"edge/internal/counter/counter.go", "<= 0:\n		return d.total, false", "<= 0:\n		return value, false"},
+			},
 		},
 		{
 			Name: "skip-dedup", Breaks: "a report that comes again after its session was closed is found to be its", Seed: 1, Caught: "V2",
