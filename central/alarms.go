@@ -52,7 +52,7 @@ func (s *Server) watched() []watched {
 		{alarm.Definition{Name: "data_key_wrong", Severity: alarm.Critical,
 			Means: "This server's data key is not the database's. It refuses requests that need personal data or two-step sign-in."}, s.dataKeyWrong},
 		{alarm.Definition{Name: "centre_certificate_expiring", Severity: alarm.Warning,
-			Means: "The centre's certificate expires within 14 days. After that, no region can connect."}, s.certificateExpiring},
+			Means: "The centre's certificate expires within 14 days, or its renewal fails. With an expired one, no region can connect."}, s.certificateExpiring},
 		{alarm.Definition{Name: "api_certificate_expiring", Severity: alarm.Warning,
 			Means: "This server's API certificate expires within 14 days, or its new files are unusable."}, func(context.Context) error { return s.certificateProblem() }},
 		{alarm.Definition{Name: "api_overload", Severity: alarm.Warning, Hold: eventHold,
@@ -187,5 +187,5 @@ func (s *Server) certificateExpiring(context.Context) error {
 	if !s.certificateEnds().IsZero() && time.Until(s.certificateEnds()) < apicert.Warning {
 		return fmt.Errorf("the certificate expires at %s: fix the renewal error that meridian up prints, or issue a new one and restart this server", s.certificateEnds().UTC().Format(time.RFC3339))
 	}
-	return nil
+	return s.identity.RenewalError()
 }

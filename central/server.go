@@ -126,7 +126,7 @@ func (s *Server) Start(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	verify, err := headVerifier(authority, s.cfg.Sandbox != nil)
+	verify, err := headVerifier(authority)
 	if err != nil {
 		return err
 	}
@@ -258,7 +258,7 @@ func (s *Server) linkTLS() (_ *tls.Config, authority []byte, err error) {
 
 // headVerifier checks that a head was signed by the node that it names; nil
 // without an authority.
-func headVerifier(authority []byte, sandbox bool) (func(journal.SignedHead) error, error) {
+func headVerifier(authority []byte) (func(journal.SignedHead) error, error) {
 	if len(authority) == 0 {
 		return nil, nil
 	}
@@ -266,9 +266,7 @@ func headVerifier(authority []byte, sandbox bool) (func(journal.SignedHead) erro
 	if err != nil {
 		return nil, err
 	}
-	if sandbox {
-		v = v.AnyTime()
-	}
+	v = v.AnyTime()
 	return func(h journal.SignedHead) error {
 		return v.Verify(h.Certificate, h.Message(), h.Signature, identity.Node(h.Region, h.Node), time.UnixMicro(h.At))
 	}, nil

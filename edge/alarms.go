@@ -55,7 +55,7 @@ func (n *Node) watched() []watched {
 		{alarm.Definition{Name: "clock_skew", Severity: alarm.Warning, Hold: 30 * time.Second,
 			Means: "The clocks of the region's nodes differ by more than two seconds."}, n.clockSkew},
 		{alarm.Definition{Name: "certificate_expiring", Severity: alarm.Warning,
-			Means: "This node's certificate expires within 14 days. After that, the other nodes and the centre refuse it."}, n.certificateExpiring},
+			Means: "This node's certificate expires within 14 days, or its renewal fails. The other nodes and the centre refuse an expired one."}, n.certificateExpiring},
 		{alarm.Definition{Name: "api_certificate_expiring", Severity: alarm.Warning,
 			Means: "This node's API certificate expires within 14 days, or its new files are unusable."}, func() error { return n.apiCert.Problem() }},
 		{alarm.Definition{Name: "queue_full", Severity: alarm.Critical, Hold: eventHold,
@@ -263,7 +263,7 @@ func (n *Node) certificateExpiring() error {
 	if left := time.Until(n.certificateEnds()); left < apicert.Warning {
 		return fmt.Errorf("the certificate expires at %s: fix the renewal error that meridian up prints, or issue a new one and restart this node", n.certificateEnds().UTC().Format(time.RFC3339))
 	}
-	return nil
+	return n.cfg.Identity.RenewalError()
 }
 
 func (n *Node) queueFull() error {

@@ -37,9 +37,7 @@ func (n *Node) openHeads() (err error) {
 	if c.verify, err = identity.NewVerifier(n.cfg.Identity.CAPEM); err != nil {
 		return err
 	}
-	if n.cfg.Sandbox != nil {
-		c.verify = c.verify.AnyTime()
-	}
+	c.verify = c.verify.AnyTime()
 	if c.book, err = heads.OpenBook(filepath.Join(n.cfg.Dir, heads.File), bookGuard{n.disk}); err != nil {
 		return err
 	}

@@ -62,8 +62,8 @@ type Verifier struct {
 	anyTime bool
 }
 
-// AnyTime returns a verifier that ignores when a message was signed. A sandbox needs it, because its dates are not
-// those of its certificates.
+// AnyTime returns a verifier that ignores when a message was signed. Checkpoints need it: a node that is cut off
+// signs on after its certificate has expired, and a sandbox's dates are not those of its certificates.
 func (v *Verifier) AnyTime() *Verifier { return &Verifier{roots: v.roots, anyTime: true} }
 
 // NewVerifier takes the authority's certificate in PEM.

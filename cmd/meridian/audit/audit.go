@@ -148,7 +148,7 @@ type Books struct {
 	verifyHead func(journal.SignedHead) error
 }
 
-func headVerifier(caFile string, sandbox bool) (func(journal.SignedHead) error, error) {
+func headVerifier(caFile string) (func(journal.SignedHead) error, error) {
 	if caFile == "" {
 		return nil, nil
 	}
@@ -160,9 +160,7 @@ func headVerifier(caFile string, sandbox bool) (func(journal.SignedHead) error, 
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", caFile, err)
 	}
-	if sandbox {
-		v = v.AnyTime()
-	}
+	v = v.AnyTime()
 	return func(h journal.SignedHead) error {
 		return v.Verify(h.Certificate, h.Message(), h.Signature, identity.Node(h.Region, h.Node), time.UnixMicro(h.At))
 	}, nil
@@ -181,10 +179,7 @@ func OpenBooks(ctx context.Context, storeURL, caFile string) (*Books, error) {
 		return nil, err
 	}
 	b := &Books{db: db}
-	since, err := db.SandboxSince(ctx)
-	if err == nil {
-		b.verifyHead, err = headVerifier(caFile, !since.IsZero())
-	}
+	b.verifyHead, err = headVerifier(caFile)
 	if err == nil {
 		err = b.readOfferings(ctx)
 	}

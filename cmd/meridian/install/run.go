@@ -24,11 +24,6 @@ import (
 )
 
 const (
-	// renewEach is the usual time between renewals. Renewing daily means that an
-	// outage begins with nearly the whole validity left.
-	renewEach = 24 * time.Hour
-	// maxRenewPause bounds the pause after a failed renewal.
-	maxRenewPause = 10 * time.Minute
 	// reportEach is how often a slow start says what it is waiting for.
 	reportEach = 15 * time.Second
 )
@@ -177,7 +172,7 @@ func (s *supervisor) startCentre(ctx context.Context) error {
 	if err := s.await(ctx, "the centre", exits, 50*time.Millisecond, func() error { return probe(ctx, s.serving.API+"/readyz", nil) }); err != nil {
 		return err
 	}
-	s.keepRenewed(ctx, "centre", renewIn(ends), func() (time.Time, error) { return s.certifyCentre(cfg) })
+	s.keepRenewed(ctx, "centre", centreCertFile, renewIn(ends), func() (time.Time, error) { return s.certifyCentre(cfg) })
 	switch {
 	case s.Kind != Single || s.Node != nil:
 		return nil
@@ -272,7 +267,7 @@ func (s *supervisor) awaitNode(ctx context.Context, cfg settings.Edge, exits <-c
 			first = renewIn(ends)
 		}
 	}
-	s.keepRenewed(ctx, "node", first, func() (time.Time, error) { return s.renewNode(ctx, cfg) })
+	s.keepRenewed(ctx, "node", nodeCertFile, first, func() (time.Time, error) { return s.renewNode(ctx, cfg) })
 	return nil
 }
 
@@ -369,27 +364,4 @@ func probe(ctx context.Context, url string, out any) error {
 		return nil
 	}
 	return json.NewDecoder(resp.Body).Decode(out)
-}
-
-// renewIn returns the time until the next renewal of a certificate that ends then.
-func renewIn(ends time.Time) time.Duration {
-	return max(time.Second, min(renewEach, time.Until(ends)/10))
-}
-
-// keepRenewed calls renew after first, and from then on as its result requires.
-func (s *supervisor) keepRenewed(ctx context.Context, whose string, first time.Duration, renew func() (time.Time, error)) {
-	s.renewal.Go(func() {
-		for pause, retry := first, time.Second; sleep(ctx, pause); {
-			ends, err := renew()
-			if err == nil {
-				pause, retry = renewIn(ends), time.Second
-				continue
-			}
-			// The first attempts often come before the region is connected.
-			if ctx.Err() == nil && (retry > 4*time.Second || fault.Is(err, fault.Forbidden)) {
-				s.log.Warn("cannot renew the certificate", "of", whose, "next_attempt_in", retry, "error", err)
-			}
-			pause, retry = retry, min(2*retry, maxRenewPause)
-		}
-	})
 }
