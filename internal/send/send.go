@@ -106,6 +106,11 @@ type Response struct {
 	Body   []byte
 }
 
+// transport reuses a connection only within a second. Servers keep one for longer, so none closes it under a request,
+// which would look like a lost reply. Its own dialer turns HTTP/2 off, where a GET's empty body would be sent.
+var transport = &http.Transport{Proxy: http.ProxyFromEnvironment, DialContext: new(net.Dialer).DialContext,
+	IdleConnTimeout: time.Second, MaxIdleConnsPerHost: 128}
+
 // HTTP makes one request and reads the reply. It follows no redirect. Its errors leave out the URL,
 // which may hold a secret.
 func HTTP(ctx context.Context, method, address string, header http.Header, body io.Reader) (Response, error) {
@@ -116,9 +121,11 @@ func HTTP(ctx context.Context, method, address string, header http.Header, body 
 		return Response{}, errors.New("the URL is not valid")
 	}
 	req.Header = header
-	// On a reused connection net/http repeats a GET by itself, and a stale one would look like a lost reply.
-	req.Close = true
-	client := http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	if req.Body == nil || req.Body == http.NoBody { // net/http would repeat it by itself on a reused connection
+		req.Body, req.GetBody = io.NopCloser(strings.NewReader("")), nil
+	}
+	client := http.Client{Transport: transport,
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	resp, err := client.Do(req)
 	if err == nil {
 		defer func() { _ = resp.Body.Close() }()

@@ -27,6 +27,7 @@ const (
 	lease       = 5 * time.Minute
 	firstRetry  = 30 * time.Second // it doubles with each attempt
 	lastRetry   = 30 * time.Minute
+	leastValid  = time.Hour // at an SMSC, for a message that has waited long for its turn
 	logKept     = 400 * 24 * time.Hour
 )
 
@@ -148,6 +149,7 @@ func (s *Service) prepare(ctx context.Context, d *delivery) (*letter, error) {
 		return nil, d.unreadable
 	}
 	l := letterOf(&d.row, d.to)
+	l.valid = max(d.ExpiresAt.Sub(s.env.Now()), leastValid)
 	if err := s.unseal(ctx, &d.row, l); err != nil {
 		return nil, err
 	}

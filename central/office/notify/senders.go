@@ -21,7 +21,8 @@ type letter struct {
 	to, subject, text, unsubscribe string
 	files                          []mail.Attachment // Telegram sends only the first
 	thread                         Thread
-	secret                         string // a part of the text, such as a one-time code
+	secret                         string        // a part of the text, such as a one-time code
+	valid                          time.Duration // how long an SMSC may keep it; zero for the SMSC's own limit
 }
 
 // problem returns an error's text for storing. A server's reply often repeats the address, which is stored only sealed.
@@ -93,7 +94,7 @@ func (s *Service) transmit(ctx context.Context, c *channel, l *letter) error {
 	}
 	client, _, err := s.smsc.bound(ctx, c.smpp(secret))
 	if err == nil {
-		_, err = client.Send(ctx, l.to, l.text)
+		_, err = client.SendWithin(ctx, l.to, l.text, l.valid)
 	}
 	return err
 }

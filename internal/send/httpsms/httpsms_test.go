@@ -65,6 +65,27 @@ func TestResponses(t *testing.T) {
 	}
 }
 
+func TestAConnectionIsReusedAndNoRequestRepeated(t *testing.T) {
+	from := make(chan string, 100)
+	web := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if from <- r.RemoteAddr; r.FormValue("text") == "hang up" || len(r.TransferEncoding) > 0 {
+			panic(http.ErrAbortHandler)
+		}
+	}))
+	defer web.Close()
+	c, connections := httpsms.Config{URL: web.URL + "?to={to}&text={text}"}, map[string]bool{}
+	for range 10 {
+		if err := httpsms.Send(t.Context(), c, "1", "x"); err != nil {
+			t.Fatal(err)
+		}
+		connections[<-from] = true
+	}
+	err := httpsms.Send(t.Context(), c, "1", "hang up")
+	if len(connections) == 10 || len(from) != 1 || !errors.Is(err, send.ErrUnconfirmed) {
+		t.Errorf("%d connections; the last message arrived %d times: %v", len(connections), len(from), err)
+	}
+}
+
 func TestValidate(t *testing.T) {
 	const good = "https://sms.example.net/?to={to}&text={text}"
 	for want, c := range map[string]httpsms.Config{

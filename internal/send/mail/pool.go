@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/textproto"
 	"sync"
 	"time"
 
@@ -18,12 +19,20 @@ const (
 	// maxUses is how many messages go over one connection. Many servers end a connection after 100.
 	maxUses     = 100
 	quitTimeout = time.Second
+	// ceilingLife is how long the pool keeps to the number of connections that a server has allowed.
+	ceilingLife = time.Hour
 )
 
 // Pool keeps connections open between messages. It is safe for concurrent use. A nil Pool keeps none.
 type Pool struct {
 	mu   sync.Mutex
 	idle []*connection
+
+	open        int // connections, idle or not
+	dialling    int
+	ceiling     int // of both together, until ceilingEnds
+	ceilingEnds time.Time
+	changed     chan struct{} // closed when a connection becomes idle or ends
 }
 
 type connection struct {
@@ -48,19 +57,70 @@ func (p *Pool) Send(ctx context.Context, c Config, m Message) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(c.Timeout, send.DefaultTimeout))
 	defer cancel()
-	conn := p.take(c)
-	if conn != nil {
-		err = p.sendOver(ctx, conn, msg)
-	}
-	if conn == nil || wornOut(err) {
-		if conn, err = dial(ctx, c); err == nil {
-			err = p.sendOver(ctx, conn, msg)
+	for reuse := true; ; reuse = false {
+		conn, err := p.connect(ctx, c, reuse)
+		if err != nil {
+			return explain(c, m, err)
+		}
+		used := conn.uses > 0
+		if err = p.sendOver(ctx, conn, msg); err == nil {
+			return nil
+		} else if !used || !wornOut(err) {
+			return explain(c, m, err)
 		}
 	}
-	if err != nil {
-		return explain(c, m, err)
+}
+
+// connect returns an idle connection or a new one. If the server allows no more, it waits for one of the others.
+func (p *Pool) connect(ctx context.Context, c Config, reuse bool) (*connection, error) {
+	for {
+		conn, wait := p.take(c, reuse)
+		if conn != nil {
+			return conn, nil
+		}
+		if wait == nil {
+			conn, err := dial(ctx, c)
+			if !p.dialled(err) {
+				return conn, err
+			}
+			continue
+		}
+		select {
+		case <-wait:
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
 	}
-	return nil
+}
+
+// dialled counts the result of a dial, and reports whether the server has refused it as one too many. The pool then
+// keeps one fewer than it has, which leaves room for a message outside the pool.
+func (p *Pool) dialled(err error) (tooMany bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	defer p.notify()
+	if p.dialling--; err == nil {
+		p.open++
+		return false
+	}
+	others := p.open + p.dialling
+	if reply, ok := errors.AsType[*textproto.Error](err); !ok || reply.Code != 421 || others == 0 {
+		return false
+	}
+	if !p.limited() || others <= p.ceiling {
+		p.ceiling, p.ceilingEnds = max(others-1, 1), time.Now().Add(ceilingLife)
+	}
+	return true
+}
+
+func (p *Pool) limited() bool { return time.Now().Before(p.ceilingEnds) }
+
+// notify wakes those who wait for a connection. The caller holds the lock.
+func (p *Pool) notify() {
+	if p.changed != nil {
+		close(p.changed)
+		p.changed = nil
+	}
 }
 
 // wornOut reports whether a used connection failed before the message began, so that a new one may be tried.
@@ -89,29 +149,47 @@ func (p *Pool) sendOver(ctx context.Context, conn *connection, msg *gomail.Msg) 
 	stop := context.AfterFunc(ctx, conn.abort)
 	err := conn.client.SendWithSMTPClient(conn.smtp, msg)
 	conn.uses++
-	if !stop() || err != nil || conn.uses >= maxUses {
+	sound := stop() && err == nil && conn.uses < maxUses
+	p.mu.Lock()
+	keep := sound && (!p.limited() || p.open <= p.ceiling)
+	if keep {
+		p.idle = append(p.idle, conn)
+	} else {
+		p.open--
+	}
+	p.mu.Unlock()
+	if !keep {
 		conn.quit()
-		return err
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.idle = append(p.idle, conn)
-	return nil
+	p.notify()
+	return err
 }
 
-// take returns an idle connection with these settings, or nil. It drops those with other settings.
-func (p *Pool) take(c Config) *connection {
+// take returns an idle connection with these settings, and drops those with others. Without one, the caller dials,
+// unless it gets a channel to wait for. Unless reuse is set, it prefers a new connection.
+func (p *Pool) take(c Config, reuse bool) (_ *connection, wait <-chan struct{}) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for len(p.idle) > 0 {
+	full := func() bool { return p.limited() && p.open+p.dialling >= p.ceiling }
+	for len(p.idle) > 0 && (reuse || full()) {
 		conn := p.idle[0]
 		p.idle = p.idle[1:]
 		if conn.config == c {
-			return conn
+			return conn, nil
 		}
 		conn.abort()
+		p.open, p.ceilingEnds = p.open-1, time.Time{}
 	}
-	return nil
+	if !full() {
+		p.dialling++
+		return nil, nil
+	}
+	if p.changed == nil {
+		p.changed = make(chan struct{})
+	}
+	return nil, p.changed
 }
 
 func (c *connection) quit() {
@@ -129,5 +207,5 @@ func (p *Pool) Close() {
 		wg.Go(conn.quit)
 	}
 	wg.Wait()
-	p.idle = nil
+	p.open, p.idle = p.open-len(p.idle), nil
 }

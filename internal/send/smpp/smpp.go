@@ -91,6 +91,9 @@ type Client struct {
 	sequence, reference atomic.Uint32
 	writing             sync.Mutex
 	waiting             sync.Map // sequence number to chan pdu
+
+	refusals   refusals
+	noValidity atomic.Bool // the SMSC has refused a validity period
 }
 
 // Dial connects and binds.
@@ -150,6 +153,31 @@ func (c *Client) fail(err error) {
 // Send submits a text to a number, with + if it is international. It returns the id of the last
 // part, which is the one that asks for a receipt.
 func (c *Client) Send(ctx context.Context, to, text string) (id string, err error) {
+	return c.SendWithin(ctx, to, text, 0)
+}
+
+// SendWithin is Send for a text that the SMSC is to drop if the phone stays off for this long. With zero, or more
+// than two days, the SMSC's own limit applies.
+func (c *Client) SendWithin(ctx context.Context, to, text string, valid time.Duration) (id string, err error) {
+	if period := validityPeriod(valid); period != "" && !c.noValidity.Load() {
+		if id, err = c.send(ctx, to, text, period); !errors.Is(err, errValidity) {
+			return id, err
+		}
+		c.noValidity.Store(true)
+	}
+	return c.send(ctx, to, text, "")
+}
+
+// validityPeriod is a relative time (7.1.1.2), or empty. Many SMSCs refuse one of more than two days.
+func validityPeriod(d time.Duration) string {
+	if d < time.Second || d > 48*time.Hour {
+		return ""
+	}
+	s := int(d / time.Second)
+	return fmt.Sprintf("0000%02d%02d%02d%02d000R", s/86_400, s/3600%24, s/60%60, s%60)
+}
+
+func (c *Client) send(ctx context.Context, to, text, validity string) (id string, err error) {
 	coding, parts := split(text, c.cfg.Alphabet)
 	switch {
 	case !numberForm.MatchString(to):
@@ -168,8 +196,9 @@ func (c *Client) Send(ctx context.Context, to, text string) (id string, err erro
 			receipt = 1
 		}
 		body := appendAddress(appendAddress([]byte{0}, c.cfg.From), to)
-		body = append(body, class, 0, 0, 0, 0, receipt, 0, coding, 0, byte(len(part)))
-		if id, err = c.submit(ctx, append(body, part...), last); err != nil {
+		body = appendText(append(body, class, 0, 0, 0), validity)
+		body = append(body, receipt, 0, coding, 0, byte(len(part)))
+		if id, err = c.submit(ctx, to, append(body, part...), last); err != nil {
 			return "", err
 		}
 	}
@@ -177,7 +206,7 @@ func (c *Client) Send(ctx context.Context, to, text string) (id string, err erro
 }
 
 // submit sends one part. It waits out throttling for a moment, so that a long message is not cut off.
-func (c *Client) submit(ctx context.Context, body []byte, last bool) (id string, err error) {
+func (c *Client) submit(ctx context.Context, to string, body []byte, last bool) (id string, err error) {
 	for pause := 100 * time.Millisecond; ; pause *= 2 {
 		reply, written, err := c.call(ctx, submitSM, body)
 		switch {
@@ -186,11 +215,10 @@ func (c *Client) submit(ctx context.Context, body []byte, last bool) (id string,
 		case err != nil:
 			return "", fmt.Errorf("submit to the SMSC: %w", err)
 		case reply.status == 0 && reply.command != genericNack:
+			c.refusals.accepted()
 			return normalID(untilNUL(reply.body)), nil
-		case reply.status == statusBadDestination || reply.status == statusBadLength:
-			return "", fmt.Errorf("%w by the SMSC: %s", send.ErrRejected, statusText(reply.status))
 		case reply.status != statusThrottled && reply.status != statusQueueFull || pause > 2*time.Second:
-			return "", fmt.Errorf("the SMSC refused: %s", statusText(reply.status))
+			return "", c.refusals.explain(reply, to)
 		}
 		select {
 		case <-ctx.Done():

@@ -32,6 +32,7 @@ var script string
 type Event struct {
 	Kind                       string // sms for a whole message, or the name of a PDU
 	To, From, Text             string
+	Validity                   string
 	Parts, Coding, TON, Status int
 }
 

@@ -1,5 +1,6 @@
 # An SMSC on Net::SMPP, which shares no code with Meridian's client. Perl's own Encode decodes the texts.
 # It prints its port and then one line of JSON for each event. The last digits of a number choose what happens to it.
+# A number that begins with 9990000 is refused with the status in its next four digits.
 # Each line of its input is a subscriber's reply.
 use strict;
 use warnings;
@@ -46,6 +47,8 @@ sub submit {
     return $c->submit_sm_resp(seq => $p->{seq}, message_id => '', status => 0x01) if length $p->{short_message} > ($p->{data_coding} ? 140 : 160);
     return $c->submit_sm_resp(seq => $p->{seq}, message_id => '', status => 0x0B) if $to =~ /404$/;
     return $c->submit_sm_resp(seq => $p->{seq}, message_id => '', status => 0x58) if $to =~ /429$/ && $throttled++ % 2 == 0;
+    return $c->submit_sm_resp(seq => $p->{seq}, message_id => '', status => $1 + 0) if $to =~ /^9990000(\d{4})/;
+    return $c->submit_sm_resp(seq => $p->{seq}, message_id => '', status => 0x62) if $to =~ /462$/ && $p->{validity_period};
     return hang_up($c) if $to =~ /500$/;
     my ($data, $reference, $count, $index) = ($p->{short_message}, 0, 1, 1);
     ($reference, $count, $index, $data) = unpack('x3 C C C a*', $data) if $p->{esm_class} & 0x40;
@@ -53,7 +56,7 @@ sub submit {
     $got->[$index - 1] = decode($p->{data_coding} == 8 ? 'UTF-16BE' : $bound{$c}, $data);
     if ($index == $count) {
         note(kind => 'sms', to => $to, from => $p->{source_addr}, text => join('', @$got), parts => $count + 0,
-            coding => $p->{data_coding} + 0, ton => $p->{dest_addr_ton} + 0);
+            coding => $p->{data_coding} + 0, ton => $p->{dest_addr_ton} + 0, validity => $p->{validity_period});
         delete $parts{"$to $reference"};
     }
     $c->submit_sm_resp(seq => $p->{seq}, message_id => sprintf('%08X', ++$id));
