@@ -56,7 +56,8 @@ func (r *Reader) openWorkbook(in io.Reader) (err error) {
 	}
 	file, err := excelize.OpenReader(bytes.NewReader(data), excelize.Options{UnzipSizeLimit: MaxUnzippedBytes, UnzipXMLSizeLimit: found.spillAbove()})
 	if file != nil {
-		r.book = &workbook{file: file, texts: found.texts, allowed: found.allowed, cancelled: r.cancelled}
+		r.book = &workbook{file: file, texts: found.texts, cancelled: r.cancelled}
+		r.book.allowed = allowanceOf(len(data)) // without the pictures
 		r.src = r.book
 	}
 	if err != nil {

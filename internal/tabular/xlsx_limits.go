@@ -39,7 +39,7 @@ type allowance struct{ elements, texts, bytes int64 }
 
 func allowanceOf(packed int) allowance {
 	n := int64(packed)
-	return allowance{elements: 500_000 + 8*n, texts: min(100_000+n/3, maxTexts), bytes: min(16<<20+bounded.MaxZIPRatio*n, MaxUnzippedBytes)}
+	return allowance{elements: 500_000 + 8*n, texts: min(100_000+n/3, maxTexts), bytes: 32<<20 + 10*n}
 }
 
 // refused explains an error of a workbook, which is a limit or damage.

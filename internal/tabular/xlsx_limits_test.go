@@ -1,6 +1,7 @@
 package tabular
 
 import (
+	"crypto/rand"
 	"fmt"
 	"strings"
 	"testing"
@@ -30,6 +31,16 @@ func TestSmallWorkbooksThatUnpackToMuchAreRefused(t *testing.T) {
 				t.Errorf("%d bytes: got %v, want %q", len(c.Data), err, c.Limit)
 			}
 		})
+	}
+}
+
+func TestAPictureBuysNoRoomForRepeatedText(t *testing.T) {
+	picture := make([]byte, 5<<20)
+	_, _ = rand.Read(picture)
+	rows := strings.Repeat(`<row><c t="s"><v>0</v></c></row>`, 30_000)
+	data := boundedtest.Workbook(rows, "<si><t>"+strings.Repeat("a", 30_000)+"</t></si>", "", "xl/media/a.png", string(picture))
+	if n, err := countRows(t, data); n > 1200 || err == nil || !strings.Contains(err.Error(), "32 MiB of text") {
+		t.Errorf("read %d rows: %v", n, err)
 	}
 }
 
