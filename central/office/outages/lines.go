@@ -21,10 +21,11 @@ func (s *service) impactRoutes() {
 	readtx.Get(s.Env, lines, s.listLines)
 	readtx.Report(s.Env, op("/{id}/impact", "get-outage-impact", "Count an outage's lines and credits",
 		"A mass change with the action compensate credits them.", read), summarise)
-	api.Query(s.API, op("/preview", "preview-outage", "Find the lines that an outage would affect", "", write), s.preview)
+	api.Query(s.API, withList(op("/preview", "preview-outage", "Find the lines that an outage would affect", "", write)),
+		s.preview)
 	api.Post(s.API, op("/{id}/measure", "measure-outage", "List and measure an outage's lines again", "", write), s.measure)
-	api.Post(s.API, op("/{id}/correct", "correct-outage", "Correct the scope or the times of a resolved outage",
-		"It is refused once a line is credited.", write), s.correct)
+	api.Post(s.API, withList(op("/{id}/correct", "correct-outage", "Correct the scope or the times of a resolved outage",
+		"It is refused once a line is credited.", write)), s.correct)
 
 	get := op(rulePath, "get-compensation-rule", "Get the rule for compensating outages", "", read)
 	set := op(rulePath, "set-compensation-rule", "Set the rule for compensating outages", "", access.BillingConfigure)

@@ -108,10 +108,11 @@ func RegisterWithMessages(
 	readtx.Get(env, op("", "list-outages", "List outages", "The newest comes first.", read), s.list)
 	readtx.Get(env, op("/regions", "list-outage-regions", "List the regions for which you can announce an outage", "", write),
 		s.regions)
-	api.Post(s.API, op("", "announce-outage", "Announce an outage", "The affected customers see it in self-care.",
-		write), s.announce)
+	api.Post(s.API, withList(op("", "announce-outage", "Announce an outage", "The affected customers see it in self-care.",
+		write)), s.announce)
 	readtx.Get(env, op("/{id}", "get-outage", "Get an outage with its history", "", read), s.get)
-	api.Post(s.API, op("/{id}", "update-outage", "Update an outage", "It replaces the title, the regions, the texts and the expected end.", write), s.update)
+	api.Post(s.API, withList(op("/{id}", "update-outage", "Update an outage",
+		"It replaces the title, the regions, the texts and the expected end.", write)), s.update)
 	api.Post(s.API, op("/{id}/resolve", "resolve-outage", "Resolve an outage", "", write), s.resolve)
 	readtx.Report(env, op("/{id}/tickets", "list-outage-tickets", "List an outage's tickets, or those that may belong to it", "The newest comes first.", read),
 		s.listTickets)

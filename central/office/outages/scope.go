@@ -9,11 +9,18 @@ import (
 	"slices"
 
 	"meridian/central/access"
+	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/outages/impact"
 	"meridian/central/store"
 )
+
+// withList lets a route take 10 000 logins of the greatest length.
+func withList(o api.Op) api.Op {
+	o.MaxBody = 3 << 20
+	return o
+}
 
 // setScope gives an outage its regions and its scope. It returns the services of a new list of customers.
 func (s *service) setScope(

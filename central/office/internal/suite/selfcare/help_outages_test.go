@@ -2,6 +2,7 @@ package selfcare_test
 
 import (
 	"path"
+	"slices"
 	"time"
 
 	"meridian/central/access"
@@ -82,7 +83,8 @@ func smallOutages(w helpWorld) {
 		outside.is.Customer))
 
 	start := time.Now().AddDate(0, 0, 3)
-	work := object{"title": "New switch", "customers": []string{"otto"}, "text": "We replace a switch.", "started_at": start}
+	others := slices.Repeat([]string{outside.is.Customer}, 9999)
+	work := object{"title": "New switch", "customers": append(others, "otto"), "text": "We replace a switch.", "started_at": start}
 	w.Refused(400, "POST", "/v1/outages", work)
 	work["expected_at"] = start.Add(time.Hour)
 	w.User("southern", access.NOC, "south").Refused(400, "POST", "/v1/outages", work)
