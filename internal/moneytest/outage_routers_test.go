@@ -10,7 +10,7 @@ import (
 func TestAddOnsAndTheDeclaredTimeAreCredited(t *testing.T) {
 	t.Parallel()
 	w := newOutageWorld(t)
-	w.post("/v1/offerings", "id: tv\nname: tv\ncurrency: EUR\nservices: [tv]\nrequires: [home]\n"+
+	w.post("/v1/offerings", "id: tv\nname: tv\ncurrency: EUR\nservice: tv\nrequires: [home]\n"+
 		"recurring: [{name: fee, tax: STD, anchor: calendar, "+strings.Replace(monthlyFee, "36", "72", 1)+"}]\n")
 	of := map[string]*customer{}
 	var lines []*homeLine
