@@ -5,6 +5,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"meridian/central/accounts"
 	"meridian/central/recovery"
 	"meridian/central/store"
 	"meridian/internal/feed"
@@ -75,5 +76,16 @@ func (t recoveryStore) Report(ctx context.Context, in []recovery.Finding) error 
 		column(in, func(f recovery.Finding) string { return f.Region }), column(in, func(f recovery.Finding) string { return f.Kind }),
 		column(in, func(f recovery.Finding) string { return f.Subject }), column(in, func(f recovery.Finding) string { return f.Detail }),
 		column(in, func(f recovery.Finding) int64 { return f.At }))
+	return err
+}
+
+func (t recoveryStore) WithLogin(ctx context.Context, login string) ([]accounts.Subscription, error) {
+	return rows(ctx, t.tx, "subscription of a login", scanSubscription,
+		`SELECT `+subscriptionColumns+` FROM subscriptions WHERE login = $1`, login)
+}
+
+func (t recoveryStore) SaveLogin(ctx context.Context, s accounts.Subscription) error {
+	_, err := t.exec(ctx, "save login", `UPDATE subscriptions SET login = $2, address = $3 WHERE id = $1`,
+		s.ID, s.Login, s.Address)
 	return err
 }

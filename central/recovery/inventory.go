@@ -27,6 +27,7 @@ type resync struct {
 	applied     uint64            // the region's feed number
 	mark        Mark              // when the inventory began
 	changed     map[entity]bool   // at the centre, after the mark
+	created     map[entity]bool   // likewise
 	expected    map[entity]uint64 // versions up to applied that the inventory has not confirmed
 	differs     bool              // the region holds something that the centre lacked
 	lacksTables bool
@@ -76,11 +77,11 @@ func (r *resync) begin(ctx context.Context, tx store.Tx) (err error) {
 		return err
 	}
 	rows, err := r.Stores(tx).Unsent(ctx, r.region, r.mark.Sent)
-	r.changed, r.expected = map[entity]bool{}, map[entity]uint64{}
+	r.changed, r.created, r.expected = map[entity]bool{}, map[entity]bool{}, map[entity]uint64{}
 	var over []entity
 	for _, row := range rows {
 		e := entity{row.Kind, row.ID}
-		r.changed[e] = true
+		r.changed[e], r.created[e] = true, r.created[e] || row.Version == 1
 		if row.Number == 0 || row.Number > r.applied || adopters[row.Kind] == nil {
 			continue
 		}

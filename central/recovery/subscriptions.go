@@ -53,11 +53,8 @@ func (p *page) addSubscription(ctx context.Context, held *feed.Subscription, ver
 		Offering: held.Offering, Terminated: held.Terminated, Version: version + 1, CreatedAt: p.Now().UnixMicro(),
 		Address: held.Address, Since: held.Since, Birthday: held.Birthday, OverdueSince: held.OverdueSince, Promotion: held.Promotion}
 	p.report(KindSubscription, sub.ID, "It was created after the backup, for account %s, and was adopted from the region.", sub.Account)
-	if taken, err := st.LoginsTaken(ctx, []string{sub.Login}); err != nil {
+	if err := p.claimLogin(ctx, &sub); err != nil {
 		return err
-	} else if len(taken) > 0 {
-		sub.Login = "recovered-" + sub.ID
-		p.report(KindSubscription, sub.ID, "Another subscription has its login now, so its login is %s. Terminate it if it was entered twice.", sub.Login)
 	}
 	added := []accounts.Subscription{sub}
 	if err := st.InsertSubscriptions(ctx, added); err != nil {
@@ -73,6 +70,9 @@ func (p *page) addSubscription(ctx context.Context, held *feed.Subscription, ver
 func (p *page) updateSubscription(ctx context.Context, sub *accounts.Subscription, held *feed.Subscription, version uint64) error {
 	st := p.Tables.Accounts(p.tx)
 	sub.Version, p.adopted = version+1, true
+	if err := p.followRename(ctx, sub, held.Login); err != nil {
+		return err
+	}
 	switch {
 	case sameSettings(sub, held):
 	case p.changed[entity{feed.KindSubscription, sub.ID}]:
