@@ -42,6 +42,7 @@ func (h *host) printsSoon(command, text string) {
 func TestBackupUnderTrafficRestoresOnAnotherMachine(t *testing.T) {
 	t.Parallel()
 	h, up := newBilling(t)
+	h.run(shellBlocks(t, "docs/admin/languages.md")[0])
 	h.write("traffic.sh", `for i in $(seq 100000); do
 		echo "User-Name=busy, Acct-Session-Id=b$i, NAS-Port=2, Acct-Status-Type=Stop, Acct-Session-Time=1, Acct-Output-Octets=1000000" |
 			radclient -r 5 -t 3 127.0.0.1:1813 acct my-radius-secret > /dev/null || exit 1
@@ -64,6 +65,7 @@ func TestBackupUnderTrafficRestoresOnAnotherMachine(t *testing.T) {
 	other := newHost(t)
 	other.env = h.env
 	other.run(fmt.Sprintf("meridian restore --dir billing --from %[1]s/b.backup --passphrase-file %[1]s/passphrase", h.dir))
+	other.run("diff -r billing/languages " + h.dir + "/billing/languages")
 	other.run("cp -p " + h.dir + "/passphrase .; meridian verify --dir billing")
 	h.refuses("meridian restore --dir billing --from b.backup", "is encrypted")
 	h.run("meridian restore --dir billing --from b.backup --passphrase-file passphrase; test -d billing/replaced-*/store -a -d billing/replaced-*/data")

@@ -189,6 +189,7 @@ func extract(ctx context.Context, in io.Reader, dir string, omit ...string) (Man
 		name := strings.TrimSuffix(h.Name, "/")
 		top, _, _ := strings.Cut(name, "/")
 		known := slices.Contains(setup(), top) || top == install.DataDir || name == dumpName || name == erasuresName ||
+			top == languagesName ||
 			top == install.ArchiveDir && m.ArchiveIncluded || top == install.RegionsDir && !m.SandboxTime.IsZero()
 		if !known || !fs.ValidPath(name) || seen[name] || (h.Typeflag != tar.TypeReg && h.Typeflag != tar.TypeDir) {
 			return m, fmt.Errorf("it has the unexpected entry %.200q", h.Name)

@@ -140,7 +140,7 @@ func stageSetup(d *install.Dir, staging string) error {
 	if cfg.ErasureFile != "" {
 		err = errors.Join(err, files.update(d.Resolve(cfg.ErasureFile), filepath.Join(staging, erasuresName)))
 	}
-	return err
+	return errors.Join(err, files.update(languagesDir(d, cfg), filepath.Join(staging, languagesName)))
 }
 
 // stageDatabase dumps the database, and copies the node's data as it is at the same instant. It returns the

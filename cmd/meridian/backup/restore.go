@@ -174,6 +174,9 @@ func prepare(d *install.Dir, staging, config string, centreOnly bool) ([]string,
 			return nil, err
 		}
 	}
+	if err := restoreLanguages(d, config, staging); err != nil {
+		return nil, err
+	}
 	return names, mergeErasures(d, config, filepath.Join(staging, erasuresName))
 }
 

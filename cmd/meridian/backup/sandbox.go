@@ -84,6 +84,9 @@ func (s *Sandbox) build(ctx context.Context, d *install.Dir, from source, stagin
 	if err := newMirror().update(filepath.Join(staging, erasuresName), d.Resolve(cfg.ErasureFile)); err != nil {
 		return err
 	}
+	if err := restoreLanguages(d, config, staging); err != nil {
+		return err
+	}
 	if usage := filepath.Join(staging, install.ArchiveDir); exists(usage) {
 		if err := errors.Join(syncTree(usage), os.Rename(usage, d.Resolve(install.ArchiveDir))); err != nil {
 			return err
