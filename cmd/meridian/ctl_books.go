@@ -116,8 +116,14 @@ func (c *ctl) series() *cobra.Command {
 		"kind":   f.String("kind", "", "the `kind` of document: invoice, credit_note, debit_note or pro_forma"),
 		"last":   f.Int64("last", 0, "the `number` of the last document that was issued before the restore, without its prefix"),
 	}
+	year := f.Int("year", 0, "the `year` of a series that restarts each year (default: this year)")
 	confirm.MarkFlagsOneRequired("last")
-	c.write(confirm, "/v1/number-series/confirm", func() any { return body })
+	c.write(confirm, "/v1/number-series/confirm", func() any {
+		if *year != 0 {
+			body["year"] = year
+		}
+		return body
+	})
 
 	return group("series", "List and confirm the number series of invoices", withColumns(list, "entity kind active last next_number unconfirmed"), confirm)
 }

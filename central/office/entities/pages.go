@@ -72,6 +72,17 @@ func kindName(r *console.Request, kind string) string {
 	}[kind]
 }
 
+func (s SeriesState) yearText() string {
+	if s.Year == 0 {
+		return ""
+	}
+	return strconv.Itoa(s.Year)
+}
+
+func (s SeriesState) name(r *console.Request) string {
+	return web.Join(r, kindName(r, s.Kind), s.yearText())
+}
+
 func waits(s SeriesState) bool { return s.Unconfirmed }
 
 // restoreNotice returns nil unless a series waits for confirmation.
@@ -95,7 +106,7 @@ func listPage(r *console.Request) error {
 			{Title: web.T(r, "Tax number"), Cell: func(e Entity) web.Cell { return web.ID(e.TaxID) }},
 			{Title: web.T(r, "Regions"), Cell: func(e Entity) web.Cell { return web.Text(e.regionNames(r)) }},
 			{Title: web.T(r, "Next invoice"), Cell: func(e Entity) web.Cell {
-				if i := slices.IndexFunc(series, func(s SeriesState) bool { return s.Entity == e.ID && s.Kind == Invoice && s.Active }); i >= 0 {
+				if i := slices.IndexFunc(series, func(s SeriesState) bool { return s.Entity == e.ID && s.Kind == Invoice && s.Current }); i >= 0 {
 					return web.ID(series[i].Next)
 				}
 				return web.Cell{}
@@ -158,7 +169,7 @@ func (e Entity) facts(r *console.Request) []web.Fact {
 
 func seriesColumnsOf(r *console.Request, e Entity) []web.Column[SeriesState] {
 	return []web.Column[SeriesState]{
-		{Title: web.T(r, "Documents"), Cell: func(s SeriesState) web.Cell { return web.Text(kindName(r, s.Kind)) }},
+		{Title: web.T(r, "Documents"), Cell: func(s SeriesState) web.Cell { return web.Text(s.name(r)) }},
 		{Title: web.T(r, "Next number"), Cell: func(s SeriesState) web.Cell {
 			switch {
 			case !s.Active:
@@ -176,7 +187,7 @@ func seriesColumnsOf(r *console.Request, e Entity) []web.Column[SeriesState] {
 			return c
 		}},
 		{Hide: !r.Can(access.BillingConfigure), Cell: func(s SeriesState) web.Cell {
-			if !s.Active || s.Unconfirmed {
+			if !s.Current || s.Unconfirmed {
 				return web.Custom(web.Group())
 			}
 			return web.Link(web.T(r, "Change"), e.page("series", s.Kind))
@@ -246,13 +257,14 @@ func seriesPage(r *console.Request) error {
 	if err != nil {
 		return err
 	}
-	i := slices.IndexFunc(all, func(s SeriesState) bool { return s.Active && s.Kind == r.Param("kind") })
+	i := slices.IndexFunc(all, func(s SeriesState) bool { return s.Current && s.Kind == r.Param("kind") })
 	if i < 0 {
 		return fault.New(fault.NotFound, "", "", web.T(r, "There is no page at this address."), "")
 	}
 	s := all[i]
 	if r.Submitted() {
 		in := seriesRequest{Entity: e.ID, Kind: s.Kind, Prefix: r.Form.Get("prefix"), Digits: int(wholeNumber(r, "digits")), First: wholeNumber(r, "first")}
+		in.Yearly = r.Form.Checked("yearly")
 		if r.Submit("/v1/number-series", in, &s) {
 			return r.Redirect(e.page(), web.T(r, "The next number is {number}.", s.Next))
 		}
@@ -260,6 +272,9 @@ func seriesPage(r *console.Request) error {
 		r.Form.Set("prefix", s.Prefix)
 		r.Form.Set("digits", strconv.Itoa(s.Digits))
 		r.Form.Set("first", strconv.FormatInt(s.Last+1, 10))
+		if s.Year != 0 {
+			r.Form.Set("yearly", "on")
+		}
 	}
 	title := kindName(r, s.Kind)
 	return r.Render(title, web.Header(e.subpage(title)), seriesForm(e, s, r.Form))
@@ -277,11 +292,11 @@ func confirmPage(r *console.Request) error {
 	}
 	var fields []web.Field
 	for _, s := range all {
-		name := "last-" + s.Entity + "-" + s.Kind
+		name := "last-" + s.Entity + "-" + s.Kind + s.yearText()
 		if !s.Unconfirmed || r.Form.Get(name) != "" && confirmed(r, s, name) {
 			continue
 		}
-		fields = append(fields, web.Field{Name: name, Label: web.Join(r, entityName(names.Items, s.Entity), kindName(r, s.Kind)), Type: "numeric",
+		fields = append(fields, web.Field{Name: name, Label: web.Join(r, entityName(names.Items, s.Entity), s.name(r)), Type: "numeric",
 			Hint: web.T(r, "The database ends at {number}, so {next} would be next.", s.Last, s.Next)})
 	}
 	switch {
@@ -306,7 +321,8 @@ func confirmed(r *console.Request, s SeriesState, field string) bool {
 		r.Form.Fail(field, web.T(r, "Enter a whole number."))
 		return false
 	}
-	if err = r.Post("/v1/number-series/confirm", confirmRequest{Entity: s.Entity, Kind: s.Kind, Last: last}, nil); err != nil {
+	in := confirmRequest{Entity: s.Entity, Kind: s.Kind, Last: last, Year: s.Year}
+	if err = r.Post("/v1/number-series/confirm", in, nil); err != nil {
 		r.Form.Fail(field, r.Explain(err))
 	}
 	return err == nil

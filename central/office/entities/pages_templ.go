@@ -409,7 +409,7 @@ func seriesForm(e Entity, s SeriesState, f *web.Form) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		if s.Last >= s.First {
-			templ_7745c5c3_Err = web.Notice(web.Info, "", web.T(ctx, "This series has given numbers. Saving ends it and starts a new one, which needs another prefix.")).Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = web.Notice(web.Info, "", web.T(ctx, "This series has given numbers. Changing them ends it and starts a new one, which needs another prefix.")).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -450,6 +450,11 @@ func seriesForm(e Entity, s SeriesState, f *web.Form) templ.Component {
 				}
 				templ_7745c5c3_Err = f.Input(web.Field{Name: "digits", Label: web.T(ctx, "Digits"), Type: "numeric", Required: true,
 					Hint: web.T(ctx, "Shorter numbers get leading zeros.")}).Render(ctx, templ_7745c5c3_Buffer)
+				if templ_7745c5c3_Err != nil {
+					return templ_7745c5c3_Err
+				}
+				templ_7745c5c3_Err = f.Checkbox(web.Field{Name: "yearly", Label: web.T(ctx, "Start at 1 each year"),
+					Hint: web.T(ctx, "If you change nothing else, the present numbers continue until the year ends.")}).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
@@ -531,7 +536,7 @@ func confirmForm(fields []web.Field, f *web.Form) templ.Component {
 					"Find the last one that was sent, printed or exported, and enter its number without the prefix. "+
 					"If there is none, enter the database's number."))
 				if templ_7745c5c3_Err != nil {
-					return templ.Error{Err: templ_7745c5c3_Err, FileName: `pages.templ`, Line: 92, Col: 54}
+					return templ.Error{Err: templ_7745c5c3_Err, FileName: `pages.templ`, Line: 94, Col: 54}
 				}
 				_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var23))
 				if templ_7745c5c3_Err != nil {

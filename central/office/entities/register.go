@@ -12,6 +12,7 @@ import (
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/internal/readtx"
 	"meridian/central/office/internal/tz"
+	"meridian/central/office/jobs"
 	"meridian/central/store"
 	"meridian/internal/numbers"
 	"meridian/ops/alarm"
@@ -48,6 +49,7 @@ func Register(env *feature.Env) {
 	api.Post(env.API, write("/v1/number-series", "set-number-series", "Set how a legal entity numbers a kind of document"), s.setSeries)
 	api.Post(env.API, write("/v1/number-series/confirm", "confirm-number-series", "Confirm a series' last number after a restore"), s.confirm)
 
+	env.Jobs.ScheduleChore(jobs.Kind{Name: "series.years", Run: jobs.Steps(s.turnYears)}, jobs.Every(24*time.Hour))
 	env.Holds.ConfirmSeries = s.confirmAll
 	env.AlarmWhen(alarm.Definition{Name: "series_unconfirmed", Severity: alarm.Warning,
 		Means: "The centre was restored from a backup. No invoice is issued until a person confirms the last number of its series."},

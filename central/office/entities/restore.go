@@ -80,7 +80,8 @@ func (s service) confirmAll(ctx context.Context, tx store.Tx, by string, last []
 	}
 	for i := range rest {
 		n := &rest[i]
-		if _, err := s.confirm(ctx, tx, call, confirmRequest{Entity: n.Entity, Kind: n.Kind, Last: n.Last}); err != nil {
+		unchanged := confirmRequest{Entity: n.Entity, Kind: n.Kind, Last: n.Last, Year: n.Year}
+		if _, err := s.confirm(ctx, tx, call, unchanged); err != nil {
 			return 0, err
 		}
 	}

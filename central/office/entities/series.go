@@ -9,10 +9,11 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/hold"
 	"meridian/central/store"
 )
 
-// The kinds of documents. An entity has one active series of each.
+// The kinds of documents. An entity has one active series of each for any date.
 const (
 	Invoice    = "invoice"
 	CreditNote = "credit_note"
@@ -26,7 +27,8 @@ const yearMark = "{year}"
 // ErrUnconfirmed is wrapped by the error of TakeNumbers while a series waits for confirmation after a restore.
 var ErrUnconfirmed = errors.New("number series not confirmed")
 
-// NumberSeries numbers one entity's documents of one kind. Its counter runs on from year to year.
+// NumberSeries numbers one entity's documents of one kind. Its counter runs on from year to year, unless it has
+// a Year: see years.go.
 type NumberSeries struct {
 	Entity  string      `json:"entity"`
 	ID      string      `doc:"Unique within the entity." json:"id"`
@@ -38,6 +40,9 @@ type NumberSeries struct {
 	Last    int64       `db:"last_number" doc:"The last counter value used, or one less than first." json:"last"`
 	Gaps    []NumberGap `doc:"Numbers of documents that a restore lost." json:"gaps"`
 	History string      `json:"-"`
+
+	Year     int `doc:"The year with which the counter ends. Absent if it runs on." json:"year,omitempty"`
+	FromYear int `doc:"The year with which it starts. Absent if it also numbers earlier years." json:"from_year,omitempty"`
 }
 
 // NumberGap is a range of counter values, both ends included, that a person confirmed as used after a restore.
@@ -91,7 +96,7 @@ func initialSeries(entity string) (out []NumberSeries) {
 	return out
 }
 
-const seriesColumns = `entity, id, kind, active, prefix, digits, first_number, last_number, gaps, history`
+const seriesColumns = `entity, id, kind, active, prefix, digits, first_number, last_number, gaps, history, year, from_year`
 
 // AllSeries returns the series of all entities, replaced ones too.
 func AllSeries(ctx context.Context, tx store.Tx) ([]NumberSeries, error) {
@@ -109,10 +114,13 @@ func Confirmed(ctx context.Context, tx store.Tx, kind string) (bool, error) {
 }
 
 func saveSeries(ctx context.Context, tx store.Tx, s NumberSeries) error {
-	_, err := db.Exec(ctx, tx, "save a number series", `INSERT INTO number_series (`+seriesColumns+`) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)
+	_, err := db.Exec(ctx, tx, "save a number series", `INSERT INTO number_series (`+seriesColumns+`)
+		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12)
 		ON CONFLICT (entity, id) DO UPDATE SET active = excluded.active, prefix = excluded.prefix, digits = excluded.digits,
-			first_number = excluded.first_number, last_number = excluded.last_number, gaps = excluded.gaps, history = excluded.history`,
-		s.Entity, s.ID, s.Kind, s.Active, s.Prefix, s.Digits, s.First, s.Last, append([]NumberGap{}, s.Gaps...), s.History)
+			first_number = excluded.first_number, last_number = excluded.last_number, gaps = excluded.gaps, history = excluded.history,
+			year = excluded.year`,
+		s.Entity, s.ID, s.Kind, s.Active, s.Prefix, s.Digits, s.First, s.Last, append([]NumberGap{}, s.Gaps...), s.History,
+		s.Year, s.FromYear)
 	return err
 }
 
@@ -132,11 +140,21 @@ func TakeNumbers(ctx context.Context, tx store.Tx, entity, kind string, date tim
 	if err != nil {
 		return nil, err
 	}
-	s, err := db.Row[NumberSeries](ctx, tx, "take numbers", `UPDATE number_series SET last_number = last_number + $3::INT8
-		WHERE entity = $1 AND kind = $2 AND active RETURNING `+seriesColumns, entity, kind, n)
+	take := func() (NumberSeries, error) {
+		return db.Row[NumberSeries](ctx, tx, "take numbers", `UPDATE number_series SET last_number = last_number + $3::INT8
+			WHERE entity = $1 AND kind = $2 AND active AND (year = 0 OR $4::INT8 BETWEEN from_year AND year)
+			RETURNING `+seriesColumns, entity, kind, n, date.Year())
+	}
+	s, err := take()
+	if errors.Is(err, store.ErrNotFound) { // the daily job has not run, as in a sandbox whose clock advances
+		if err = addYears(ctx, tx, date.Year()); err == nil {
+			s, err = take()
+		}
+	}
 	switch {
 	case errors.Is(err, store.ErrNotFound):
-		return nil, fault.Missing("entity", entity, "a legal entity with a number series for "+kind, "choose one from the list of legal entities")
+		return nil, fault.Missing("entity", entity, "a legal entity with a number series for "+kind+" in "+date.Format("2006"),
+			"choose one from the list of legal entities")
 	case err != nil:
 		return nil, err
 	case s.History != current:
@@ -151,6 +169,6 @@ func TakeNumbers(ctx context.Context, tx store.Tx, entity, kind string, date tim
 }
 
 func errUnconfirmed(entity string) error {
-	return errors.Join(ErrUnconfirmed, fault.New(fault.Conflict, "entity", entity,
+	return errors.Join(ErrUnconfirmed, hold.ErrHeld, fault.New(fault.Conflict, "entity", entity,
 		"the centre was restored from a backup, so the next number may have been used already", "confirm the last number of each series under Legal entities"))
 }
