@@ -1,9 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"maps"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -104,7 +106,7 @@ func (c *ctl) finishRecovery() *cobra.Command {
 			"the rest or none of it.",
 		Example: examples("ctl recovery finish --dir .demo --last default/invoice=101 --no-other-documents --discard")}
 	f := cmd.Flags()
-	last := f.StringToInt64("last", nil, "the last number that a series issued before the restore, as `ENTITY/KIND=NUMBER`")
+	last := f.StringToInt64("last", nil, "the last number that a series issued before the restore, as `ENTITY/KIND=NUMBER`, or ENTITY/KIND/YEAR=NUMBER")
 	force := f.Bool("force", false, "release cards although the gateways were not checked, or payments are not booked")
 	body := map[string]any{
 		"force":              force,
@@ -115,10 +117,16 @@ func (c *ctl) finishRecovery() *cobra.Command {
 		series := []map[string]any{}
 		for _, name := range slices.Sorted(maps.Keys(*last)) {
 			entity, kind, ok := strings.Cut(name, "/")
-			if !ok {
+			kind, yearText, _ := strings.Cut(kind, "/")
+			year, err := strconv.Atoi(cmp.Or(yearText, "0"))
+			if !ok || err != nil {
 				return exitcode.Misuse("--last names %q: write the legal entity and the kind, as in default/invoice=101", name)
 			}
-			series = append(series, map[string]any{"entity": entity, "kind": kind, "last": (*last)[name]})
+			one := map[string]any{"entity": entity, "kind": kind, "last": (*last)[name]}
+			if year != 0 {
+				one["year"] = year
+			}
+			series = append(series, one)
 		}
 		body["series"] = series
 		var check gateways.CardCheck

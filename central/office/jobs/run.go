@@ -12,6 +12,7 @@ import (
 
 	"meridian/central/internal/isolation"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/hold"
 	"meridian/central/store"
 )
 
@@ -196,6 +197,7 @@ func (q *Queue) work(ctx context.Context, r *Run) {
 		return
 	case ctx.Err() != nil:
 		err = nil // the server is stopping, which is not the job's failure
+	case errors.Is(err, hold.ErrHeld): // it has its own alarm
 	default:
 		q.errors.Add(1)
 		q.Log.Warn("a job's attempt failed", slog.String("job", r.ID), slog.String("kind", r.Kind), slog.Any("error", err))
@@ -233,7 +235,9 @@ func (q *Queue) release(ctx context.Context, tx store.Tx, r *Run, failure error)
 	}
 	now := q.Now()
 	job.State, job.RunAt = Queued, now
-	if failure != nil {
+	if errors.Is(failure, hold.ErrHeld) {
+		job.Error, job.RunAt = hold.ErrHeld.Error(), now.Add(q.cfg.Backoff)
+	} else if failure != nil {
 		text := strings.ReplaceAll(failure.Error(), "\x00", "")
 		job.Error = strings.ToValidUTF8(text[:min(len(text), maxError)], "")
 		job.RunAt = now.Add(q.cfg.Backoff << min(job.Failures, maxDoublings))

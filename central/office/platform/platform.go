@@ -28,6 +28,7 @@ func Register(env *feature.Env) {
 	limits.Workers = env.Workers
 	env.Jobs = jobs.New(limits, jobs.Deps{DB: env.DB, Now: env.Now, NewID: env.NewID, Log: env.Log, Agenda: env.Agenda,
 		Held: env.Holds.HeldJobs})
+	env.Holds.JobKinds = env.Jobs.Kinds
 	env.Events = events.New(env.Jobs)
 	env.Core.Changes.Subscribe(env.Events.Observe)
 	env.When(env.Jobs.Watched())

@@ -68,7 +68,7 @@ func sumMissing(ctx context.Context, tx store.Tx) ([]missingMoney, error) {
 
 // HoldRelease asks to end a hold.
 type HoldRelease struct {
-	Kind    string `enum:"cards,vouchers,payouts,collections,messages,campaigns,webhooks,reports,mailbox,credit_checks,exports" json:"kind"`
+	Kind    string `enum:"cards,vouchers,payouts,background,collections,messages,campaigns,webhooks,reports,mailbox,credit_checks,exports" json:"kind"`
 	Discard bool   `doc:"First drop what may have been sent already. For messages, campaigns, webhooks and reports." json:"discard,omitempty"`
 	Force   bool   `doc:"Release cards although the gateways were not checked, or payments are not booked." json:"force,omitempty"`
 }

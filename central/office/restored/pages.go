@@ -57,6 +57,8 @@ func wordsOf(kind string) words {
 			first: web.Mark("Block the vouchers that were used or blocked after the backup.")},
 		hold.Payouts: {title: web.Mark("Payouts to customers, dealers and partners"),
 			first: web.Mark("List the payouts made after the backup, and enter them first.")},
+		hold.Background: {title: web.Mark("Scheduled orders, mass changes and billing"),
+			first: web.Mark("Cancel what was cancelled after the backup, and enter the lost payments.")},
 		hold.Collections: {title: web.Mark("Debt collection"),
 			first: web.Mark("Enter the lost payments, so that nobody who has paid is suspended.")},
 		hold.Messages: {title: web.Mark("E-mail, SMS and Telegram to customers"),

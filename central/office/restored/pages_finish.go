@@ -41,7 +41,11 @@ func (s series) field(r *console.Request) web.Field {
 		"invoice": web.Mark("Invoices"), "credit_note": web.Mark("Credit notes"),
 		"debit_note": web.Mark("Debit notes"), "pro_forma": web.Mark("Pro-forma invoices"),
 	}[s.Kind]
-	return web.Field{Name: "last-" + s.Entity + "-" + s.Kind, Label: web.Join(r, web.T(r, kind), s.Entity),
+	year := ""
+	if s.Year != 0 {
+		year = strconv.Itoa(s.Year)
+	}
+	return web.Field{Name: "last-" + s.Entity + "-" + s.Kind + year, Label: web.Join(r, web.T(r, kind), year, s.Entity),
 		Hint: web.T(r, "The database's last number is {number}.", strconv.FormatInt(s.Last, 10))}
 }
 
@@ -58,7 +62,7 @@ func submitFinish(r *console.Request, waiting []series) bool {
 		if err != nil || last < s.Last {
 			f.Fail(name, web.T(r, "Enter a whole number from {number}, without the prefix.", strconv.FormatInt(s.Last, 10)))
 		}
-		in.Series = append(in.Series, hold.LastNumber{Entity: s.Entity, Kind: s.Kind, Last: last})
+		in.Series = append(in.Series, hold.LastNumber{Entity: s.Entity, Kind: s.Kind, Last: last, Year: s.Year})
 	}
 	return blockUsed(r) && r.Submit(finishPath, in, nil)
 }

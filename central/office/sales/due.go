@@ -109,7 +109,16 @@ func (s *service) sendDue(ctx context.Context, tx store.Tx, o *record) error {
 	if o.ScheduledAt.After(s.Now()) {
 		o.notBefore = o.ScheduledAt.Unix()
 	}
+	if o.Process == Termination && s.Now().Sub(*o.ScheduledAt) >= margin { // the next day has begun, or soon will
+		o.past = *o.ScheduledAt
+	}
 	return s.send(ctx, tx, o)
+}
+
+// countDue counts the scheduled orders that wait for the release after a restore.
+func (s *service) countDue(ctx context.Context, tx store.Tx, _ time.Time) (int64, error) {
+	return db.Value[int64](ctx, tx, "count due orders",
+		`SELECT count(*) FROM sales_orders WHERE state = 'open' AND scheduled_at <= $1`, s.Now())
 }
 
 // watchEnds makes the scheduled order of a service that has ended due, which cancels it.

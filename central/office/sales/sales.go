@@ -22,6 +22,7 @@ import (
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/agenda"
+	restorehold "meridian/central/office/internal/hold"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/internal/moves"
 	"meridian/central/office/leads"
@@ -209,6 +210,7 @@ func RegisterFlows(env *feature.Env, deps Deps) *Flows {
 	env.Events.Consume("sales.renewals", []events.Kind{events.ServiceResumed, events.PauseEnded}, s.watchRenewals)
 	loop.Start(env, loop.Loop{Name: "adopt the moves of 0.4.0", Every: time.Hour, AtOnce: true, RealTime: true, Step: s.adoptAll})
 	s.Termination.OnInvoiced(s.farewell)
+	env.Holds.Add(restorehold.Kind{Name: restorehold.Background, Waiting: s.countDue})
 	loop.Start(env, loop.Loop{Name: "carry out scheduled orders", Every: scheduleEvery, Step: s.carryOutDue,
 		When: feature.Probe{Due: []string{`SELECT 1 FROM sales_orders WHERE state = 'open' AND scheduled_at <= $1`}, Args: env.AtNow},
 		Next: agenda.Earliest(`SELECT min(scheduled_at) FROM sales_orders WHERE state = 'open' AND scheduled_at IS NOT NULL`)})

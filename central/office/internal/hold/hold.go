@@ -1,12 +1,14 @@
 // Package hold stops, after a restore of the database, whatever acts on the outside world or can be spent twice.
 //
 // A restored database does not know what was sent, charged or paid out after its backup. Each feature that could repeat
-// such a thing adds a Kind, and waits while that kind is held. Package restored lets a person release the kinds. A
-// sandbox sends nothing out, so it holds nothing.
+// such a thing adds a Kind, and waits while that kind is held. Every other job and loop waits under Background, unless
+// it is one of the exceptions. Package restored lets a person release the kinds. A sandbox sends nothing out, so it
+// holds nothing.
 package hold
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -32,11 +34,16 @@ const (
 	Mailbox      Name = "mailbox"
 	CreditChecks Name = "credit_checks"
 	Exports      Name = "exports"
+	Background   Name = "background"
 )
+
+// ErrHeld is wrapped by the error of whatever meets a hold. A job that returns it waits, and has not failed.
+var ErrHeld = errors.New("on hold after a restore")
 
 // Names lists the kinds in the order in which to release them.
 func Names() []Name {
-	return []Name{Cards, Vouchers, Payouts, Collections, Messages, Campaigns, Webhooks, Reports, Mailbox, CreditChecks, Exports}
+	return []Name{Cards, Vouchers, Payouts, Background, Collections, Messages, Campaigns, Webhooks, Reports, Mailbox,
+		CreditChecks, Exports}
 }
 
 // Kind is what one feature holds under a name. All other fields are optional.
@@ -56,6 +63,7 @@ type LastNumber struct {
 	Entity string `json:"entity" maxLength:"64"`
 	Kind   string `enum:"invoice,credit_note,debit_note,pro_forma" json:"kind"`
 	Last   int64  `doc:"The counter value, such as 101 for INV-2027-000101." json:"last"`
+	Year   int    `doc:"Of a series that restarts each year. Default: this year." json:"year,omitempty"`
 }
 
 // Holds knows the kinds.
@@ -63,6 +71,8 @@ type Holds struct {
 	// ConfirmSeries ends the wait of all number series, and returns how many waited. Those that last does not name
 	// must have lost no document, which noOther asserts. The owner of the series sets it.
 	ConfirmSeries func(ctx context.Context, tx store.Tx, by string, last []LastNumber, noOther bool) (int, error)
+	// JobKinds lists all kinds of jobs. The owner of the queue sets it.
+	JobKinds func() []string
 
 	sandbox bool
 	now     func() time.Time
@@ -84,7 +94,23 @@ func (h *Holds) Add(k Kind) { h.kinds = append(h.kinds, k) }
 
 // Of returns what was added under a name.
 func (h *Holds) Of(name Name) []Kind {
-	return slices.DeleteFunc(slices.Clone(h.kinds), func(k Kind) bool { return k.Name != name })
+	kinds := slices.DeleteFunc(slices.Clone(h.kinds), func(k Kind) bool { return k.Name != name })
+	if name == Background {
+		jobs := slices.DeleteFunc(h.JobKinds(), func(job string) bool { return h.nameOf(job) != Background })
+		kinds = append(kinds, Kind{Name: Background, Jobs: jobs})
+	}
+	return kinds
+}
+
+// nameOf returns the kind that holds a job, or "" for an exception.
+func (h *Holds) nameOf(job string) Name {
+	if i := slices.IndexFunc(h.kinds, func(k Kind) bool { return slices.Contains(k.Jobs, job) }); i >= 0 {
+		return h.kinds[i].Name
+	}
+	if Continues(job) {
+		return ""
+	}
+	return Background
 }
 
 // Release says who ended a hold.
@@ -102,6 +128,7 @@ type State struct {
 	BackupAt   time.Time        `json:"backup_at"`   // zero if it is not known
 	Released   map[Name]Release `json:"released"`
 	CardCheck  string           `json:"card_check"` // the job that last asked the gateways
+	Background bool             `json:"background"` // false for a restore under a release without that kind
 
 	// Unsaved says that the database shows more than is stored: this is its first start, or a restore nobody recorded.
 	Unsaved bool `json:"-"`
@@ -110,7 +137,7 @@ type State struct {
 // Holds reports whether a kind is held.
 func (s State) Holds(name Name) bool {
 	_, released := s.Released[name]
-	return !s.RestoredAt.IsZero() && !released
+	return !s.RestoredAt.IsZero() && !released && (name != Background || s.Background)
 }
 
 // reportsWithin is how long after a restore the regions' reports of lost history are taken to be about that restore.
@@ -125,7 +152,7 @@ func identity(c corerows.Copy) string { return c.Table + " " + c.Server }
 
 func restoredAt(c corerows.Copy, now time.Time) State {
 	return State{Copy: identity(c), Covers: max(now.UnixMicro(), c.Reported) + reportsWithin.Microseconds(),
-		Failover: c.Failover, RestoredAt: now.UTC().Truncate(time.Microsecond)}
+		Failover: c.Failover, RestoredAt: now.UTC().Truncate(time.Microsecond), Background: true}
 }
 
 // Load returns the state. A restore that shows in the database counts from now, even before it is saved.
@@ -196,21 +223,21 @@ func (h *Holds) RefuseOld(ctx context.Context, tx store.Tx, name Name, made time
 	if s, err := h.Load(ctx, tx); err != nil || !s.Holds(name) || made.After(s.RestoredAt) {
 		return err
 	}
-	return fault.New(fault.Conflict, "", "", "this is on hold after a restore from a backup",
-		"try again when an administrator has released it")
+	return errors.Join(ErrHeld, fault.New(fault.Conflict, "", "", "this is on hold after a restore from a backup",
+		"try again when an administrator has released it"))
 }
 
 // HeldJobs returns the kinds of jobs that must not start. It returns none if no kind in due is among them.
-func (h *Holds) HeldJobs(ctx context.Context, tx store.Tx, due []string) (held []string, _ error) {
-	isDue := func(job string) bool { return slices.Contains(due, job) }
-	if !slices.ContainsFunc(h.kinds, func(k Kind) bool { return slices.ContainsFunc(k.Jobs, isDue) }) {
+func (h *Holds) HeldJobs(ctx context.Context, tx store.Tx, due []string) ([]string, error) {
+	if !slices.ContainsFunc(due, func(job string) bool { return h.nameOf(job) != "" }) {
 		return nil, nil
 	}
 	s, err := h.Load(ctx, tx)
-	for _, k := range h.kinds {
-		if s.Holds(k.Name) {
-			held = append(held, k.Jobs...)
-		}
+	if err != nil || s.RestoredAt.IsZero() {
+		return nil, err
 	}
-	return held, err
+	return slices.DeleteFunc(h.JobKinds(), func(job string) bool {
+		name := h.nameOf(job)
+		return name == "" || !s.Holds(name)
+	}), nil
 }

@@ -12,6 +12,8 @@ import (
 
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/agenda"
+	"meridian/central/office/internal/hold"
+	"meridian/central/store"
 )
 
 // remindEvery is how often a loop that keeps failing logs its error again.
@@ -39,8 +41,12 @@ type Loop struct {
 	RealTime bool        // the work has nothing to do with business time, so an advance leaves the loop alone
 }
 
-// Start runs l for as long as the server runs. Call it while the feature registers.
+// Start runs l for as long as the server runs. Call it while the feature registers. After a restore it waits, unless
+// package hold lists it as an exception.
 func Start(env *feature.Env, l Loop) {
+	if env.Holds != nil && !hold.Continues(l.Name) {
+		l.Step = unlessHeld(env, l.Step)
+	}
 	if step := l.Step; l.FirstOnly {
 		l.Step = func(ctx context.Context) error {
 			if !env.Roster.First() {
@@ -54,6 +60,23 @@ func Start(env *feature.Env, l Loop) {
 	}
 	l = l.Watched(env)
 	env.Run(func(ctx context.Context) { l.Run(ctx, env.Log) })
+}
+
+// unlessHeld makes a step wait after a restore. The error has it tried again at each tick.
+func unlessHeld(env *feature.Env, step Step) Step {
+	if env.Sandbox != nil {
+		return step
+	}
+	return func(ctx context.Context) error {
+		state, err := store.Read(ctx, env.DB, "loop.held", env.Holds.Load)
+		switch {
+		case err != nil:
+			return err
+		case state.Holds(hold.Background):
+			return hold.ErrHeld
+		}
+		return step(ctx)
+	}
 }
 
 // Watched returns the loop, woken by its When. Start does that; call it only for a loop that is Run otherwise.

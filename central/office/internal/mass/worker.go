@@ -9,6 +9,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/fault"
 	"meridian/central/internal/author"
+	"meridian/central/office/internal/hold"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 )
@@ -79,6 +80,9 @@ func refuse(why string) error { return fault.New(fault.Conflict, "", "", why, ""
 
 // refusal returns the rule that an error says was broken, or nil if the centre itself has failed.
 func refusal(err error) *fault.Error {
+	if errors.Is(err, hold.ErrHeld) { // the job waits
+		return nil
+	}
 	list := fault.List(err)
 	if len(list) == 0 || list[0].Code == fault.Internal || list[0].Code == fault.Unavailable && !offline(list[0]) {
 		return nil
