@@ -8,4 +8,5 @@
 // TestLostRegion is a worked example, because the model has no epochs.
 //
 // TestPairs and the tests in twins_test.go need no model. They compare a line with a twin that must cost the same.
+// TestEachActionSurvivesARestoreOfTheCentre runs their actions on an ordinary installation, because a sandbox holds nothing.
 package moneytest

@@ -222,7 +222,7 @@ func (l *pairLine) publishVersion() {
 }
 
 func (l *pairLine) giveDiscount() {
-	request := object{"percent": "20", "until": (soldOn + 400).String(), "reason": "loyal"}
+	request := object{"percent": "20", "until": (l.today() + 400).String(), "reason": "loyal"}
 	l.post("/v1/subscriptions/"+l.service+"/discounts", request, nil)
 	if l.accepted() {
 		l.bounds.discounted = true

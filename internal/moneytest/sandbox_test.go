@@ -54,9 +54,14 @@ type sandbox struct {
 // newSandbox starts an empty sandbox in the zone of its start, which ends with the test.
 func newSandbox(t *testing.T, start time.Time) *sandbox {
 	t.Helper()
+	return newInstallation(t, "--sandbox", "--start", start.Format("2006-01-02 15:04"), "--zone", start.Location().String())
+}
+
+func newInstallation(t *testing.T, flags ...string) *sandbox {
+	t.Helper()
 	host, _, _ := net.SplitHostPort(loopback.Free(t))
 	s := &sandbox{t: t, dir: filepath.Join(t.TempDir(), "billing"), host: host}
-	s.up("--sandbox", "--start", start.Format("2006-01-02 15:04"), "--zone", start.Location().String(), "--host", host, "--api", host)
+	s.up(append(flags, "--host", host, "--api", host)...)
 	t.Cleanup(func() {
 		s.stop()
 		s.logErrorsIfFailed()
