@@ -106,12 +106,16 @@ func TestReleasePPPoE(t *testing.T) {
 		received, _ := strconv.Atoi(found[2])
 		counted += amounts.Amount(sent + received)
 	}
-	limit := regexp.MustCompile(`Traffic limit reached. Limit: (\d+) Used: (\d+)`).FindStringSubmatch(console)
+	// Bytes still pass while pppd ends the link, so the final counters are above those of the line about the limit.
+	ended := regexp.MustCompile(`(?s)limit reached. Limit: (\d+).*?== server: Sent (\d+) bytes, received (\d+) bytes`)
+	limit := ended.FindStringSubmatch(console)
 	if limit == nil {
-		t.FailNow()
+		t.Fatalf("no session ended at its limit:\n%s", console)
 	}
 	bought, _ := strconv.Atoi(limit[1])
-	used, _ := strconv.Atoi(limit[2])
+	sent, _ := strconv.Atoi(limit[2])
+	received, _ := strconv.Atoi(limit[3])
+	used := sent + received
 	overrun := amounts.Amount(used - bought) // a statement has it apart from the charges
 	eventually(t, patience, func() error {
 		var charged amounts.Amount
