@@ -48,8 +48,9 @@ type Message struct {
 	Text       string
 	Files      []File
 	Origin     Origin
-	Incomplete bool // a part was damaged or beyond a limit
-	Guessed    bool // a text named no usable charset, and was read in the fallback
+	Failures   []Failure // of a bounce, which anybody can forge
+	Incomplete bool      // a part was damaged or beyond a limit
+	Guessed    bool      // a text named no usable charset, and was read in the fallback
 }
 
 // File is an attachment.
@@ -171,6 +172,9 @@ func (p *parser) part(h textproto.Header, body io.Reader, depth int) string {
 	damaged := unknown != nil || err != nil
 	p.Incomplete = p.Incomplete || damaged
 
+	if p.Origin == Bounce && (kind == "message/delivery-status" || kind == "message/global-delivery-status") {
+		p.deliveryStatus(data)
+	}
 	disposition, more := mediaType(h.Get("Content-Disposition"))
 	name := p.words(cmp.Or(more["filename"], params["name"]))
 	if kind != "text/plain" && kind != "text/html" || disposition == "attachment" || name != "" {

@@ -40,7 +40,12 @@ type Config struct {
 	From     string        // "billing@example.net" or "Billing <billing@example.net>"
 	Timeout  time.Duration // of one Send; default: send.DefaultTimeout
 	TLS      *tls.Config   // default: the system's certificate authorities
+	// DataTimeout, if set, takes the place of Timeout once the server has accepted DATA. It covers the text and the reply.
+	DataTimeout time.Duration
 }
+
+// AdvisedDataTimeout is how long a client should wait for the reply to a message (RFC 5321, 4.5.3.2.6).
+const AdvisedDataTimeout = 10 * time.Minute
 
 // helloForm is a domain or an address literal (RFC 5321, 4.1.1.1).
 var helloForm = regexp.MustCompile(`^([A-Za-z0-9-]{1,63}(\.[A-Za-z0-9-]{1,63})*|\[(IPv6:)?[0-9A-Fa-f:.]+\])$`)
@@ -96,6 +101,7 @@ type Message struct {
 	ID          string // the Message-ID's part before the @; default: random
 	ReplyTo     string // where replies go; default: the sender
 	Unsubscribe string // a URL that unsubscribes the recipient on a POST (RFC 8058)
+	Receipt     string // goes into a header of its own, which a bounce returns. Some relays replace the Message-ID.
 	Attachments []Attachment
 }
 
@@ -116,6 +122,9 @@ func explain(c Config, m Message, err error) error {
 		return fmt.Errorf("%w: %s", send.ErrUnconfirmed, send.Quote(failure.Error()))
 	}
 	if kind := classify(failure, m.To); kind != nil {
+		if errors.Is(kind, send.ErrRejected) && refusesAddress(failure, m.To) {
+			kind = ErrBadAddress
+		}
 		return fmt.Errorf("%w: %s", kind, send.Quote(failure.Error()))
 	}
 	return errors.New(send.Quote(failure.Error()))
@@ -158,8 +167,8 @@ func (c Config) client(ctx context.Context) (*gomail.Client, error) {
 	return gomail.NewClient(host, options...)
 }
 
-func compose(c Config, m Message) (*gomail.Msg, error) {
-	msg := gomail.NewMsg(gomail.WithNoDefaultUserAgent())
+func compose(c Config, m Message, limit *timeLimit) (*gomail.Msg, error) {
+	msg := gomail.NewMsg(gomail.WithNoDefaultUserAgent(), gomail.WithMiddleware(limit))
 	from, err := netmail.ParseAddress(c.From)
 	if err != nil {
 		return nil, err
@@ -180,6 +189,9 @@ func compose(c Config, m Message) (*gomail.Msg, error) {
 		if err := msg.ReplyTo(m.ReplyTo); err != nil {
 			return nil, errors.New("the address for replies is not an e-mail address")
 		}
+	}
+	if m.Receipt != "" {
+		msg.SetGenHeaderPreformatted("X-Meridian-Receipt", oneLine(m.Receipt))
 	}
 	if m.Unsubscribe != "" {
 		msg.SetGenHeaderPreformatted("List-Unsubscribe", "<"+oneLine(m.Unsubscribe)+">")

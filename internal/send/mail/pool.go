@@ -51,17 +51,21 @@ func (p *Pool) Send(ctx context.Context, c Config, m Message) error {
 	if err := c.Validate(); err != nil {
 		return err
 	}
-	msg, err := compose(c, m)
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	expire := func() { cancel(context.DeadlineExceeded) }
+	limit := &timeLimit{timer: time.AfterFunc(cmp.Or(c.Timeout, send.DefaultTimeout), expire)}
+	defer limit.timer.Stop()
+	msg, err := compose(c, m, limit)
 	if err != nil {
 		return fmt.Errorf("%w: %w", send.ErrRejected, err)
 	}
-	ctx, cancel := context.WithTimeout(ctx, cmp.Or(c.Timeout, send.DefaultTimeout))
-	defer cancel()
 	for reuse := true; ; reuse = false {
 		conn, err := p.connect(ctx, c, reuse)
 		if err != nil {
-			return explain(c, m, err)
+			return explain(c, m, cmp.Or(context.Cause(ctx), err))
 		}
+		limit.conn = conn
 		used := conn.uses > 0
 		if err = p.sendOver(ctx, conn, msg); err == nil {
 			return nil

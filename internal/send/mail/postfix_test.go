@@ -1,6 +1,7 @@
 package mail_test
 
 import (
+	"errors"
 	"fmt"
 	"io/fs"
 	"net"
@@ -121,6 +122,9 @@ func TestAgainstPostfix(t *testing.T) {
 		err := mail.Send(t.Context(), mail.Config{Server: address, Security: mail.None, From: "Счета <" + c.from + "@example.org>", Hello: c.hello},
 			mail.Message{To: []string{c.to}, Subject: "Счёт", Text: "first\n.\nlast\n", ID: "m1",
 				Attachments: []mail.Attachment{{Name: "INV-1.pdf", ContentType: "application/pdf", Data: make([]byte, c.size)}}})
+		if errors.Is(err, mail.ErrBadAddress) != (c.kind == "rejected") {
+			t.Errorf("%+v: only an unknown user is a bad address, got %v", c, err)
+		}
 		if kindOf(err) != c.kind || !strings.Contains(fmt.Sprint(err), c.reply) {
 			t.Errorf("%+v: got %v", c, err)
 		}

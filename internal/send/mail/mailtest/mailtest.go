@@ -49,6 +49,7 @@ type Server struct {
 	messages []Message
 	replies  map[string]string
 	accepts  func(response string) bool
+	held     <-chan struct{}
 }
 
 // Start starts a clear-text server that ends with the test.
@@ -96,6 +97,15 @@ func (s *Server) Reply(command, reply string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.replies[command] = reply
+}
+
+// HoldNext makes the server keep the next message, but delay its reply until release is called or the test ends.
+func (s *Server) HoldNext(t testing.TB) (release func()) {
+	ctx, release := context.WithCancel(t.Context())
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.held = ctx.Done()
+	return release
 }
 
 // RequireOAuth makes the server behave like Microsoft 365: it refuses passwords, and takes mail only after an XOAUTH2
@@ -256,8 +266,12 @@ func (s *Server) receive(text *textproto.Conn, m Message) (reply string) {
 		return "554 the message is malformed"
 	}
 	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.messages = append(s.messages, m)
+	held := s.held
+	s.messages, s.held = append(s.messages, m), nil
+	s.mu.Unlock()
+	if held != nil {
+		<-held
+	}
 	return "250 ok"
 }
 
