@@ -86,6 +86,9 @@ func (s *service) receive(ctx context.Context, tx store.Tx, raw []byte, m mailin
 	switch {
 	case m.Origin == mailin.Bounce:
 		e.Outcome = Bounced
+		if err := s.notify.TakeBounce(ctx, tx, &m); err != nil {
+			return Received{}, err
+		}
 	case m.Origin == mailin.AutoReply, token.Find(s.DataKey, token.Reply, m.ID) != "": // the latter is one of ours
 		e.Outcome = Ignored
 	case m.From == "":

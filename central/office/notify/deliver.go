@@ -24,7 +24,7 @@ import (
 const (
 	poll        = time.Second
 	sendTimeout = 3 * time.Minute
-	lease       = 5 * time.Minute
+	leaseMargin = 2 * time.Minute  // by which a lease outlasts its attempt
 	firstRetry  = 30 * time.Second // it doubles with each attempt
 	lastRetry   = 30 * time.Minute
 	leastValid  = time.Hour // at an SMSC, for a message that has waited long for its turn
@@ -122,9 +122,17 @@ func (s *Service) withheld(c *channel, h health, r *row) outcome {
 	return outcome{}
 }
 
+// attemptTimeout limits one attempt of the queue.
+func attemptTimeout(c Channel) time.Duration {
+	if c == Email {
+		return sendTimeout + mail.AdvisedDataTimeout
+	}
+	return sendTimeout
+}
+
 // attempt sends a message, and says what that shows about the channel.
 func (s *Service) attempt(ctx context.Context, c *channel, d *delivery) (outcome, round) {
-	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
+	ctx, cancel := context.WithTimeout(ctx, attemptTimeout(c.name))
 	defer cancel()
 	l, err := s.prepare(ctx, d)
 	if err != nil {

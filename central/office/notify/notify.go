@@ -52,6 +52,7 @@ const (
 	NoAddress   = "no_address"
 	Muted       = "muted"
 	NoConsent   = "no_consent"
+	Suppressed  = "suppressed" // the address has bounced
 )
 
 // Priorities. A lower one is sent first.
@@ -96,7 +97,8 @@ func Register(env *feature.Env, people *customers.Service, documents *invoices.S
 	people.OnAccessChange(s.onAccessChange)
 	env.Events.ConsumeBatches(batchJob, eventJob, followed(), wanted, s.onEvents)
 	s.holdAfterRestore()
-	people.Hold(customers.Holder{Name: "notifications", Export: s.export, Erase: erase, Merge: s.merge, Tables: []string{"notifications"}})
+	people.Hold(customers.Holder{Name: "notifications", Export: s.export, Erase: erase, Merge: s.merge,
+		Tables: []string{"notifications", "notification_bounces"}})
 	return s
 }
 

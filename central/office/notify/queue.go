@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -83,7 +84,7 @@ func (s *Service) deliveries(ctx context.Context, tx store.Tx, c *channel, h hea
 			d.outcome = outcome{state: Skipped, reason: d.refusedBy(d.to)}
 		}
 	}
-	return out, ctx.Err()
+	return out, cmp.Or(s.failSuppressed(ctx, tx, out), ctx.Err())
 }
 
 // addDocuments reads the invoices to attach. An invoice that cannot be read fails only its own message.
@@ -125,7 +126,8 @@ func (s *Service) claim(ctx context.Context, tx store.Tx, list []*delivery) ([]*
 		RETURNING t.place`, string(list[0].Channel),
 		db.Column(list, func(d *delivery) string { return d.Key }),
 		db.Column(list, func(d *delivery) string { return d.Customer }),
-		db.Column(list, func(d *delivery) time.Time { return d.DueAt }), s.env.Now().Add(lease))
+		db.Column(list, func(d *delivery) time.Time { return d.DueAt }),
+		s.env.Now().Add(attemptTimeout(list[0].Channel)+leaseMargin))
 	return db.Column(leased, func(place int) *delivery { return list[place-1] }), err
 }
 

@@ -102,6 +102,9 @@ type ChannelPreference struct {
 	Enabled    bool    `doc:"The channel is set up and on." json:"enabled"`
 	HasAddress bool    `doc:"The customer has an address or a number, or has connected Telegram." json:"has_address"`
 	Muted      bool    `doc:"The customer wants no messages on it." json:"muted"`
+
+	SuppressedAt        *time.Time `doc:"When the main e-mail address bounced, if it is suppressed." json:"suppressed_at,omitempty"`
+	SuppressedAddresses int        `doc:"How many of the customer's e-mail addresses are suppressed." json:"suppressed_addresses,omitempty"`
 }
 
 // NotificationPreferences is how a customer is reached.
@@ -121,8 +124,17 @@ func (s *Service) preferences(ctx context.Context, tx store.Tx, customer string)
 		return out, err
 	}
 	enabled, err := s.Enabled(ctx, tx)
+	if err != nil {
+		return out, err
+	}
+	since, err := s.suppressedSince(ctx, tx, r.Emails...)
 	out.Channels = db.Column(Channels(), func(c Channel) ChannelPreference {
-		return ChannelPreference{c, slices.Contains(enabled, c), r.hasAddress(c), slices.Contains(r.muted, c)}
+		p := ChannelPreference{Channel: c, Enabled: slices.Contains(enabled, c), HasAddress: r.hasAddress(c),
+			Muted: slices.Contains(r.muted, c)}
+		if c == Email && p.HasAddress {
+			p.SuppressedAt, p.SuppressedAddresses = since[r.Emails[0]], len(since)
+		}
+		return p
 	})
 	return out, err
 }
@@ -295,6 +307,9 @@ func (s *Service) export(ctx context.Context, tx store.Tx, customer string) (any
 			return nil, err
 		}
 	}
+	if out["bounces"], err = s.exportBounces(ctx, tx, r); err != nil {
+		return nil, err
+	}
 	user, _ := access.PrincipalFrom(ctx)
 	out["messages"], err = readLog(ctx, tx, user, customer, LogFilter{Page: api.Page{Limit: 100_000}})
 	return out, err
@@ -302,6 +317,9 @@ func (s *Service) export(ctx context.Context, tx store.Tx, customer string) (any
 
 func erase(ctx context.Context, tx store.Tx, customer string) error {
 	if _, err := db.Exec(ctx, tx, "erase messages", `DELETE FROM notifications WHERE customer = $1`, customer); err != nil {
+		return err
+	}
+	if _, err := db.Exec(ctx, tx, "erase bounces", `DELETE FROM notification_bounces WHERE customer = $1`, customer); err != nil {
 		return err
 	}
 	_, err := db.Exec(ctx, tx, "erase preferences", `DELETE FROM notification_recipients WHERE customer = $1`, customer)

@@ -58,7 +58,8 @@ func (s *Service) resend(ctx context.Context, tx store.Tx, call *api.Call, in ch
 	failed, err := db.Exec(ctx, tx, "queue failed messages", `UPDATE notifications
 		SET state = 'queued', reason = '', finished_at = NULL, due_at = $2, expires_at = greatest(expires_at, $3) WHERE (key, customer, channel) IN (
 			SELECT key, customer, channel FROM notifications
-			WHERE created_at > $4 AND channel = $1 AND reason IN ('rejected', 'expired') AND topic = ANY($5::TEXT[]) ORDER BY created_at LIMIT $6)`,
+			WHERE created_at > $4 AND channel = $1 AND reason IN ('rejected', 'expired', 'suppressed')
+				AND topic = ANY($5::TEXT[]) ORDER BY created_at LIMIT $6)`,
 		string(in.Channel), now, now.Add(24*time.Hour), now.Add(-resendAge), lastingTopics(), resendMost-waiting)
 	if err != nil {
 		return out, err

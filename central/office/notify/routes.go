@@ -49,6 +49,8 @@ func (s *Service) routes() {
 		s.getPreferences)
 	api.Post(a, customer("notification-preferences", "set-notification-preferences",
 		"Set the channels that a customer does not want", "", write), s.setPreferences)
+	api.Post(a, customer("email/lift-suppression", "lift-email-suppression", "Send e-mail again to a customer's bounced addresses",
+		"Messages that have failed meanwhile stay failed until they are retried.", write), s.liftSuppression)
 	api.Post(a, customer("telegram/link", "create-telegram-link", "Make a link that connects a customer's Telegram",
 		"It works once, for 24 hours, and replaces an earlier link.", write), s.makeLink)
 	api.Post(a, customer("telegram/unlink", "disconnect-telegram", "Disconnect a customer's Telegram", "", write), s.unlink)
@@ -64,7 +66,7 @@ type CustomerMessage struct {
 	Subject      string     `json:"subject" needs:"personal:read,money:read"`
 	Text         string     `json:"text" needs:"personal:read,money:read"`
 	State        string     `enum:"queued,sent,failed,skipped" json:"state"`
-	Reason       string     `enum:"rejected,unconfirmed,expired,outdated,cancelled,channel_off,no_address,muted,no_consent" json:"reason,omitempty"`
+	Reason       string     `enum:"rejected,unconfirmed,expired,outdated,cancelled,channel_off,no_address,muted,no_consent,suppressed" json:"reason,omitempty"`
 	Error        string     `doc:"Why the last attempt failed." json:"error,omitempty" needs:"personal:read"`
 	Attempts     int64      `json:"attempts"`
 	CreatedAt    time.Time  `json:"created_at"`

@@ -8,6 +8,7 @@ import (
 
 	"meridian/central/internal/isolation"
 	"meridian/central/store"
+	"meridian/internal/send"
 	"meridian/internal/send/mail"
 )
 
@@ -16,6 +17,8 @@ const (
 	readFor = 2 * time.Second
 	// gatherFor is how long outcomes wait for others, to share a transaction.
 	gatherFor = 250 * time.Millisecond
+	// verdictAfter is how long a failure waits for the other messages in flight. One slow reply must not stop the queue.
+	verdictAfter = send.DefaultTimeout
 )
 
 // sender delivers the queue of one channel through a sliding window. It reads ahead without a lease, and leases a message
@@ -44,7 +47,7 @@ func (x *sender) drain(ctx context.Context, c *channel) (err error) {
 	for more := true; more && err == nil && ctx.Err() == nil; {
 		more, err = x.step(ctx)
 	}
-	return errors.Join(err, x.finish(ctx))
+	return errors.Join(err, x.finish(ctx, nil))
 }
 
 func (x *sender) step(ctx context.Context) (more bool, _ error) {
@@ -71,7 +74,7 @@ func (x *sender) step(ctx context.Context) (more bool, _ error) {
 		x.window.shrink()
 	}
 	x.waiting = nil
-	return true, x.finish(ctx)
+	return true, x.finish(ctx, time.After(verdictAfter))
 }
 
 // readAhead reads the channel's settings and its next messages. Only the roster's first server takes any, so the window
@@ -195,10 +198,15 @@ func (x *sender) note(d *delivery) {
 	}
 }
 
-// finish waits for all messages in flight, and records them.
-func (x *sender) finish(ctx context.Context) error {
+// finish waits for all messages in flight or for the timeout, which may be nil, and records those that have finished.
+func (x *sender) finish(ctx context.Context, timeout <-chan time.Time) error {
 	for len(x.inFlight) > 0 {
-		x.note(<-x.results)
+		select {
+		case d := <-x.results:
+			x.note(d)
+		case <-timeout:
+			return x.exchange(ctx, nil)
+		}
 	}
 	return x.exchange(ctx, nil)
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"meridian/central/office/internal/outbox"
+	"meridian/central/store"
 	"meridian/internal/send"
 	"meridian/internal/send/httpsms"
 	"meridian/internal/send/mail"
@@ -105,9 +106,19 @@ func (s *Service) sendMail(ctx context.Context, c *channel, secret string, l *le
 			return err
 		}
 	}
-	err = c.connections.Send(ctx, c.smtp(secret), mail.Message{To: []string{l.to}, Subject: l.subject, Text: l.text,
+	config, now := c.smtp(secret), s.env.Now()
+	if c.connections != nil { // outside the queue, a person or a job waits
+		config.DataTimeout = mail.AdvisedDataTimeout
+	}
+	receipt, _ := s.receipt(l.to, now) // a server without the data key still sends tests and mail to staff
+	err = c.connections.Send(ctx, config, mail.Message{To: []string{l.to}, Subject: l.subject, Text: l.text,
 		Unsubscribe: l.unsubscribe, Attachments: l.files,
-		ID: l.thread.ID, ReplyTo: l.thread.ReplyTo})
+		ID: l.thread.ID, ReplyTo: l.thread.ReplyTo, Receipt: receipt})
+	if errors.Is(err, mail.ErrBadAddress) {
+		s.report(ctx, s.env.DB.Do(ctx, "notify.suppress", func(ctx context.Context, tx store.Tx) error {
+			return s.suppress(ctx, tx, l.to, now)
+		}))
+	}
 	if err != nil && !errors.Is(err, send.ErrRejected) && !errors.Is(err, send.ErrDeferred) {
 		s.tokens.Forget()
 	}

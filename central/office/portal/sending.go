@@ -2,6 +2,7 @@ package portal
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"meridian/central/office/notify"
 	"meridian/central/office/throttle"
 	"meridian/central/store"
+	"meridian/internal/send/mail"
 	"meridian/internal/web"
 )
 
@@ -169,6 +171,10 @@ func (p *Portal) sendCode(ctx context.Context, w wantedCode) (to contact, err er
 	from := w.settings.name(ctx) + ": "
 	if err := p.notify.SendSecret(ctx, to.channel, to.address, from+web.T(ctx, "Your code"), from+web.Plain(codeText(ctx, w.purpose, code)), code); err != nil {
 		p.env.Log.Warn("a self-care code was not sent", slog.String("channel", string(to.channel)), slog.Any("error", err))
+		if errors.Is(err, mail.ErrBadAddress) {
+			return to, fault.New(fault.Conflict, "", "",
+				web.Mark("our e-mail to this address could not be delivered"), "contact support")
+		}
 		return to, fault.New(fault.Unavailable, "", "", "the code could not be sent", "try again in a minute")
 	}
 	return to, nil

@@ -28,6 +28,7 @@ func reasonText(ctx context.Context, reason string) string {
 		notify.Expired: web.Mark("Too old to send"), notify.Outdated: web.Mark("No longer true"), notify.Cancelled: web.Mark("Cancelled"),
 		notify.ChannelOff: web.Mark("The channel is off"), notify.NoAddress: web.Mark("No address"),
 		notify.Muted: web.Mark("Turned off for this customer"), notify.NoConsent: web.Mark("No marketing consent"),
+		notify.Suppressed: web.Mark("The address has bounced"),
 	}[reason])
 }
 
@@ -109,6 +110,8 @@ func preferenceColumns(r *console.Request, customer string) []web.Column[notify.
 				return web.Tag(web.Neutral, reasonText(r, notify.ChannelOff))
 			case !p.HasAddress && p.Channel == notify.Telegram:
 				return web.Tag(web.Neutral, web.T(r, "Not connected"))
+			case p.SuppressedAt != nil:
+				return web.Tag(web.Bad, reasonText(r, notify.Suppressed))
 			case !p.HasAddress:
 				return web.Tag(web.Warn, reasonText(r, notify.NoAddress))
 			}

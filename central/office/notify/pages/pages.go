@@ -34,6 +34,8 @@ func Register(c *console.Console) {
 	p.Get(logPath, access.ChannelsManage, logPage)
 	p.Get(customerPath, access.CustomersRead, customerPage)
 	console.Extend(p, frame.Tab{Label: web.Mark("Messages"), Page: "messages", Order: 130})
+	console.Extend(p, frame.Alert(suppressionNotice))
+	p.Post(customerPath+"/lift", access.CustomersWrite, lift)
 	p.Post(customerPath+"/mute", access.CustomersWrite, mute)
 	p.Post(customerPath+"/retry", access.CustomersWrite, retry)
 	p.Post(customerPath+"/link", access.CustomersWrite, link)

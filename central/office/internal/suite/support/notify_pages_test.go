@@ -44,6 +44,7 @@ func TestPages(t *testing.T) {
 		want(f.Page(admin, path), http.StatusOK, text)
 	}
 	f.smtp.Reply("RCPT", "")
+	want(f.SubmitPage(admin, messages+"/lift"), http.StatusSeeOther, "")
 	want(f.SubmitPage(admin, messages+"/retry?key=paid&channel=email"), http.StatusSeeOther, "")
 	f.smtp.Wait(t, "Anna <script> paid 7.00 EUR")
 	want(f.SubmitPage(admin, messages+"/link"), http.StatusOK, "https://t.me/example_bot?start=")

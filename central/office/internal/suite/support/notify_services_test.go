@@ -90,7 +90,7 @@ func TestRefusedRelayLosesNoMail(t *testing.T) {
 	f.Contains(f.Page(admin, page).Text(), "Working", "Relay access denied")
 
 	// A recipient's fault is final, and is not the channel's.
-	f.smtp.Reply("RCPT", "550 5.1.1 User unknown")
+	f.smtp.Reply("RCPT", "552 5.2.2 Mailbox full")
 	f.emit("paid", "payment.received", 0, nil)
 	f.emit("usage", "usage.threshold", 0, nil)
 	f.await("paid email failed 1 rejected")
