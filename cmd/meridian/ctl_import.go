@@ -84,6 +84,9 @@ func (c *ctl) importSubscribers(cmd *cobra.Command, file string, cfg importer.Co
 	if err := c.importDefaults(ctx, client, &cfg, table.Has("region")); err != nil {
 		return err
 	}
+	if err := c.setOwnFields(ctx, client, table); err != nil {
+		return err
+	}
 
 	_, _ = fmt.Fprintf(stderr, "reading %s: %s\n", cfg.File, table.Format())
 	early := table.Warnings() // about the encoding and the columns: shown while there is time to stop
@@ -130,6 +133,25 @@ func (c *ctl) importDefaults(ctx context.Context, client *apiclient.Client, cfg 
 		return nil
 	}
 	return err
+}
+
+// setOwnFields asks the centre which of the file's own fields are numbers and dates.
+func (c *ctl) setOwnFields(ctx context.Context, client *apiclient.Client, table *tabular.Reader) error {
+	if !table.HasOwnFields() {
+		return nil
+	}
+	response, err := client.Raw(ctx, "/v1/own-fields")
+	if err != nil {
+		return c.explain(err)
+	}
+	var own struct{ Items []tabular.OwnField }
+	if err := json.Unmarshal([]byte(response), &own); err != nil {
+		return exitcode.Check("the response is not a list of own fields: %w", err)
+	}
+	if err := table.SetOwnFields(own.Items); err != nil {
+		return exitcode.Check("%w", err)
+	}
+	return nil
 }
 
 // printImportSummary writes sentences for a person. For a program it writes JSON, and the sentences to standard error.

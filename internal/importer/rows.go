@@ -87,9 +87,11 @@ func (p *parser) parse(row *tabular.Row) (entry, error) {
 		Region: cmp.Or(row.Text("region"), p.Region), Currency: strings.ToUpper(cmp.Or(row.Text("currency"), p.Currency)),
 		AccountID: code("account_id"), CustomerID: code("customer_id"), SubscriptionID: code("subscription_id"),
 		Kind: strings.ToLower(row.Text("kind")), Segment: row.Text("segment"), Channel: row.Text("channel"), IPAddress: row.Text("ip_address"),
-		Phone: code("phone"), Email: row.Text("email"), Fields: row.OwnFields(),
+		Phone: code("phone"), Email: row.Text("email"),
 		IMSI: code("imsi"), MSISDN: code("msisdn"),
 	}
+	fields, refused := row.OwnValues()
+	e.row.Fields, e.errors = fields, append(e.errors, refused...)
 	if e.row.Fields != nil {
 		for key, cell := range *e.row.Fields {
 			cell = cell[:min(len(cell), maxCell)] // still too long for the centre, which refuses the row

@@ -115,7 +115,7 @@ type Schema struct {
 	// AssumePoint reads 1.234 as a decimal, with a warning, where nothing else in a file settles it. It is for formats
 	// that have always been read that way. Without it such a value is an error.
 	AssumePoint bool
-	// OwnFields also takes the columns whose header is "fields." and a key. Row.OwnFields has their cells.
+	// OwnFields also takes the columns whose header is "fields." and a key. Row.OwnValues has their cells.
 	OwnFields bool
 	// Empty lists the values that read as an empty cell, such as NULL.
 	Empty []string

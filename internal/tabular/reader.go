@@ -31,6 +31,8 @@ type Reader struct {
 	width  int      // up to the last column that has a header
 	padded bool     // a space follows each separator
 
+	kinds map[string]string // of the own fields for numbers and dates, by key; nil before SetOwnFields
+
 	ahead  []record // read and not yet returned
 	sample []record // the first rows, as evidence of how numbers and dates are written
 	end    error    // what follows the rows in ahead

@@ -91,7 +91,8 @@ func (r *Row) Bool(column string) (bool, error) {
 // Problem makes an error about a cell, for a caller's own checks. The text of what follows the quoted value.
 func (r *Row) Problem(column, what, remedy string) *Error {
 	e := &Error{File: r.reader.name, Line: r.Line, Column: column, What: what, Remedy: remedy}
-	if !slices.ContainsFunc(r.reader.schema.Columns, func(c Column) bool { return c.Name == column && c.Secret }) {
+	secret := slices.ContainsFunc(r.reader.schema.Columns, func(c Column) bool { return c.Name == column && c.Secret })
+	if !secret && !strings.HasPrefix(column, fieldPrefix) { // an own field may be personal
 		e.Value = shorten(r.Text(column))
 	}
 	return e

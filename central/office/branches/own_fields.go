@@ -8,10 +8,25 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/imports"
+	"meridian/central/office/db"
 	"meridian/central/office/internal/ownfields"
 	"meridian/central/store"
 	"meridian/internal/branch/pack"
+	"meridian/internal/tabular"
 )
+
+// ownFieldKinds reads the definitions for a package's reader. With a nil tx, it uses a transaction of its own.
+func (s *service) ownFieldKinds(ctx context.Context, tx store.Tx) ([]tabular.OwnField, error) {
+	read := func(ctx context.Context, tx store.Tx) ([]tabular.OwnField, error) {
+		all, err := ownfields.Load(ctx, tx)
+		kind := func(f ownfields.OwnField) tabular.OwnField { return tabular.OwnField{Key: f.Key, Kind: f.Kind} }
+		return db.Column(all, kind), err
+	}
+	if tx != nil {
+		return read(ctx, tx)
+	}
+	return store.Read(ctx, s.DB, "branches.own_fields", read)
+}
 
 // checkOwnFields takes the values of the operator's own fields. As with contacts, a bad one is left out with a warning.
 func checkOwnFields(ctx context.Context, tx store.Tx, units []unit) error {
@@ -29,12 +44,23 @@ func checkOwnFields(ctx context.Context, tx store.Tx, units []unit) error {
 		sameRow := func(s oldSubscription) bool { return s.Origin == u.people[0].Origin }
 		if !slices.ContainsFunc(u.subscriptions, sameRow) {
 			u.takeFields(ofCustomers, u.people[0].Origin, u.people[0].Fields, "")
+			u.noteBadFields(u.people[0].Origin, u.people[0].BadFields)
 		}
 		for k := range u.subscriptions {
 			u.takeFields(all, u.subscriptions[k].Origin, u.subscriptions[k].Fields, u.target.Subscriptions[k].ID)
+			u.noteBadFields(u.subscriptions[k].Origin, u.subscriptions[k].BadFields)
 		}
 	}
 	return nil
+}
+
+func (u *unit) noteBadFields(row pack.Origin, list *[]pack.RowError) {
+	if list == nil {
+		return
+	}
+	for _, bad := range *list {
+		u.note(Warning, row, "a value is left out: "+bad.Column+": "+bad.What, bad.Remedy)
+	}
 }
 
 func (u *unit) takeFields(known ownfields.List, row pack.Origin, cells *map[string]string, subscription string) {

@@ -239,6 +239,18 @@ func (r *chunkReader) ReadAt(b []byte, at int64) (n int, err error) {
 
 // open opens a stored package. With a nil tx, each chunk is read in a transaction of its own.
 func (s *service) open(ctx context.Context, tx store.Tx, branch string, p *Package) (*pack.Package, error) {
+	own, err := s.ownFieldKinds(ctx, tx)
+	if err != nil {
+		return nil, err
+	}
+	opened, err := s.openContent(ctx, tx, branch, p)
+	if err == nil {
+		opened.OwnFields = own
+	}
+	return opened, err
+}
+
+func (s *service) openContent(ctx context.Context, tx store.Tx, branch string, p *Package) (*pack.Package, error) {
 	if p.System == pack.TablesSystem {
 		return s.openTables(ctx, tx, branch, p)
 	}

@@ -99,11 +99,6 @@ func (s *scan) fillMapped(row *tabular.Row) *RowError {
 	for i, c := range s.table.columns {
 		faults = append(faults, s.parseMapped(s.fields[i], row, c))
 	}
-	for field, from := range s.mapped.layout {
-		if key := OwnKey(field); key != "" && s.own != nil {
-			OwnField{s.own, key}.Set(row.Text(from[0].Header))
-		}
-	}
 	if err := errors.Join(append(faults, s.mapped.derive(row))...); err != nil {
 		return rowError(err)
 	}

@@ -1,6 +1,7 @@
 package pack
 
 import (
+	"cmp"
 	"encoding/csv"
 	"errors"
 	"io"
@@ -10,6 +11,8 @@ import (
 	"strings"
 
 	"github.com/klauspost/compress/flate"
+
+	"meridian/internal/tabular"
 )
 
 // OwnPrefix begins the name of a column that holds one of the operator's own fields.
@@ -32,6 +35,50 @@ func ownFieldsOf(row any) **map[string]string {
 		return &r.Fields
 	}
 	return nil
+}
+
+// badFieldsOf is ownFieldsOf for the fields that cannot be read.
+func badFieldsOf(row any) **[]RowError {
+	switch r := row.(type) {
+	case *Customer:
+		return &r.BadFields
+	case *Subscription:
+		return &r.BadFields
+	}
+	return nil
+}
+
+// fillOwnFields reads the columns fields.KEY, and those that a mapping names as own fields.
+func (s *scan) fillOwnFields(row *tabular.Row) {
+	values, refused := row.OwnValues()
+	for key, cell := range *cmp.Or(values, new(map[string]string)) {
+		if text, ok := unhex(cell, false); ok {
+			cell = text
+		}
+		OwnField{s.own, key}.Set(cell)
+	}
+	if s.mapped != nil {
+		for field, from := range s.mapped.layout {
+			key := OwnKey(field)
+			if key == "" {
+				continue
+			}
+			value, bad := row.OwnValue(from[0].Header, key)
+			if bad != nil {
+				refused = append(refused, bad)
+			}
+			OwnField{s.own, key}.Set(value)
+		}
+	}
+	if len(refused) == 0 {
+		return
+	}
+	var list []RowError
+	for _, bad := range refused {
+		list = append(list, *rowError(bad))
+	}
+	slices.SortFunc(list, func(a, b RowError) int { return cmp.Compare(a.Column, b.Column) })
+	*s.badOwn = &list
 }
 
 // OwnField is one own field of a row.

@@ -36,6 +36,9 @@ type Package struct {
 	Branch      Branch
 	MappingHash string // SHA-256 of the mapping that Apply was given
 
+	// OwnFields says which own fields are numbers and dates. Set it before reading rows; the others are read as text.
+	OwnFields []tabular.OwnField
+
 	zone   *time.Location
 	files  map[*table]entry
 	closer io.Closer

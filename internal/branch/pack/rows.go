@@ -48,7 +48,7 @@ func Rows[T Row](ctx context.Context, p *Package) iter.Seq2[T, error] {
 		var row, zero T
 		origin := any(&row).(interface{ origin() *Origin }).origin()
 		s := scan{p: p, table: t, file: file.name, fields: t.fields(reflect.ValueOf(&row).Elem())}
-		s.own = ownFieldsOf(&row)
+		s.own, s.badOwn = ownFieldsOf(&row), badFieldsOf(&row)
 		if file.layout != nil {
 			var err error
 			if s.mapped, err = p.newMapped(ctx, file.layout, &row); err != nil {
@@ -81,6 +81,7 @@ type scan struct {
 	emit   func(line int, bad *RowError) bool
 	rows   int
 	own    **map[string]string // the row's own fields; nil in a table without any
+	badOwn **[]RowError        // those that cannot be read
 	mapped *mapped             // nil for a file in the package's own format
 }
 
@@ -236,6 +237,9 @@ func (s *scan) edited(ctx context.Context, in io.Reader, sheet string) error {
 		}
 		_ = r.Close() // it only removes temporary files
 	}()
+	if err := r.SetOwnFields(s.p.OwnFields); err != nil {
+		return err
+	}
 	for row, err := range r.Rows() {
 		if err == nil {
 			err = s.count()
@@ -258,12 +262,7 @@ func (s *scan) fill(row *tabular.Row) (bad *RowError) {
 		return rowError(row.Err)
 	}
 	if s.own != nil {
-		for key, cell := range *cmp.Or(row.OwnFields(), new(map[string]string)) {
-			if text, ok := unhex(cell, false); ok {
-				cell = text
-			}
-			OwnField{s.own, key}.Set(cell)
-		}
+		s.fillOwnFields(row)
 	}
 	if s.mapped != nil {
 		return s.fillMapped(row)

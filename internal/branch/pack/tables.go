@@ -52,6 +52,8 @@ type Customer struct {
 	Birthday string `csv:"birthday" json:",omitempty"` // month and day: 12-31
 
 	Fields *map[string]string `csv:"-" json:",omitempty"` // the operator's own, from the columns fields.KEY
+	// BadFields has the own fields that cannot be read. They do not make the row a bad one.
+	BadFields *[]RowError `csv:"-" json:"-"`
 
 	status string // in a mapped table: it applies to the customer's services
 }
@@ -144,6 +146,8 @@ type Subscription struct {
 	MSISDN string `csv:"msisdn" json:",omitempty"`
 
 	Fields *map[string]string `csv:"-" json:",omitempty"` // the operator's own, from the columns fields.KEY
+	// BadFields has the own fields that cannot be read. They do not make the row a bad one.
+	BadFields *[]RowError `csv:"-" json:"-"`
 }
 
 // The answers of an Access row.

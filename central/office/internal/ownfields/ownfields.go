@@ -89,7 +89,8 @@ func Load(ctx context.Context, tx store.Tx) (List, error) {
 // Register adds the routes.
 func Register(env *feature.Env) {
 	list := api.Op{Path: Route, ID: "list-own-fields", Summary: "List the operator's own fields", Tag: "Customers",
-		Permission: access.CustomersRead, Or: []access.Permission{access.SalesConfigure}, Scope: api.Shared}
+		Permission: access.CustomersRead, Or: []access.Permission{access.SalesConfigure, access.CustomersImport},
+		Scope: api.Shared}
 	readtx.Get(env, list, readtx.Plain(func(ctx context.Context, tx store.Tx) (api.List[OwnField], error) {
 		all, err := Load(ctx, tx)
 		return api.List[OwnField]{Items: all}, err

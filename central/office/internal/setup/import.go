@@ -13,6 +13,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/imports"
 	"meridian/central/office/console"
+	"meridian/central/office/internal/ownfields"
 	"meridian/central/office/internal/tz"
 	"meridian/central/office/network"
 	"meridian/internal/importer"
@@ -172,6 +173,15 @@ func (s *service) run(r *console.Request, v *importView, data []byte, dry bool) 
 	defer func() { _ = table.Close() }()
 	if f.Get("region") == "" && !table.Has("region") {
 		return nil, fault.Bad("region", "", web.T(r, "Choose a region, or add the column region to the file."), "")
+	}
+	if table.HasOwnFields() {
+		var own api.List[tabular.OwnField]
+		if err := r.Get(ownfields.Route, &own); err != nil {
+			return nil, err
+		}
+		if err := table.SetOwnFields(own.Items); err != nil {
+			return nil, err
+		}
 	}
 	summary, err := importer.Run(r, importer.Config{
 		Centre: asUser{r}, DryRun: dry, Region: f.Get("region"), Currency: string(s.env.Installation.Currency), Zone: tz.Of(s.env.Installation),

@@ -117,6 +117,22 @@ func importIsCheckedFirst(w *fixture.World, admin officetest.User) {
 	w.Contains(w.Page(admin, "/console/").Text(), "Customers Done", "The first invoice To do", "Take payment")
 }
 
+func TestImportPageReadsOwnFieldsLikeOtherColumns(t *testing.T) {
+	t.Parallel()
+	w := fixture.StartWithFields(t)
+	admin := w.User("boss", access.Admin)
+	checked := uploadSubscribers(w, admin, "north", "name;login;password;offering;balance;fields.laid;fields.floor\n"+
+		"Ann;ann;secret;metered;0;05/01/2020;1 250\nBob;bob;secret;metered;0;12/31/2020;1.250\n")
+	w.Contains(checked.Text(), "Can be imported 1", "Refused 1", "fields.floor")
+	sealed := regexp.MustCompile(`name="sealed" value="([^"]+)"`).FindStringSubmatch(checked.Body)[1]
+	w.SubmitPage(admin, "/console/import", "_key", "import", "_step", "confirm", "region", "north", "sealed", sealed)
+	w.Want(w.Text(`SELECT id FROM subscriptions WHERE login = 'ann'`),
+		w.IDsAt("/v1/subscriptions?fields=laid%3D2020-05-01%0Afloor%3D1250"))
+
+	w.Post("/v1/roles", `{"name":"loader","permissions":["customers:import"]}`, nil)
+	w.User("loader", "loader").Get("/v1/own-fields", nil) // the command line reads the kinds from there
+}
+
 func examplesFitTheInstallation(w *fixture.World) {
 	for _, e := range examples.Examples() {
 		var content offerings.Content

@@ -39,3 +39,16 @@ func TestOwnFieldsInAMigrationPackage(t *testing.T) {
 	identifiers := "/v1/subscriptions/" + f.Text(`SELECT id FROM subscriptions WHERE login = 'ann'`) + "/identifiers"
 	f.Contains(f.Do("GET", identifiers, "", nil).Body, "001010000000007")
 }
+
+func TestOwnFieldsOfAPackageAreReadLikeItsOtherColumns(t *testing.T) {
+	t.Parallel()
+	f := newBranch(t, fixture.StartWithFields(t).Centre, "marks")
+	f.upload(spreadsheets(",", "plans", "id,price\np,20", "accounts", "id,customer,balance\n1,1,0\n2,2,0\n3,3,0",
+		"subscriptions", "id;account;plan;login;password;fields.laid;fields.floor\n"+
+			"1;1;p;ann;secret;05/01/2020;1.250\n2;2;p;bob;secret;12/31/2020;"))
+	f.Post(f.path+"/plans", branches.MapRequest{Plan: list[branches.Plan](f, f.path+"/plans")[0].Key, Offering: "home"}, nil)
+	f.waiveAll()
+	f.Contains(fmt.Sprint(f.problems(f.run("/waves", everyone))), "fields.floor: can be read in two ways")
+	f.Want(f.Text(`SELECT id FROM subscriptions WHERE login = 'ann'`), f.IDsAt("/v1/subscriptions?fields=laid%3D2020-05-01"))
+	f.Want("", f.IDsAt("/v1/subscriptions?fields=floor%3D1.25")+f.IDsAt("/v1/subscriptions?fields=floor%3D1250"))
+}

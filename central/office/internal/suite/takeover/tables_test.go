@@ -16,7 +16,7 @@ func TestBrowserMappingAsksAboutEndsAndKeepsOwnFields(t *testing.T) {
 	f := newBranch(t, c.Centre, "lake")
 	b := c.Browser(access.Admin)
 	b.Open(lakePage + "/extract")
-	b.Attach("clients.csv", []byte("Login,Password,Name,Balance,Email,Paid until,Code,Cable\nann,secret,Ann Lee,50,NULL,\\N,Swordfish,2020-05-01\n"))
+	b.Attach("clients.csv", []byte("Login,Password,Name,Balance,Email,Paid until,Code,Cable\nann,secret,Ann Lee,50,NULL,\\N,Swordfish,1 May 2020\n"))
 	runStep(b, "Upload the package")
 	for label, answer := range map[string]string{"Currency": "EUR", "Time zone": "UTC", "Code": "fields.word", "Cable": "fields.laid"} {
 		b.Fill(label, answer)
