@@ -56,3 +56,22 @@ groups:
         annotations:
           summary: "the newest signed checkpoint of {{ $labels.node }} in region {{ $labels.region }} is {{ $value | humanizeDuration }} old"
           runbook: ops/runbooks/signed_head_old.md
+
+      # Patroni's etcd, scraped as the job meridian-etcd. Without compaction, the last three quarters last about 35 days.
+      - alert: MeridianEtcdFilling
+        expr: etcd_mvcc_db_total_size_in_bytes{job="meridian-etcd"} / etcd_server_quota_backend_bytes > 0.25
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "etcd on {{ $labels.instance }} has used {{ $value | humanizePercentage }} of its quota"
+          runbook: ops/runbooks/etcd_full.md
+      # etcd has no metric for its NOSPACE alarm, which outlasts a defragmentation. The refused writes show it.
+      - alert: MeridianEtcdFull
+        expr: |
+          max by (instance) (etcd_mvcc_db_total_size_in_bytes{job="meridian-etcd"} / etcd_server_quota_backend_bytes) > 0.95
+            or sum by (instance) (rate(grpc_server_handled_total{job="meridian-etcd", grpc_code="ResourceExhausted"}[5m])) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "etcd on {{ $labels.instance }} refuses writes, or is about to: Patroni then elects no primary"
+          runbook: ops/runbooks/etcd_full.md

@@ -104,3 +104,51 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, region: north, node: north-2}
             exp_annotations: {summary: "the newest signed checkpoint of north-2 in region north is 15m 0s old", runbook: ops/runbooks/signed_head_old.md}
+  - name: etcd fills up, is full, or was emptied and still refuses writes
+    interval: 1m
+    input_series:
+      - series: 'etcd_mvcc_db_total_size_in_bytes{job="meridian-etcd",instance="small"}'
+        values: '20x30'
+      - series: 'etcd_server_quota_backend_bytes{job="meridian-etcd",instance="small"}'
+        values: '2000x30'
+      - series: 'etcd_mvcc_db_total_size_in_bytes{job="meridian-etcd",instance="growing"}'
+        values: '600x30'
+      - series: 'etcd_server_quota_backend_bytes{job="meridian-etcd",instance="growing"}'
+        values: '2000x30'
+      - series: 'etcd_mvcc_db_total_size_in_bytes{job="meridian-etcd",instance="full"}'
+        values: '1990x30'
+      - series: 'etcd_server_quota_backend_bytes{job="meridian-etcd",instance="full"}'
+        values: '2000x30'
+      - series: 'etcd_mvcc_db_total_size_in_bytes{job="meridian-etcd",instance="armed"}'
+        values: '20x30'
+      - series: 'etcd_server_quota_backend_bytes{job="meridian-etcd",instance="armed"}'
+        values: '2000x30'
+      - series: 'etcd_mvcc_db_total_size_in_bytes{job="kubernetes",instance="other"}'
+        values: '1990x30'
+      - series: 'etcd_server_quota_backend_bytes{job="kubernetes",instance="other"}'
+        values: '2000x30'
+      - series: 'grpc_server_handled_total{job="meridian-etcd",instance="armed",grpc_code="ResourceExhausted",grpc_method="Txn"}'
+        values: '0+30x30'
+      - series: 'grpc_server_handled_total{job="meridian-etcd",instance="small",grpc_code="ResourceExhausted",grpc_method="Txn"}'
+        values: '7x30'
+      - series: 'grpc_server_handled_total{job="meridian-etcd",instance="small",grpc_code="OK",grpc_method="Txn"}'
+        values: '0+30x30'
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: MeridianEtcdFilling
+        exp_alerts:
+          - exp_labels: {severity: warning, job: meridian-etcd, instance: growing}
+            exp_annotations: {summary: "etcd on growing has used 30% of its quota", runbook: ops/runbooks/etcd_full.md}
+          - exp_labels: {severity: warning, job: meridian-etcd, instance: full}
+            exp_annotations: {summary: "etcd on full has used 99.5% of its quota", runbook: ops/runbooks/etcd_full.md}
+      - eval_time: 15m
+        alertname: MeridianEtcdFull
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: full}
+            exp_annotations:
+              summary: "etcd on full refuses writes, or is about to: Patroni then elects no primary"
+              runbook: ops/runbooks/etcd_full.md
+          - exp_labels: {severity: critical, instance: armed}
+            exp_annotations:
+              summary: "etcd on armed refuses writes, or is about to: Patroni then elects no primary"
+              runbook: ops/runbooks/etcd_full.md
