@@ -82,11 +82,33 @@ func (c *ctl) resetSignIn() *cobra.Command {
 	}
 	cmd := &cobra.Command{
 		Use: "reset-sign-in", Short: "Sign a user out of the console, and remove their TOTP or password",
-		Long:    "Ends all of a user's console sessions and voids their set-password link. The API token is not affected.",
-		Example: examples("ctl operator reset-sign-in --dir .demo --login LOGIN --totp"),
+		Long: "Ends all of a user's console sessions and voids their set-password link. The API token is not affected.",
+		Example: examples("ctl operator reset-sign-in --dir .demo --login LOGIN --totp",
+			"ctl operator reset-sign-in --dir .demo --all --oidc"),
 	}
 	cmd.Flags().BoolVar(&body.TOTP, "totp", false, "also turn two-step sign-in off, as after a lost phone")
 	cmd.Flags().BoolVar(&body.Password, "remove-password", false, "also remove the password")
 	cmd.Flags().BoolVar(&body.OIDC, "oidc", false, "also unlink the account at the single sign-on provider")
-	return c.signInAction(cmd, "reset", &body, nil)
+	all := cmd.Flags().Bool("all", false, "with --oidc, in place of --login: reset every user who is linked to the provider")
+	resetOne := c.signInAction(cmd, "reset", &body, nil).RunE
+	delete(cmd.Flags().Lookup("login").Annotations, cobra.BashCompOneRequiredFlag)
+	cmd.MarkFlagsOneRequired("login", "all")
+	cmd.MarkFlagsMutuallyExclusive("login", "all")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if cmd.Flags().Changed("login") {
+			return resetOne(cmd, args)
+		}
+		if !*all || !body.OIDC || body.TOTP || body.Password {
+			return exitcode.Misuse("--all resets only single sign-on: give it with --oidc, and without --totp or --remove-password")
+		}
+		client, err := c.client()
+		if err != nil {
+			return err
+		}
+		defer client.Close()
+		key := newKey(cmd.Flags().Lookup("key").Value.String())
+		response, err := client.Send(cmd.Context(), "/v1/sign-in/oidc/reset", key, struct{}{})
+		return c.print(cmd, response, err)
+	}
+	return cmd
 }

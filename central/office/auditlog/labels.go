@@ -87,6 +87,7 @@ func routeLabels() map[string]string { //nolint:funlen // a table
 		"/v1/users/{login}/sign-in/link":     web.Mark("Set-password link issued"),
 		"/v1/users/{login}/sign-in/password": web.Mark("Password set by an admin"),
 		"/v1/users/{login}/sign-in/reset":    web.Mark("Sign-in reset"),
+		"/v1/sign-in/oidc/reset":             web.Mark("Single sign-on reset for all users"),
 		"/v1/profile":                        web.Mark("Profile changed"),
 		"/v1/profile/sessions/{id}/end":      web.Mark("Browser signed out"),
 		"/v1/roles":                          web.Mark("Role created"),

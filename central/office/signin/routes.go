@@ -3,6 +3,7 @@ package signin
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"meridian/central/access"
@@ -77,6 +78,10 @@ type reset struct {
 	OIDC     bool `doc:"Unlink the provider's account. The next single sign-on links one." json:"oidc,omitempty"`
 }
 
+type singleSignOnReset struct {
+	Unlinked []string `doc:"The logins of the users who were linked." json:"unlinked" nullable:"false"`
+}
+
 func (s *Service) routes() {
 	own := func(path, id, summary string) api.Op {
 		return api.Op{Path: "/v1/profile" + path, ID: id, Summary: summary, Tag: "Sign-in", Permission: access.SignedIn, Scope: api.Shared}
@@ -98,6 +103,11 @@ func (s *Service) routes() {
 		"Ends the user's sessions. Prefer a link, with which only the user learns the password.", access.StaffManage), s.setUserPassword)
 	api.Post(s.env.API, other("/reset", "reset-sign-in", "Sign a user out everywhere, and remove credentials",
 		"Always ends the user's sessions and voids their link. The API token is not affected.", access.StaffManage), s.resetSignIn)
+	api.Post(s.env.API, api.Op{
+		Path: "/v1/sign-in/oidc/reset", ID: "reset-single-sign-on", Summary: "Unlink all users from the single sign-on provider",
+		Description: "Resets each linked user as reset-sign-in does with oidc. Passwords, codes and API tokens are not affected.",
+		Tag:         "Sign-in", Permission: access.StaffManage, Scope: api.National,
+	}, s.resetSingleSignOn)
 }
 
 func (s *Service) status(ctx context.Context, tx store.Tx, user access.Principal) (Status, error) {
@@ -227,6 +237,36 @@ func (s *Service) resetSignIn(ctx context.Context, tx store.Tx, c *api.Call, in 
 		a.OIDCSubject = ""
 	}
 	return s.replaced(ctx, tx, c, a)
+}
+
+// resetSingleSignOn serves a provider that has changed every subject, as Entra ID does for a new app registration.
+// It changes nobody unless the caller may manage all linked users.
+func (s *Service) resetSingleSignOn(
+	ctx context.Context, tx store.Tx, c *api.Call, _ struct{},
+) (singleSignOnReset, error) {
+	out := singleSignOnReset{Unlinked: []string{}}
+	linked, err := linkedUsers(ctx, tx)
+	if err != nil {
+		return out, err
+	}
+	for _, id := range linked {
+		user, err := s.env.Core.Access.PrincipalByIDTx(ctx, tx, id)
+		if err != nil {
+			return out, err
+		}
+		a, err := s.managed(ctx, tx, c, user.Login)
+		if err != nil {
+			return out, err
+		}
+		a.OIDCSubject = ""
+		if err := replaceCredentials(ctx, tx, a); err != nil {
+			return out, err
+		}
+		out.Unlinked = append(out.Unlinked, a.Login)
+	}
+	slices.Sort(out.Unlinked)
+	c.Object, c.After = "sign-in/oidc", out
+	return out, nil
 }
 
 // replaced finishes an admin's change of credentials.

@@ -38,6 +38,14 @@ func saveCredentials(ctx context.Context, tx store.Tx, user string, c credential
 	return err
 }
 
+// linkedUsers returns the ids of the users who are linked to an account at the provider.
+func linkedUsers(ctx context.Context, tx store.Tx) ([]string, error) {
+	type row struct{ UserID string }
+	rows, err := db.Rows[row](ctx, tx, "list linked users",
+		`SELECT user_id FROM staff_credentials WHERE oidc_subject <> '' ORDER BY user_id`)
+	return db.Column(rows, func(r row) string { return r.UserID }), err
+}
+
 func deleteCredentials(ctx context.Context, tx store.Tx, user string) error {
 	_, err := db.Exec(ctx, tx, "delete credentials", `DELETE FROM staff_credentials WHERE user_id = $1`, user)
 	return err

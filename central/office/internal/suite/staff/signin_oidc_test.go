@@ -78,6 +78,36 @@ func TestSingleSignOnFindsOneExistingUser(t *testing.T) {
 	as("2", "kate@example.com", true).is(403, callbackPath)
 }
 
+func TestOneResetLinksEverybodyAgain(t *testing.T) {
+	w, m := startWithProvider(t, "preferred_username")
+	const reset = "/v1/sign-in/oidc/reset"
+	w.Post("/v1/users", `{"login":"omar","role":"admin"}`, nil)
+	w.Post("/v1/users/omar/sign-in/password", `{"password":"a long enough phrase"}`, nil)
+	as := func(v *visitor, registration, login string) page {
+		m.QueueUser(&mockoidc.MockUser{Subject: registration + login, PreferredUsername: login})
+		return v.get(providerPath)
+	}
+	kate := w.visitor(home)
+	as(kate, "old", "kate").isProfile("kate")
+	as(w.visitor(home), "old", "omar").isProfile("omar")
+
+	w.Post("/v1/roles", `{"name":"staffing","permissions":["staff:read","staff:manage"]}`, nil)
+	w.User("hr", "staffing").Refused(403, "POST", reset, "{}")
+	as(w.visitor(home), "new", "kate").is(403, callbackPath)
+
+	var done struct{ Unlinked []string }
+	w.Post(reset, "{}", &done)
+	fixture.Want(t, "[kate omar] false", done.Unlinked, kate.signedIn())
+	fixture.Contains(t, w.auditLog(), reset, `"unlinked":["kate","omar"]`)
+	var omar struct{ Password, OIDC bool }
+	w.Get("/v1/users/omar/sign-in", &omar)
+	fixture.Want(t, "{true false}", omar)
+	for _, login := range []string{"kate", "omar"} {
+		as(w.visitor(home), "new", login).isProfile(login)
+		as(w.visitor(home), "old", login).is(403, callbackPath)
+	}
+}
+
 // entraUser gets the claims of Microsoft Entra ID, which never sends email_verified.
 type entraUser struct {
 	mockoidc.MockUser
