@@ -48,9 +48,10 @@ type File struct {
 	PluralForms string // the header of that name
 	Entries     []Entry
 
-	forms int
-	rule  plurals.Expression
-	index map[key][]string // of the entries that are translated
+	script string // ISO 15924
+	forms  int
+	rule   plurals.Expression
+	index  map[key][]string // of the entries that are translated
 }
 
 // find prefers the context's entry to the general one. f may be nil.
@@ -91,7 +92,7 @@ func (f *File) readHeader(header string) error {
 	if err != nil {
 		return fmt.Errorf("the header's language %q is unknown: use an ISO 639 code, such as fr", m[1])
 	}
-	f.Language = base.String()
+	f.Language, f.script = base.String(), scriptOf(base.String()+m[2])
 	if m = pluralHeader.FindStringSubmatch(header); m == nil {
 		return nil
 	}
@@ -101,6 +102,20 @@ func (f *File) readHeader(header string) error {
 		return errors.New("the header Plural-Forms is not valid: let your translation tool set it for this language")
 	}
 	return nil
+}
+
+// scriptOf returns the script that a tag or a locale names or implies, as zh-Hant, zh_TW and sr_RS@latin do.
+func scriptOf(locale string) string {
+	locale, modifier, _ := strings.Cut(strings.ToLower(strings.TrimSpace(locale)), "@")
+	switch modifier {
+	case "latin", "latn":
+		return "Latn"
+	case "cyrillic", "cyrl":
+		return "Cyrl"
+	}
+	locale, _, _ = strings.Cut(locale, ".") // an encoding
+	script, _ := language.Make(locale).Script()
+	return script.String()
 }
 
 // compileRule returns nil unless the rule chooses one of the forms.

@@ -27,10 +27,11 @@ const English = "en"
 
 // Language is a language with its translations.
 type Language struct {
-	Code   string // ISO 639
+	Code   string // ISO 639, such as zh; for a further script of a language, such as zh-Hant
 	Name   string // in the language itself
 	Script string // ISO 15924, such as Latn
 
+	tag     string       // of an added language: its ISO 639 code and its script, which Of takes as well as Code
 	builtIn func() *File // returns nil if there is none
 	loaded  *File        // the operator's, which takes precedence; may be nil
 }
@@ -58,6 +59,9 @@ func describe(code string) Language {
 	tag := language.Make(code)
 	script, _ := tag.Script()
 	name := []rune(cmp.Or(display.Self.Name(tag), code))
+	if code == "sr-Latn" { // the library takes it for Serbo-Croatian
+		name = []rune("srpski")
+	}
 	name[0] = unicode.ToTitle(name[0])
 	read := sync.OnceValue(func() *File {
 		data, err := builtin.Files.ReadFile(code + ".po")
@@ -72,15 +76,25 @@ func describe(code string) Language {
 }
 
 // Install adds the files' languages and wording to the built-in ones. It replaces the files of an earlier call.
+//
+// A language's first file gets the plain code, whatever its script, because stored choices and templates have that code.
+// Each further file keeps its script in the code.
 func Install(files ...*File) {
 	all := slices.Clone(standard())
 	for _, f := range files {
 		at := slices.IndexFunc(all, func(l Language) bool { return l.Code == f.Language })
-		if at < 0 {
-			at = len(all)
-			all = append(all, describe(f.Language))
+		if at >= 0 && all[at].loaded == nil {
+			all[at].loaded = f
+			continue
 		}
-		all[at].loaded = f
+		l := describe(f.Language + "-" + f.script)
+		l.tag, l.loaded = l.Code, f
+		if at < 0 {
+			l.Code = f.Language
+		} else if l.Name == all[at].Name {
+			l.Name += " (" + l.Script + ")"
+		}
+		all = append(all, l)
 	}
 	installed.Store(&all)
 }
@@ -104,12 +118,28 @@ func Codes() (codes []string) {
 // Of returns the language with a code, or else English.
 func Of(code string) *Language {
 	all := All()
-	at := slices.IndexFunc(all, func(l Language) bool { return l.Code == code })
+	at := slices.IndexFunc(all, func(l Language) bool { return l.is(code) })
 	return &all[max(at, 0)]
 }
 
-// Known reports whether code is one of Codes.
-func Known(code string) bool { return Of(code).Code == code }
+func (l *Language) is(code string) bool { return code != "" && (code == l.Code || code == l.tag) }
+
+// Known reports whether code is one of Codes, or an added language's code with its script.
+func Known(code string) bool { return Of(code).is(code) }
+
+// Match returns the one of Codes that suits a language tag such as pt-BR or zh-TW, or "".
+func Match(tag string) string {
+	base, _, qualified := strings.Cut(tag, "-")
+	if !Known(base) {
+		return ""
+	}
+	if qualified {
+		if scripted := base + "-" + scriptOf(tag); Known(scripted) {
+			return Of(scripted).Code
+		}
+	}
+	return base
+}
 
 // Remedy is the remedy of an error about an unknown language.
 func Remedy() string {

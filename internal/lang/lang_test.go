@@ -2,6 +2,8 @@ package lang
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"reflect"
 	"strings"
 	"testing"
@@ -75,6 +77,68 @@ func TestInstalledFiles(t *testing.T) {
 	}
 }
 
+// installDir installs a folder of files, given as NAME=LANGUAGE. Each translates "Save" as its LANGUAGE.
+func installDir(t *testing.T, files string) error {
+	dir := t.TempDir()
+	for file := range strings.FieldsSeq(files) {
+		name, code, _ := strings.Cut(file, "=")
+		text := header(code) + fmt.Sprintf("msgid \"Save\"\nmsgstr %q", code)
+		if err := os.WriteFile(filepath.Join(dir, name+".po"), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	read, err := ReadDir(dir)
+	Install(read...)
+	t.Cleanup(func() { Install() })
+	return err
+}
+
+func TestALanguageInTwoScripts(t *testing.T) {
+	for files, want := range map[string]string{
+		"a=zh_Hant":                "zh zh_Hant 繁體中文", // the code that 0.4.0 stored
+		"a=zh_Hant b=zh_Hans":      "zh zh_Hans 简体中文, zh-Hant zh_Hant 繁體中文",
+		"a=zh_CN b=zh_TW.UTF-8":    "zh zh_CN 简体中文, zh-Hant zh_TW.UTF-8 繁體中文",
+		"a=sr_Cyrl b=sr_Latn":      "sr sr_Cyrl Српски, sr-Latn sr_Latn Srpski",
+		"a=sr_RS@latin b=fr c=sr":  "sr sr Српски, sr-Latn sr_RS@latin Srpski, fr fr Français",
+		"a=sr_Cyrl sr=sr_Latn":     "sr sr_Latn Srpski, sr-Cyrl sr_Cyrl Српски",
+		"sr=sr_Latn z=sr_Cyrl":     "sr sr_Latn Srpski, sr-Cyrl sr_Cyrl Српски",
+		"a=pt_BR b=de_nonsense@eu": "pt pt_BR Português, de de_nonsense@eu Deutsch",
+	} {
+		if err := installDir(t, files); err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		for _, code := range Codes()[len(BuiltIn()):] {
+			got = append(got, code+" "+Of(code).Text("", "Save")+" "+Of(code).Name)
+		}
+		if strings.Join(got, ", ") != want {
+			t.Errorf("%s: got %q, want %s", files, got, want)
+		}
+	}
+	for _, files := range []string{"a=pt_BR b=pt_PT", "a=zh_TW b=zh_Hant"} {
+		if err := installDir(t, files); err == nil || !strings.Contains(err.Error(), "b.po is the second file") {
+			t.Errorf("%s: %v", files, err)
+		}
+	}
+}
+
+func TestTagsFindTheirScript(t *testing.T) {
+	if err := installDir(t, "a=zh_Hans b=zh_Hant sr=sr_Latn c=sr_Cyrl d=uz_Cyrl"); err != nil {
+		t.Fatal(err)
+	}
+	for tag, want := range map[string]string{
+		"zh": "zh", "zh-CN": "zh", "zh-Hans": "zh", "zh-TW": "zh-Hant", "zh-Hant": "zh-Hant", "zh-Hant-HK": "zh-Hant",
+		"sr": "sr", "sr-Latn-RS": "sr", "sr-Cyrl": "sr-Cyrl", "uz-Latn": "uz", "ru-RU": "ru", "de-DE": "", "": "", "-": "",
+	} {
+		if got := Match(tag); got != want {
+			t.Errorf("%q: got %q, want %q", tag, got, want)
+		}
+	}
+	if !Known("uz-Cyrl") || Of("uz-Cyrl").Code != "uz" || Known("uz-Latn") || Known("") {
+		t.Error("a choice with a script must outlast the removal of the other script's file, and only that one")
+	}
+}
+
 func TestDamagedFiles(t *testing.T) {
 	fr := header("fr")
 	for _, c := range []struct{ name, text, want string }{
@@ -127,6 +191,7 @@ func TestPluralRulesAgreeWithCLDR(t *testing.T) {
 
 func FuzzParse(f *testing.F) {
 	f.Add(header("fr") + french)
+	f.Add(header("sr_Latn_RS.UTF-8@latin"))
 	f.Fuzz(func(t *testing.T, text string) {
 		file, err := Parse([]byte(text))
 		if err != nil {

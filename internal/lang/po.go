@@ -19,12 +19,14 @@ const MaxFile = 16 << 20
 
 const maxErrors = 20
 
-// ReadDir reads the *.po files of a directory.
+// ReadDir reads the *.po files of a directory, in the order for Install. Of a language's files, the one named CODE.po
+// comes first, or else the one in the usual script.
 func ReadDir(dir string) (files []*File, _ error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return nil, err
 	}
+	named := map[string]bool{} // the languages that have a CODE.po
 	for _, entry := range entries {
 		if !strings.EqualFold(filepath.Ext(entry.Name()), ".po") || strings.HasPrefix(entry.Name(), ".") {
 			continue
@@ -33,10 +35,22 @@ func ReadDir(dir string) (files []*File, _ error) {
 		if err != nil {
 			return nil, err
 		}
-		if slices.ContainsFunc(files, func(other *File) bool { return other.Language == f.Language }) {
-			return nil, fmt.Errorf("%s is the second file for the language %s: keep one", entry.Name(), f.Language)
+		same := func(other *File) bool { return other.Language == f.Language && other.script == f.script }
+		if slices.ContainsFunc(files, same) {
+			return nil, fmt.Errorf("%s is the second file for the language %s in the script %s: keep one",
+				entry.Name(), f.Language, f.script)
 		}
-		files = append(files, f)
+		if strings.EqualFold(entry.Name(), f.Language+".po") {
+			named[f.Language] = true
+		} else if named[f.Language] || f.script != scriptOf(f.Language) {
+			files = append(files, f)
+			continue
+		}
+		at := slices.IndexFunc(files, func(other *File) bool { return other.Language == f.Language })
+		if at < 0 {
+			at = len(files)
+		}
+		files = slices.Insert(files, at, f)
 	}
 	return files, nil
 }

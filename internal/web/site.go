@@ -19,6 +19,7 @@ import (
 	"golang.org/x/text/language"
 
 	"meridian/internal/bounded"
+	"meridian/internal/lang"
 )
 
 //go:embed assets
@@ -160,8 +161,8 @@ func SetLanguage(w http.ResponseWriter, r *http.Request, code string) {
 func browserLanguage(r *http.Request) string {
 	tags, _, _ := language.ParseAcceptLanguage(r.Header.Get("Accept-Language")) // a bad header names no language
 	for _, tag := range tags {
-		if base, _ := tag.Base(); IsLanguage(base.String()) {
-			return base.String()
+		if code := lang.Match(tag.String()); code != "" {
+			return code
 		}
 	}
 	return "en"

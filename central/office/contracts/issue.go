@@ -8,7 +8,6 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"meridian/central/fault"
@@ -123,9 +122,7 @@ func (s *Service) draft(ctx context.Context, tx store.Tx, in *Request) (d draft,
 	if customer == nil {
 		return d, fault.Missing("customer", in.Customer, "the customer", "search for the customer")
 	}
-	if d.language, _, _ = strings.Cut(cmp.Or(in.Language, customer.Language), "-"); !web.IsLanguage(d.language) {
-		d.language = "en"
-	}
+	d.language = cmp.Or(lang.Match(cmp.Or(in.Language, customer.Language)), lang.English)
 	template, err := loadTemplate(ctx, tx, d.language)
 	if err != nil {
 		return d, err

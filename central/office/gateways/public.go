@@ -15,6 +15,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/gateways/provider"
 	"meridian/central/store"
+	"meridian/internal/lang"
 	"meridian/internal/web"
 )
 
@@ -102,8 +103,9 @@ func language(r *http.Request) string {
 		return chosen
 	}
 	for wanted := range strings.SplitSeq(r.Header.Get("Accept-Language"), ",") {
-		if wanted = strings.TrimSpace(wanted); len(wanted) >= 2 && web.IsLanguage(wanted[:2]) {
-			return wanted[:2]
+		tag, _, _ := strings.Cut(wanted, ";")
+		if code := lang.Match(strings.TrimSpace(tag)); code != "" {
+			return code
 		}
 	}
 	return "en"

@@ -116,10 +116,7 @@ func phrase(language, name string) string {
 
 // languageOf chooses among the languages of the templates.
 func languageOf(r *recipient, c *channel) string {
-	if base, _, _ := strings.Cut(r.Language, "-"); web.IsLanguage(base) {
-		return base
-	}
-	return cmp.Or(c.Language, "en")
+	return cmp.Or(lang.Match(r.Language), c.Language, "en")
 }
 
 // NotificationTemplate is a topic's texts in one language. An empty one stands for the default.
