@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"meridian/central/cockroach"
+	"meridian/central/internal/dbwatch"
 	"meridian/central/store"
 	"meridian/ops/alarm"
-	"meridian/ops/apicert"
 )
 
 // watched is an alarm and the look that finds its problem, nil when there is none.
@@ -52,9 +52,15 @@ func (s *Server) watched() []watched {
 		{alarm.Definition{Name: "data_key_wrong", Severity: alarm.Critical,
 			Means: "This server's data key is not the database's. It refuses requests that need personal data or two-step sign-in."}, s.dataKeyWrong},
 		{alarm.Definition{Name: "centre_certificate_expiring", Severity: alarm.Warning,
-			Means: "The centre's certificate expires within 14 days, or its renewal fails. With an expired one, no region can connect."}, s.certificateExpiring},
+			Means: "The centre's certificate or its CA expires soon, or its renewal fails. With an expired one, no region can connect."}, s.certificateExpiring},
 		{alarm.Definition{Name: "api_certificate_expiring", Severity: alarm.Warning,
-			Means: "This server's API certificate expires within 14 days, or its new files are unusable."}, func(context.Context) error { return s.certificateProblem() }},
+			Means: "This server's API or self-care certificate expires soon, or its new files are unusable."}, func(context.Context) error { return s.certificateProblem() }},
+		{alarm.Definition{Name: "database_login_expiring", Severity: alarm.Warning,
+			Means: "A certificate or password for the database expires soon. The centre can then open no connection."},
+			func(context.Context) error { return s.dbWatch.Expiring(time.Now()) }},
+		{alarm.Definition{Name: "database_filling", Severity: alarm.Warning,
+			Means: "The database's disk is filling up, or a replication slot is far behind."},
+			func(context.Context) error { return s.dbWatch.Filling() }},
 		{alarm.Definition{Name: "api_overload", Severity: alarm.Warning, Hold: eventHold,
 			Means: "API requests were refused because too many were in progress."}, s.apiOverload},
 	}
@@ -82,11 +88,21 @@ func (s *Server) alarmStates() []alarm.Alarm {
 	return nil
 }
 
+// openDBWatch takes the first look at the database. startWatching repeats it.
+func (s *Server) openDBWatch(ctx context.Context) (err error) {
+	if s.dbWatch, err = dbwatch.New(s.cfg.StoreURL, s.cfg.StoreDir, s.log); err != nil {
+		return err
+	}
+	s.dbWatch.Look(ctx)
+	return nil
+}
+
 // startWatching looks at everything watched until Close.
 func (s *Server) startWatching(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	s.undo = append(s.undo, cancel)
 	s.wg.Go(func() { s.watch(ctx) })
+	s.wg.Go(func() { s.dbWatch.Run(ctx) })
 }
 
 func (s *Server) watch(ctx context.Context) {
@@ -184,7 +200,10 @@ func (s *Server) regionKeyMissing(context.Context) error {
 }
 
 func (s *Server) certificateExpiring(context.Context) error {
-	if !s.certificateEnds().IsZero() && time.Until(s.certificateEnds()) < apicert.Warning {
+	if err := s.chain.CAProblem(time.Now()); err != nil {
+		return err
+	}
+	if !s.certificateEnds().IsZero() && s.chain.Due(time.Now(), s.certificateEnds()) {
 		return fmt.Errorf("the certificate expires at %s: fix the renewal error that meridian up prints, or issue a new one and restart this server", s.certificateEnds().UTC().Format(time.RFC3339))
 	}
 	return s.identity.RenewalError()

@@ -9,7 +9,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/feed"
 	"meridian/central/regions"
-	"meridian/ops/apicert"
+	"meridian/internal/expiry"
 	"meridian/replication/link"
 )
 
@@ -42,7 +42,7 @@ func TestLooksFindTheirProblemAndItsEnd(t *testing.T) {
 		"ledger_contradicted":         {same, func() { s.services.Regions.Stats().Contradicted.Add(1) }, "1 signed checkpoints"},
 		"region_key_missing":          {same, func() { s.services.Regions.Stats().KeyMissing.Add(2) }, "2 batches"},
 		"api_overload":                {same, func() { s.api.Stats().Overload.Add(4) }, "4 requests refused"},
-		"centre_certificate_expiring": {ends(apicert.Warning + time.Minute), ends(apicert.Warning - time.Minute), "issue a new one"},
+		"centre_certificate_expiring": {ends(expiry.Month + time.Minute), ends(expiry.Month - time.Minute), "issue a new one"},
 	} {
 		find := func() error {
 			for _, w := range s.watched() {

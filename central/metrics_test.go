@@ -66,7 +66,7 @@ func TestCertificateExpiring(t *testing.T) {
 	for _, c := range []struct {
 		left time.Duration
 		want bool
-	}{{15 * 24 * time.Hour, false}, {13 * 24 * time.Hour, true}, {-time.Hour, true}} {
+	}{{31 * 24 * time.Hour, false}, {29 * 24 * time.Hour, true}, {-time.Hour, true}} {
 		s.expires = time.Now().Add(c.left)
 		err := s.certificateExpiring(t.Context())
 		if (err != nil) != c.want || (err != nil && !strings.Contains(err.Error(), "issue a new one")) {

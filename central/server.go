@@ -24,6 +24,7 @@ import (
 	"meridian/central/cockroach"
 	"meridian/central/datakey"
 	"meridian/central/enrolment"
+	"meridian/central/internal/dbwatch"
 	"meridian/central/internal/help"
 	"meridian/central/internal/peers"
 	"meridian/central/office"
@@ -33,6 +34,7 @@ import (
 	"meridian/central/office/reference"
 	"meridian/central/office/throttle"
 	"meridian/internal/centrecore"
+	"meridian/internal/expiry"
 	"meridian/internal/journal"
 	"meridian/internal/requests"
 	"meridian/ops/alarm"
@@ -65,6 +67,8 @@ type Server struct {
 	reports  *cockroach.Reports
 	apiCert  *apicert.Certificate // nil when the API is served in clear text
 	expires  time.Time            // of the centre's certificate; zero when LinkTLS was given
+	chain    expiry.Identity
+	dbWatch  *dbwatch.Watch
 	alarms   *alarm.Board
 	watching []watched
 	board    atomic.Pointer[alarm.Board] // alarms, for other goroutines
@@ -141,6 +145,9 @@ func (s *Server) Start(ctx context.Context) (err error) {
 		if err := s.db.Migrate(ctx); err != nil {
 			return err
 		}
+	}
+	if err := s.openDBWatch(ctx); err != nil {
+		return err
 	}
 	if err := s.checkSandbox(ctx); err != nil {
 		return err
@@ -251,7 +258,7 @@ func (s *Server) linkTLS() (_ *tls.Config, authority []byte, err error) {
 	if err := bundle.Follow(s.cfg.CertFile); err != nil {
 		return nil, nil, err
 	}
-	s.identity = bundle
+	s.identity, s.chain = bundle, expiry.ReadIdentity(bundle.CertPEM, bundle.CAPEM)
 	config, err := bundle.TLS(identity.AnyRegion())
 	return config, bundle.CAPEM, err
 }

@@ -10,7 +10,6 @@ import (
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/ops/alarm"
-	"meridian/ops/apicert"
 	"meridian/replication/link"
 )
 
@@ -55,9 +54,10 @@ func (n *Node) watched() []watched {
 		{alarm.Definition{Name: "clock_skew", Severity: alarm.Warning, Hold: 30 * time.Second,
 			Means: "The clocks of the region's nodes differ by more than two seconds."}, n.clockSkew},
 		{alarm.Definition{Name: "certificate_expiring", Severity: alarm.Warning,
-			Means: "This node's certificate expires within 14 days, or its renewal fails. The other nodes and the centre refuse an expired one."}, n.certificateExpiring},
+			Means: "This node's certificate or its CA expires soon, or its renewal fails. The other nodes and the centre refuse an expired one."}, n.certificateExpiring},
 		{alarm.Definition{Name: "api_certificate_expiring", Severity: alarm.Warning,
-			Means: "This node's API certificate expires within 14 days, or its new files are unusable."}, func() error { return n.apiCert.Problem() }},
+			Means: "This node's API or self-care certificate expires soon, or its new files are unusable."},
+			func() error { return errors.Join(n.apiCert.Problem(), n.selfCareCert.Problem()) }},
 		{alarm.Definition{Name: "queue_full", Severity: alarm.Critical, Hold: eventHold,
 			Means: "The command queue overflowed, so some RADIUS requests got no response."}, n.queueFull},
 		{alarm.Definition{Name: "diameter_port_closed", Severity: alarm.Critical,
@@ -260,7 +260,10 @@ func (n *Node) clockSkew() error {
 }
 
 func (n *Node) certificateExpiring() error {
-	if left := time.Until(n.certificateEnds()); left < apicert.Warning {
+	if err := n.chain.CAProblem(time.Now()); err != nil {
+		return err
+	}
+	if n.chain.Due(time.Now(), n.certificateEnds()) {
 		return fmt.Errorf("the certificate expires at %s: fix the renewal error that meridian up prints, or issue a new one and restart this node", n.certificateEnds().UTC().Format(time.RFC3339))
 	}
 	return n.cfg.Identity.RenewalError()

@@ -13,7 +13,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/ops/apicert"
+	"meridian/internal/expiry"
 	"meridian/replication/disk"
 	"meridian/replication/link"
 )
@@ -105,7 +105,7 @@ func TestLooksFindTheirProblemAndItsEnd(t *testing.T) {
 		"clock_jump":           {clocks(0, 0), clocks(time.Hour, 0), "1h0m0s ahead"},
 		"clock_skew":           {clocks(0, -mostSkew), clocks(0, -mostSkew-time.Millisecond), "2.001s from this one's"},
 		"time_stands":          {still(0), still(mostStill + time.Second), "paused for 1m1s"},
-		"certificate_expiring": {ends(apicert.Warning + time.Minute), ends(apicert.Warning - time.Minute), "issue a new one and restart"},
+		"certificate_expiring": {ends(expiry.Month + time.Minute), ends(expiry.Month - time.Minute), "issue a new one and restart"},
 		"backlog_high":         {bound(1000), bound(2 * entries), "are waiting for the centre"},
 		"backlog_full":         {bound(2 * entries), bound(entries), "the limits are"},
 		"memory_full":          {func() { n.cfg.MemoryLimit = 1 << 50 }, func() { n.cfg.MemoryLimit = 1 }, "raise memory_limit_mib"},

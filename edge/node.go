@@ -33,6 +33,7 @@ import (
 	"meridian/edge/store"
 	"meridian/edge/uplink"
 	"meridian/internal/bounded"
+	"meridian/internal/expiry"
 	"meridian/ops/alarm"
 	"meridian/ops/apicert"
 	"meridian/radius"
@@ -101,6 +102,7 @@ type Node struct {
 
 	radiusLimits radius.Config
 	expires      time.Time // of this node's certificate
+	chain        expiry.Identity
 	issued       time.Time // when the certificate that it started with was issued
 	started      time.Time
 	page         *template.Template
@@ -131,6 +133,7 @@ func New(cfg Config) (_ *Node, err error) {
 		return nil, err
 	}
 	n := &Node{tickNow: make(chan struct{}, 1), expires: expires, started: time.Now(), cfg: cfg, logger: cfg.Logger.With("region", cfg.Region, "node", cfg.Node)}
+	n.chain = expiry.ReadIdentity(cfg.Identity.CertPEM, cfg.Identity.CAPEM)
 	if n.issued, err = cfg.Identity.Issued(); err != nil {
 		return nil, err
 	}

@@ -34,6 +34,8 @@ type subscribers struct {
 	selfCareLis net.Listener // nil if there is no page
 	guesses     selfcare.Guesses
 
+	selfCareCert *apicert.Certificate // nil without TLS
+
 	selfCareRefused atomic.Uint64 // connections
 }
 
@@ -57,6 +59,7 @@ func (n *Node) openSelfCare() error {
 	if err != nil {
 		return fmt.Errorf("edge: self-care: %w", err)
 	}
+	n.selfCareCert = cert
 	n.selfCare = &http.Server{Handler: requests.Handler(nil, n.withBanner(selfcare.New(pages))), TLSConfig: cert.TLS(),
 		ReadTimeout: 10 * time.Second, WriteTimeout: 30 * time.Second,
 		IdleTimeout: 10 * time.Second, MaxHeaderBytes: 1 << 14, ErrorLog: slog.NewLogLogger(n.logger.Handler(), slog.LevelDebug)}

@@ -48,6 +48,7 @@ func importTable() []importRule {
 		{"internal/bankfile", []string{"internal/bounded", "internal/money", "internal/tabular"}, "it reads what a bank booked, and knows no customers"},
 		{"internal/branch/mariadbtest", []string{"internal/loopback"}, "it starts a server for tests"},
 		{"internal/branch/...", with(sharedCore, "internal/branch/...", "internal/bounded", "internal/pdf", "internal/tabular"), "a branch's data is read and checked at a shell as well as at the centre"},
+		{"internal/expiry", nil, "every alarm about an expiry uses it, and it knows none of them"},
 		{"internal/requests", nil, "every HTTP server uses it, and it knows no route"},
 		{"internal/lang/...", []string{"internal/lang/builtin", "internal/invariant"}, "it holds texts, and knows no page"},
 		{"internal/web/...", []string{"internal/lang", "internal/bounded", "internal/requests", "internal/web/...", "internal/invariant", "internal/money", "internal/zones"}, "the page kit shows amounts, and knows no billing"},
@@ -114,7 +115,7 @@ func importTable() []importRule {
 		{"edge/activity", []string{"internal/flowrule"}, "it holds counters, and never sees the state"},
 		{"edge/watch", []string{"edge/activity", "internal/alerting/..."}, "it is given figures and alarms, and never sees the state"},
 		{"edge/*", with(core, "edge/store", "edge/settings"), "local services speak to the state machine by commands"},
-		{"edge", with(core, "internal/flowrule", "internal/diameter/peer", "internal/entitlement", "internal/bounded", "internal/requests", "internal/clockfile", "internal/web", "internal/simtraffic", "internal/alerting", "internal/cdr", "internal/grant", "internal/reply", "internal/shadow", "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
+		{"edge", with(core, "internal/expiry", "internal/flowrule", "internal/diameter/peer", "internal/entitlement", "internal/bounded", "internal/requests", "internal/clockfile", "internal/web", "internal/simtraffic", "internal/alerting", "internal/cdr", "internal/grant", "internal/reply", "internal/shadow", "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
 
 		// The centre.
 		{"central/cockroach/testdb", []string{"central/embedded", "central/cockroach"}, "tests of every part of the centre use it"},
@@ -131,6 +132,7 @@ func importTable() []importRule {
 		{"central/office/officetest", with(sharedCore, "central/...", "internal/requests", "internal/web/...", "replication/...", "ops/..."), "it starts a whole centre for tests"},
 		{"central/office/internal/fixture", with(sharedCore, "central/...", "internal/clockfile", "internal/web/..."), "it starts a whole centre for tests"},
 		{"central/internal/help/...", []string{"central/access", "central/office/console", "internal/lang", "internal/web"}, "it is given the manual, so that editing a page does not compile the centre again"},
+		{"central/internal/dbwatch", []string{"internal/expiry"}, "it examines the database server, and knows no table"},
 		{"central/internal/cause", nil, "one table of rules for the core and the office"},
 		{"central/internal/author", []string{"central/access"}, "the API and the features share it, and it knows neither"},
 		{"central/internal/peers", []string{"central/*", "central/internal/corerows", "internal/bounded"}, "servers share keys and addresses, and know no feature"},
@@ -142,9 +144,10 @@ func importTable() []importRule {
 		{"central/*", domains(), "a domain declares the Store it needs and never sees SQL"},
 		{"central/*/...", domains(), "a domain declares the Store it needs and never sees SQL"},
 		{"internal/centrecore", with(domains(), "replication/seal"), "it wires the domains, and knows no SQL or office"},
-		{"central", with(sharedCore, "internal/centrecore", "internal/bounded", "internal/requests", "internal/clockfile", "internal/web", "central/...", "replication/...", "proto/...", "ops/..."), "the centre's composition root"},
+		{"central", with(sharedCore, "internal/expiry", "internal/centrecore", "internal/bounded", "internal/requests", "internal/clockfile", "internal/web", "central/...", "replication/...", "proto/...", "ops/..."), "the centre's composition root"},
 
 		// Around them.
+		{"ops/apicert", []string{"internal/expiry"}, "it watches two files, and knows no domain"},
 		{"ops/...", []string{"ops/..."}, "metrics, logs and health are given values; they know no domain"},
 		{"internal/archtest", nil, "it reads source text"},
 		{"internal/compat", nil, "it reads source text, and is copied into a release to record it"},
@@ -171,7 +174,7 @@ func domains() []string {
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
 	return with(sharedCore, "internal/bounded", "internal/requests", "internal/lang", "internal/clockfile", "internal/simtraffic", "internal/realm", "internal/alerting/...", "internal/cdr", "internal/branch/...", "internal/shadow", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/importer", "deploy/catalog", "internal/nocwords", "internal/webhook", "internal/parquetfile", "internal/pdf", "internal/taxdoc/...", "internal/mailin", "internal/send/...", "internal/web/...", "!internal/web/webtest",
-		"central/*", "central/office/...", "!central/office/officetest", "!central/office/internal/fixture", "central/internal/author", "central/internal/cause", "central/internal/corerows", "central/internal/isolation", "internal/repairs", "internal/flowrule", "internal/diameter/peer", "internal/logit", "!central/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/passhash", "internal/reply", "internal/entitlement", "internal/radiusview", "replication/seal", "internal/grant", "ops/...")
+		"central/*", "central/office/...", "!central/office/officetest", "!central/office/internal/fixture", "central/internal/author", "central/internal/cause", "central/internal/corerows", "central/internal/isolation", "internal/repairs", "internal/flowrule", "internal/diameter/peer", "internal/logit", "!central/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/passhash", "internal/reply", "internal/entitlement", "internal/expiry", "internal/radiusview", "replication/seal", "internal/grant", "ops/...")
 }
 
 // walls hold for tests too: no test may make two sides depend on each other.
@@ -198,7 +201,7 @@ func foreignTable() []foreignRule {
 	return []foreignRule{
 		{"github.com/prometheus", []string{"ops/...", "cmd/..."}, "packages count in plain fields; ops exports them"},
 		{"github.com/spf13", []string{"cmd/..."}, "flags are read in cmd only"},
-		{"github.com/jackc", []string{"central/cockroach/...", "central/embedded", "central/office/db", "internal/branch/extract"}, "SQL is spoken in central/cockroach, and by features through central/office/db"},
+		{"github.com/jackc", []string{"central/cockroach/...", "central/embedded", "central/internal/dbwatch", "central/office/db", "internal/branch/extract"}, "SQL is spoken in central/cockroach, and by features through central/office/db"},
 		{"github.com/danielgtaylor/huma", []string{"central/api"}, "routes are described in one pipeline"},
 		{"github.com/cockroachdb", []string{"central/cockroach/..."}, "SQL is spoken in central/cockroach"},
 		{"github.com/lib/pq", nil, "pgx is the one driver"},

@@ -13,9 +13,11 @@ import (
 	"os"
 	"sync"
 	"time"
+
+	"meridian/internal/expiry"
 )
 
-// Warning is how long before its end a certificate should be renewed.
+// Warning is the least notice of a certificate's end. One that lasts over 100 days gets a month.
 const Warning = 14 * 24 * time.Hour
 
 // lookEach bounds how often the files are looked at, whoever connects.
@@ -32,7 +34,7 @@ type Certificate struct {
 	looked time.Time // when the files were last looked at
 	stamp  [2]time.Time
 	pair   *tls.Certificate
-	ends   time.Time
+	term   expiry.Term
 	fault  error // why the newest files are not used
 }
 
@@ -76,7 +78,7 @@ func (c *Certificate) look(now time.Time) {
 		c.fault = fmt.Errorf("the API's certificate: http_cert_file %s, http_key_file %s: %w: give a certificate and the key that belongs to it, both PEM", c.certFile, c.keyFile, err)
 		return
 	}
-	c.stamp, c.pair, c.ends, c.fault = stamp, &pair, pair.Leaf.NotAfter, nil
+	c.stamp, c.pair, c.term, c.fault = stamp, &pair, expiry.Of("the certificate", pair.Leaf), nil
 }
 
 // TLS is the configuration of a server with the certificate: TLS 1.2 and above; nil
@@ -95,11 +97,11 @@ func (c *Certificate) get(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	return c.pair, nil
 }
 
-func (c *Certificate) state() (ends time.Time, fault error) {
+func (c *Certificate) state() (term expiry.Term, fault error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.look(time.Now())
-	return c.ends, c.fault
+	return c.term, c.fault
 }
 
 // Ends is when the certificate that is served ends, in Unix seconds; 0 without one.
@@ -107,20 +109,20 @@ func (c *Certificate) Ends() int64 {
 	if c == nil {
 		return 0
 	}
-	ends, _ := c.state()
-	return ends.Unix()
+	term, _ := c.state()
+	return term.Until.Unix()
 }
 
-// Problem says that the certificate ends within Warning, or why newer files are not
+// Problem says that the certificate ends soon, or why newer files are not
 // used, with the remedy; nil when all is well.
 func (c *Certificate) Problem() error {
 	if c == nil {
 		return nil
 	}
-	ends, fault := c.state()
-	if time.Until(ends) < Warning {
+	term, fault := c.state()
+	if term.Due(time.Now()) {
 		fault = errors.Join(fault, fmt.Errorf("the API's certificate ends at %s: put a new one and its key into %s and %s, no restart is needed",
-			ends.UTC().Format(time.RFC3339), c.certFile, c.keyFile))
+			term.Until.UTC().Format(time.RFC3339), c.certFile, c.keyFile))
 	}
 	return fault
 }

@@ -94,10 +94,14 @@ func (s *Service) report(ctx context.Context, err error) {
 }
 
 func (s *Service) purge(ctx context.Context, tx store.Tx) error {
-	_, err := db.Exec(ctx, tx, "purge old messages", `DELETE FROM notifications WHERE (key, customer, channel) IN (
+	_, err := s.purgeBatch(ctx, tx)
+	return err
+}
+
+func (s *Service) purgeBatch(ctx context.Context, tx store.Tx) (deleted int64, _ error) {
+	return db.Exec(ctx, tx, "purge old messages", `DELETE FROM notifications WHERE (key, customer, channel) IN (
 		SELECT key, customer, channel FROM notifications WHERE created_at < $1 AND state <> 'queued'
 		ORDER BY created_at LIMIT 2000)`, s.env.Now().Add(-logKept))
-	return err
 }
 
 // outcome is what became of an attempt.

@@ -25,8 +25,9 @@ func (s *Service) serveSandbox() {
 		When: feature.Probe{Due: []string{anyDue}, Args: s.env.AtNow}})
 	s.env.Jobs.ScheduleChore(jobs.Kind{Name: "notify.purge", Run: jobs.Steps(
 		func(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) error {
-			p.Finished = true
-			return s.purge(ctx, tx)
+			deleted, err := s.purgeBatch(ctx, tx)
+			p.Done, p.Finished = p.Done+deleted, deleted == 0
+			return err
 		})}, jobs.Every(24*time.Hour))
 	s.customers.Hold(customers.Holder{Name: "sandbox_outbox", Export: outbox.Exporter(s.env), Erase: outbox.Erase})
 }

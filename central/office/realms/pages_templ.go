@@ -114,7 +114,7 @@ func regionView(a RadiusAccess, may bool) templ.Component {
 				} else {
 					templ_7745c5c3_Err = web.Facts(
 						web.Fact{Label: web.T(ctx, "Server name"), Value: web.ID(a.Certificate.Subject)},
-						web.Fact{Label: web.T(ctx, "Certificate expires"), Value: expiry(ctx, a.Certificate.ExpiresAt)},
+						web.Fact{Label: web.T(ctx, "Certificate expires"), Value: expiryCell(ctx, a.Certificate.ExpiresAt)},
 						web.Fact{Label: "SHA-256", Value: web.ID(a.Certificate.Fingerprint)},
 					).Render(ctx, templ_7745c5c3_Buffer)
 					if templ_7745c5c3_Err != nil {
@@ -292,7 +292,7 @@ func pins(list []realm.CertificatePin) templ.Component {
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
 		for _, pin := range list {
-			templ_7745c5c3_Err = web.Facts(web.Fact{Label: pin.Subject, Value: expiry(ctx, pin.ExpiresAt).WithNote(pin.Fingerprint)}).Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = web.Facts(web.Fact{Label: pin.Subject, Value: expiryCell(ctx, pin.ExpiresAt).WithNote(pin.Fingerprint)}).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

@@ -80,6 +80,7 @@ func Register(env *feature.Env) {
 	api.Post(env.API, op("/proxy-routes", "set-proxy-route", "Create or replace a proxy route"), write(s, s.setRoute))
 	api.Post(env.API, op("/proxy-routes/remove", "remove-proxy-route", "Remove a proxy route"), write(s, s.removeRoute))
 	s.pages()
+	s.watchCertificates()
 }
 
 func (in InRegion) region() string { return in.Region }

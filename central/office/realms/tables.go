@@ -7,17 +7,18 @@ import (
 	"strings"
 	"time"
 
+	"meridian/internal/expiry"
 	"meridian/internal/web"
 )
 
 // warnBefore is how long before a certificate's end its date is highlighted.
-const warnBefore = 30 * 24 * time.Hour
+const warnBefore = expiry.Month
 
 func pageOf(a RadiusAccess, page, name, value string) string {
 	return web.Path(pagePath, a.Region, page) + "?" + url.Values{name: {value}}.Encode()
 }
 
-func expiry(ctx context.Context, at time.Time) web.Cell {
+func expiryCell(ctx context.Context, at time.Time) web.Cell {
 	c := web.TimeCell(ctx, at)
 	if at.Sub(web.LocaleOf(ctx).Now) < warnBefore {
 		c.Tone = web.Warn
@@ -51,7 +52,7 @@ func regionColumns(ctx context.Context) []web.Column[RadiusAccess] {
 			if a.Certificate == nil {
 				return web.Cell{}
 			}
-			return expiry(ctx, a.Certificate.ExpiresAt)
+			return expiryCell(ctx, a.Certificate.ExpiresAt)
 		}},
 		{Title: web.T(ctx, "Proxy routes"), Cell: func(a RadiusAccess) web.Cell { return web.ID(strconv.Itoa(len(a.Routes))) }},
 	}

@@ -88,6 +88,24 @@ func TestForeignDirectoryIsRefused(t *testing.T) {
 	}
 }
 
+func TestTheDatabasesLogIsRotated(t *testing.T) {
+	dir := t.TempDir() + "/store [1]"
+	log := dir + "/postgres/server.log"
+	if err := os.MkdirAll(dir+"/postgres", 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(log, []byte("too long"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if err := rotateStoreLogs(dir, 5); err != nil {
+		t.Fatal(err)
+	}
+	older, _ := os.ReadFile(log + ".1")
+	if newer, _ := os.ReadFile(log); string(older) != "too long" || len(newer) > 0 {
+		t.Errorf("got %q and %q", older, newer)
+	}
+}
+
 func TestRotateKeepsTheWriter(t *testing.T) {
 	path := t.TempDir() + "/node.log"
 	log, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)

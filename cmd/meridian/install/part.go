@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"io"
+	"io/fs"
 	"os"
+	"path/filepath"
 	"time"
 
 	"meridian/central/embedded"
@@ -143,15 +145,32 @@ func rotate(path string, limit int64) error {
 }
 
 // database is the embedded database.
-type database struct{ *embedded.Store }
+type database struct {
+	*embedded.Store
+	s *supervisor
+}
 
 func (db database) wait(ctx context.Context) error {
+	warned := false
 	for sleep(ctx, time.Second) {
 		if !db.Alive() {
 			return errors.New("the database process has exited")
 		}
+		if err := rotateStoreLogs(db.s.path(storeDir), maxLogBytes); err != nil && !warned {
+			warned = true
+			db.s.log.Warn("cannot rotate a log", "error", err)
+		}
 	}
 	return nil
+}
+
+// rotateStoreLogs rotates the log of the embedded database, which does that itself only when it starts.
+func rotateStoreLogs(dir string, limit int64) error {
+	logs, err := fs.Glob(os.DirFS(dir), "*/server.log")
+	for _, name := range logs {
+		err = errors.Join(err, rotate(filepath.Join(dir, name), limit))
+	}
+	return err
 }
 
 func (db database) stop() error { return db.Close() }

@@ -151,7 +151,7 @@ func (s *supervisor) startCentre(ctx context.Context) error {
 				return nil, err
 			}
 			port = db.Port()
-			return database{db}, nil
+			return database{db, s}, nil
 		})
 		if err != nil {
 			return err
