@@ -10,6 +10,7 @@ import (
 
 	"meridian/internal/alerting"
 	"meridian/internal/feed"
+	"meridian/internal/fleet"
 	"meridian/internal/grant"
 	"meridian/internal/local"
 	"meridian/internal/loginrule"
@@ -93,6 +94,8 @@ func (n *Node) answerCentre(q link.Query) []byte {
 		return n.answerReport()
 	case feed.QueryStatus:
 		return n.answerStatus(q.Subject)
+	case fleet.Query:
+		return n.answerFleet()
 	case pool.Query:
 		return n.answerPools()
 	case loginrule.Query:

@@ -19,6 +19,7 @@ const messageTicks = 10
 // monitors are the parts of a node that look ahead and deliver its alarms.
 type monitors struct {
 	early    earlyProblems
+	fleet    fleetWatch
 	notifier *watch.Notifier
 }
 
@@ -26,6 +27,7 @@ func (n *Node) startMonitors(ctx context.Context) {
 	n.flows.Start(ctx)
 	n.wg.Go(func() { n.watch(ctx) })
 	n.wg.Go(func() { n.watchAhead(ctx) })
+	n.wg.Go(func() { n.watchFleet(ctx) })
 	n.wg.Go(func() { n.followRevocations(ctx) })
 	if n.cfg.Sandbox == nil { // a sandbox's receivers may be production's
 		n.wg.Go(func() { n.deliverAlarms(ctx) })

@@ -84,6 +84,8 @@ type Config struct {
 	// level is the highest feature level that the node offers: the version's, unless a
 	// test makes it another version.
 	level uint64
+	// HoldLevel keeps the region at or below a feature level, until the centre raises it. 0 holds nothing.
+	HoldLevel uint64
 
 	Policy   command.Policy // given to the region when it is founded
 	Version  string

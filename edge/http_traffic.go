@@ -16,6 +16,7 @@ import (
 	"meridian/edge/internal/creditcontrol"
 	"meridian/internal/alerting"
 	"meridian/internal/feed"
+	"meridian/internal/fleet"
 	"meridian/radius"
 )
 
@@ -26,6 +27,8 @@ const trafficTimeout = time.Second
 type trafficQuery struct {
 	Window *activity.Window `json:"window,omitempty"`
 	Report bool             `json:"report,omitempty"` // asks for its alarms and CDR sources instead
+
+	Process bool `json:"process,omitempty"` // asks for its version, level and certificate instead
 }
 
 // nodeTraffic is one node's response to a trafficQuery.
@@ -33,6 +36,8 @@ type nodeTraffic struct {
 	Points []activity.Counts             `json:"points,omitempty"`
 	NAS    map[string]activity.NASCounts `json:"nas,omitempty"`
 	Report *alerting.NodeReport          `json:"report,omitempty"`
+
+	Process *fleet.Process `json:"process,omitempty"`
 }
 
 // trafficTotals reads the counters that the RADIUS and Diameter servers keep anyway.
@@ -65,6 +70,9 @@ func (n *Node) recordTraffic(ctx context.Context) {
 }
 
 func (n *Node) ownTraffic(q trafficQuery) nodeTraffic {
+	if q.Process {
+		return nodeTraffic{Process: n.ownProcess()}
+	}
 	if q.Report {
 		return nodeTraffic{Report: n.ownReport()}
 	}

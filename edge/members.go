@@ -33,7 +33,7 @@ type Member struct {
 	Leader   bool   `json:"leader"`
 	Answers  bool   `json:"answers"`
 	Applied  uint64 `json:"applied_index"`
-	Level    uint64 `json:"level"` // the highest feature level that it can do
+	Level    uint64 `json:"level"` // the highest feature level that it offers: see Config.HoldLevel
 	Software string `json:"version,omitempty"`
 }
 
@@ -91,7 +91,7 @@ func (n *Node) tend(ctx context.Context, members []raftnode.Server, seen map[str
 		}
 		return // one change at a time
 	}
-	can, all := n.cfg.level, true
+	can, all := n.offeredLevel(), true
 	for _, m := range members {
 		st, answers := seen[m.ID]
 		if m.Voter {

@@ -13,6 +13,11 @@ func describedMetrics() []metrics.Metric {
 	list := []metrics.Metric{
 		{Name: "alarm", Help: "1 while the alarm is raised. Each alarm has a runbook in ops/runbooks.", Kind: metrics.Gauge, Labels: []string{"alarm", "severity"}},
 		{Name: "mode", Help: "State of the link to the centre: 0 isolated, 1 degraded, 2 connected.", Kind: metrics.Gauge},
+		{Name: "build_info", Help: "1, with this node's version.", Kind: metrics.Gauge, Labels: []string{"version"}},
+		{Name: "feature_level", Help: "The region's feature level.", Kind: metrics.Gauge},
+		{Name: "feature_level_max", Help: "Highest feature level of this node's version.", Kind: metrics.Gauge},
+		{Name: "feature_level_offered", Help: "Below feature_level_max while this node holds the level.", Kind: metrics.Gauge},
+		{Name: "offline_endurance_seconds", Help: "How much longer this node could serve without the centre.", Kind: metrics.Gauge},
 		{Name: "certificate_expires_timestamp_seconds", Help: "Expiry time of this node's certificate.", Kind: metrics.Gauge},
 		{Name: "api_certificate_expires_timestamp_seconds", Help: "Expiry time of this node's API certificate; 0 without TLS.", Kind: metrics.Gauge},
 		{Name: "connections_refused_total", Help: "Connections closed at once because their address had too many open.", Labels: []string{"listener"}},
@@ -94,6 +99,7 @@ func (n *Node) samples() []metrics.Sample {
 	n.diskSamples(a)
 	n.flowSamples(a)
 	n.keySamples(a)
+	n.fleetSamples(a)
 	n.headsSamples(a.add)
 	a.add("certificate_expires_timestamp_seconds", float64(n.certificateEnds().Unix()))
 	a.add("api_certificate_expires_timestamp_seconds", float64(n.apiCert.Ends()))

@@ -70,5 +70,5 @@ func (n *Node) lend(entries func(forward.EntriesQuery) ([][]byte, error)) (end f
 
 // unready is what others are told of a node whose store is not open.
 func (n *Node) unready() forward.Status {
-	return forward.Status{Node: n.cfg.Node, Clock: n.now(), Level: n.cfg.level, Birth: n.birth, Founders: n.founders, DataKeys: n.keyNames()}
+	return forward.Status{Node: n.cfg.Node, Clock: n.now(), Level: n.offeredLevel(), Birth: n.birth, Founders: n.founders, DataKeys: n.keyNames()}
 }

@@ -1,11 +1,14 @@
 package edge
 
 import (
+	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
+	"meridian/internal/fleet"
 )
 
 // level is the region's feature level as a node has it.
@@ -60,5 +63,39 @@ func TestVersionsRunTogetherUntilAllAreUpgraded(t *testing.T) {
 	r.cfgs[back].level = next
 	r.start(back)
 	r.goesOn(tr, "it was upgraded again")
+	r.check(tr)
+}
+
+// One node holds the level, whichever leads. The region rises when that node starts without its hold.
+func TestOneNodeHoldsTheLevel(t *testing.T) {
+	const held = command.Level - 1
+	r := bareRegion(t, 3)
+	r.cfgs[2].HoldLevel = held
+	r.begin()
+	tr := r.traffic(2)
+	for _, n := range []*Node{r.nodes[0], r.nodes[2]} {
+		r.until("it leads", func() bool { return r.leader().Transfer(t.Context(), n.cfg.Node) == nil && n.store.IsLeader() })
+		began := n.Status().RegionTime
+		r.until("it has ticked", func() bool { return n.Status().RegionTime.Sub(began) > 4*n.cfg.TickEach })
+		r.until("the level is the held one", func() bool { return n.regionLevel() == held })
+	}
+	var report fleet.Region
+	r.until("every node reports", func() bool {
+		return json.Unmarshal(r.leader().answerFleet(), &report) == nil &&
+			!slices.ContainsFunc(report.Nodes, func(p fleet.Process) bool { return p.Offline == nil })
+	})
+	if report.Level != held || len(report.Nodes) != 3 {
+		t.Fatalf("%+v", report)
+	}
+	for _, p := range report.Nodes {
+		if p.MaxLevel != command.Level || p.CertificateEnds.IsZero() || (p.HeldAt == held) != (p.Name == r.cfgs[2].Node) {
+			t.Errorf("%+v", p)
+		}
+	}
+	r.stop(2)
+	r.cfgs[2].HoldLevel = 0
+	r.start(2)
+	r.until("the level rises", func() bool { return r.leader().regionLevel() == command.Level })
+	r.goesOn(tr, "the level rose")
 	r.check(tr)
 }

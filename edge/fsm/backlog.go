@@ -74,6 +74,9 @@ func (s *State) BacklogBytes() uint64 {
 	return s.written - s.stretches[0].bytes
 }
 
+// WrittenBytes is the size of all entries so far, acknowledged or not.
+func (s *State) WrittenBytes() uint64 { return s.written }
+
 // BacklogAge is how long, in seconds of region time, the oldest of them waits, too
 // long by a stretch at most. What was written before the region had a time does not
 // count.

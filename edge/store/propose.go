@@ -83,7 +83,7 @@ func (s *Store) levelAllows(c command.Command) error {
 	var level uint64
 	s.View(func(st *fsm.State) { level = st.Level })
 	if level < needs {
-		return fmt.Errorf("%w: it is %d and %T needs %d: upgrade every node, and it rises by itself", ErrLevel, level, c, needs)
+		return fmt.Errorf("%w: it is %d and %T needs %d: upgrade every node, and it rises unless it is held", ErrLevel, level, c, needs)
 	}
 	return nil
 }

@@ -79,6 +79,7 @@ func importTable() []importRule {
 		{"internal/setting", []string{"internal/feed"}, "the centre writes settings and the edges read them"},
 		{"internal/uptime", []string{"internal/local", "internal/setting", "internal/journal"},
 			"regions and the centre read accounting alike"},
+		{"internal/fleet", []string{"internal/setting"}, "servers and nodes write these reports, and the centre reads them"},
 		{"internal/addrlist", []string{"internal/setting"}, "the centre writes the settings, and the regions the lists"},
 		{"internal/local", []string{"internal/setting", "internal/journal", "internal/money", "internal/canon", "internal/invariant"}, "the regions write actions and the centre books them"},
 		{"internal/pool", []string{"internal/setting"}, "the centre validates pools and the edges give them out"},
@@ -115,7 +116,7 @@ func importTable() []importRule {
 		{"edge/activity", []string{"internal/flowrule"}, "it holds counters, and never sees the state"},
 		{"edge/watch", []string{"edge/activity", "internal/alerting/..."}, "it is given figures and alarms, and never sees the state"},
 		{"edge/*", with(core, "edge/store", "edge/settings"), "local services speak to the state machine by commands"},
-		{"edge", with(core, "internal/expiry", "internal/flowrule", "internal/diameter/peer", "internal/entitlement", "internal/bounded", "internal/requests", "internal/clockfile", "internal/web", "internal/simtraffic", "internal/alerting", "internal/cdr", "internal/grant", "internal/reply", "internal/shadow", "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
+		{"edge", with(core, "internal/expiry", "internal/fleet", "internal/flowrule", "internal/diameter/peer", "internal/entitlement", "internal/bounded", "internal/requests", "internal/clockfile", "internal/web", "internal/simtraffic", "internal/alerting", "internal/cdr", "internal/grant", "internal/reply", "internal/shadow", "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
 
 		// The centre.
 		{"central/cockroach/testdb", []string{"central/embedded", "central/cockroach"}, "tests of every part of the centre use it"},
@@ -144,7 +145,7 @@ func importTable() []importRule {
 		{"central/*", domains(), "a domain declares the Store it needs and never sees SQL"},
 		{"central/*/...", domains(), "a domain declares the Store it needs and never sees SQL"},
 		{"internal/centrecore", with(domains(), "replication/seal"), "it wires the domains, and knows no SQL or office"},
-		{"central", with(sharedCore, "internal/expiry", "internal/centrecore", "internal/bounded", "internal/requests", "internal/clockfile", "internal/web", "central/...", "replication/...", "proto/...", "ops/..."), "the centre's composition root"},
+		{"central", with(sharedCore, "internal/expiry", "internal/fleet", "internal/centrecore", "internal/bounded", "internal/requests", "internal/clockfile", "internal/web", "central/...", "replication/...", "proto/...", "ops/..."), "the centre's composition root"},
 
 		// Around them.
 		{"ops/apicert", []string{"internal/expiry"}, "it watches two files, and knows no domain"},
@@ -174,7 +175,7 @@ func domains() []string {
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
 	return with(sharedCore, "internal/bounded", "internal/requests", "internal/lang", "internal/clockfile", "internal/simtraffic", "internal/realm", "internal/alerting/...", "internal/cdr", "internal/branch/...", "internal/shadow", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/importer", "deploy/catalog", "internal/nocwords", "internal/webhook", "internal/parquetfile", "internal/pdf", "internal/taxdoc/...", "internal/mailin", "internal/send/...", "internal/web/...", "!internal/web/webtest",
-		"central/*", "central/office/...", "!central/office/officetest", "!central/office/internal/fixture", "central/internal/author", "central/internal/cause", "central/internal/corerows", "central/internal/isolation", "internal/repairs", "internal/flowrule", "internal/diameter/peer", "internal/logit", "!central/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/passhash", "internal/reply", "internal/entitlement", "internal/expiry", "internal/radiusview", "replication/seal", "internal/grant", "ops/...")
+		"central/*", "central/office/...", "!central/office/officetest", "!central/office/internal/fixture", "central/internal/author", "central/internal/cause", "central/internal/corerows", "central/internal/isolation", "internal/repairs", "internal/flowrule", "internal/diameter/peer", "internal/logit", "!central/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/passhash", "internal/reply", "internal/entitlement", "internal/expiry", "internal/fleet", "internal/radiusview", "replication/seal", "internal/grant", "ops/...")
 }
 
 // walls hold for tests too: no test may make two sides depend on each other.

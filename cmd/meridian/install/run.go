@@ -316,7 +316,9 @@ func (s *supervisor) nodeServes(ctx context.Context, url string, founding bool) 
 	}
 	// A region begins at the lowest level, whose rules would apply to the first sessions.
 	if founding && status.Members == 1 && status.Level < command.Level {
-		return fmt.Errorf("the region is still at feature level %d", status.Level)
+		if node, err := s.NodeSettings(); err != nil || node.HoldLevel == 0 || status.Level < node.HoldLevel {
+			return errors.Join(fmt.Errorf("the region is still at feature level %d", status.Level), err)
+		}
 	}
 	return nil
 }

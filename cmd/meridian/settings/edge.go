@@ -64,6 +64,8 @@ type Edge struct {
 	KeepAcknowledged    time.Duration `yaml:"keep_acknowledged" doc:"how long the node keeps ledger entries that the centre has acknowledged, to resend them if the centre is restored from a backup; 0 keeps none" min:"0s" max:"8760h"`
 	KeepAcknowledgedMiB int64         `yaml:"keep_acknowledged_mib" doc:"disk space in MiB for those entries; the oldest go first, and all go when the disk is low" min:"0" max:"10_000_000"`
 
+	HoldLevel uint64 `yaml:"hold_level" doc:"feature level above which the region rises only by meridian ctl region raise-level; 0 lets it rise with its last upgraded node" min:"0" max:"1000"`
+
 	Flows string `yaml:"flows" doc:"listen address for NetFlow and IPFIX, opened while the region has an exporter; empty means the address of radius_acct with its port plus 242, so 2055 beside 1813" is:"address:port"`
 
 	CDRDir string `yaml:"cdr_dir" doc:"directory with a watched folder for each source of CDR files; empty means cdr in the data directory"`
@@ -176,7 +178,7 @@ func LoadEdge(path string, environ []string) (edge.Config, logging.Config, error
 	cfg.GossipKey = read(l, "gossip_key_file", s.GossipKeyFile, gossip.LoadKey)
 	cfg.DebugTokenHash = tokenHash(read(l, "debug_token_file", s.DebugTokenFile, secret))
 	cfg.TickEach, cfg.IsolatedAfter, cfg.StaleAfter = s.TickEach, s.IsolatedAfter, s.StaleAfter
-	cfg.LinkRate = s.LinkRate
+	cfg.LinkRate, cfg.HoldLevel = s.LinkRate, s.HoldLevel
 	cfg.SnapshotEntries, cfg.ShutdownTimeout = s.SnapshotEntries, s.ShutdownTimeout
 	cfg.KeepAcknowledged, cfg.KeepAcknowledgedBytes = s.KeepAcknowledged, s.KeepAcknowledgedMiB<<20
 	if cfg.RaftLog = raftnode.Engine(s.RaftLog); !cfg.RaftLog.Valid() {
