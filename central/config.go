@@ -34,6 +34,8 @@ import (
 type Config struct {
 	// Cluster names the installation: regions of another are refused.
 	Cluster string `yaml:"cluster"`
+	// Version is the program's, as the console and the metrics show it.
+	Version string `yaml:"-"`
 	// StoreURL names the database: postgresql://user@host:port/database, for
 	// CockroachDB and PostgreSQL alike.
 	StoreURL string `yaml:"store_url"`

@@ -51,6 +51,12 @@ func described() []metrics.Metric {
 		{Name: "region_feed_held_back", Help: "1 while less urgent changes (payments to accounts with money left, offerings, imports, corrections) wait for a region to catch up.", Kind: metrics.Gauge, Labels: []string{"region"}},
 		{Name: "region_heard_seconds", Help: "Time since a region last reported its health to this server.", Kind: metrics.Gauge, Labels: []string{"region"}},
 		{Name: "region_clock_skew_seconds", Help: "A region's clock minus this server's, at its last health report.", Kind: metrics.Gauge, Labels: []string{"region"}},
+		{Name: "region_feature_level", Help: "A region's feature level, as last reported.", Kind: metrics.Gauge, Labels: []string{"region"}},
+		{Name: "region_offline_endurance_seconds", Help: "How much longer a region could last offline.", Kind: metrics.Gauge, Labels: []string{"region"}},
+		{Name: "node_info", Help: "1, with a node's version as last reported.", Kind: metrics.Gauge, Labels: []string{"region", "node", "version"}},
+		{Name: "node_certificate_expires_timestamp_seconds", Help: "Expiry time of a node's certificate, as last reported.", Kind: metrics.Gauge, Labels: []string{"region", "node"}},
+		{Name: "build_info", Help: "1, with this server's version.", Kind: metrics.Gauge, Labels: []string{"version"}},
+		{Name: "certificate_expires_timestamp_seconds", Help: "Expiry time of the certificate with which this server accepts links.", Kind: metrics.Gauge},
 		{Name: "link_batches_total", Help: "Batches received from regions, before ingestion."},
 		{Name: "link_entries_total", Help: "Ledger entries received from regions. Divide by link_batches_total for the batch size."},
 		{Name: "link_bytes_total", Help: "Bytes of ledger entries received from regions."},
@@ -168,6 +174,8 @@ func (s *Server) samples() []metrics.Sample {
 	count("audit_lines_purged_total", &s.purger.Stats().AuditLines)
 	add("audit_seal_failures_total", float64(s.auditSealer.Failures()))
 	count("purge_failures_total", &s.purger.Stats().Failures)
+	add("build_info", 1, s.cfg.Version)
+	add("certificate_expires_timestamp_seconds", float64(s.certificateEnds().Unix()))
 	add("api_certificate_expires_timestamp_seconds", float64(s.apiCert.Ends()))
 	pool := s.db.Pool()
 	add("db_connections", float64(pool.InUse), "in_use")

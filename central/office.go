@@ -27,7 +27,7 @@ func (s *Server) openOffice(ctx context.Context) (err error) {
 		NewID: newID, Log: s.log, Metrics: s.cfg.Registry, API: s.api,
 		DataKey: s.dataKey, Security: s.cfg.Security.WithDefaults(), Backups: s.cfg.Backups, Retention: s.cfg.Housekeeping, Outside: s.cfg.Outside,
 		Replica: replica, Analytics: s.cfg.Analytics, Portal: s.cfg.Portal, CoreNow: s.coreClock(), AlarmStates: s.alarmStates,
-		Workers: s.cfg.Workers, Server: s.rosterName(),
+		Workers: s.cfg.Workers, Server: s.rosterName(), Process: s.process,
 		Core: feature.Core{
 			Access: sv.Access, Accounts: sv.Accounts, Approvals: sv.Approvals, Catalog: sv.Catalog, Explain: sv.Explain, Imports: sv.Imports, Orders: sv.Orders,
 			Payments: sv.Payments, Recovery: sv.Recovery, Regions: sv.Regions, Registry: sv.Registry,

@@ -8,6 +8,7 @@ import (
 
 	"meridian/central/enrolment"
 	"meridian/central/internal/peers"
+	"meridian/internal/fleet"
 )
 
 // mayHavePeers is false for a sandbox and for an embedded database, which have one server.
@@ -58,4 +59,12 @@ func (s *Server) rosterName() string {
 		return newID()
 	}
 	return host + "/" + s.cfg.LinkListen
+}
+
+// process describes this server for the list of servers and nodes.
+func (s *Server) process() fleet.Process {
+	host, _ := os.Hostname() // without it, the address still names the server
+	return fleet.Process{
+		Name: host + "/" + s.cfg.LinkListen, Responds: true, Version: s.cfg.Version, CertificateEnds: s.certificateEnds().UTC(),
+	}
 }

@@ -67,7 +67,7 @@ func runCentral(ctx context.Context, file, storeDir string) error {
 	if err != nil {
 		return exitcode.Misuse("%w", err)
 	}
-	cfg.StoreDir = storeDir
+	cfg.StoreDir, cfg.Version = storeDir, version()
 	written, err := settings.PeekCentral(cmp.Or(file, os.DevNull), os.Environ())
 	if err != nil {
 		return exitcode.Misuse("%w", err)

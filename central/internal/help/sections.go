@@ -136,6 +136,7 @@ var sections = []struct{ section, pages string }{
 	{"office/discounts", "customers/*/discount"},
 
 	{"network/noc-console#regions", "regions"},
+	{"network/noc-console#servers-and-nodes", "nodes"},
 	{"network/noc-console#sessions-and-the-login-log", "sessions"},
 	{"network/noc-console#get-a-credential-before-you-need-it", "profile/regional"},
 	{"network/troubleshooting#why-was-a-login-refused", "logins"},

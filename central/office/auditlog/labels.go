@@ -104,6 +104,7 @@ func routeLabels() map[string]string { //nolint:funlen // a table
 		"/v1/nat-rules/remove":               web.Mark("NAT rule removed"),
 		"/v1/regions":                        web.Mark("Region created"),
 		"/v1/regions/invite":                 web.Mark("Node invited"),
+		"/v1/regions/raise-level":            web.Mark("Feature level raised"),
 		"/v1/regions/revoke-certificate":     web.Mark("Certificate revoked"),
 		"/v1/jobs/{id}/cancel":               web.Mark("Job cancelled"),
 		"/v1/jobs/{id}/retry":                web.Mark("Job resumed"),

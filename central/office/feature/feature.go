@@ -35,6 +35,7 @@ import (
 	"meridian/central/store"
 	"meridian/central/usage"
 	"meridian/internal/clockfile"
+	"meridian/internal/fleet"
 	"meridian/ops/alarm"
 	"meridian/ops/metrics"
 )
@@ -116,6 +117,8 @@ type Env struct {
 	// Server names this server among those that use the database. If there can be no others, it is empty and Roster is nil.
 	Server string
 	Roster *roster.Roster
+	// Process returns this server's version and the end of its certificate.
+	Process func() fleet.Process
 
 	Jobs   *jobs.Queue
 	Events *events.Log

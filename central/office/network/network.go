@@ -28,10 +28,12 @@ func Register(env *feature.Env) {
 	s.addressListRoutes()
 	s.endedAddressRoutes()
 	s.dailyLoginRoutes()
+	s.fleetRoutes()
 	s.watchAway()
 
 	pages := env.Console.Pages(textContext)
 	pages.Get("/console/regions", access.NetworkRead, regionsPage)
+	pages.Get("/console/nodes", access.NetworkRead, fleetPage)
 	pages.Get("/console/regions/{name}", access.NetworkRead, regionPage)
 	pages.Form("/console/regions/{name}/add-nas", access.NASWrite, addNASPage)
 	pages.Form("/console/regions/{name}/revoke-certificate", access.RegionsManage, revokeCertificatePage)

@@ -73,6 +73,7 @@ func lastContact(ctx context.Context, s RegionState) web.Cell {
 func regionsPage(r *console.Request) error {
 	return console.List[RegionState]{
 		Title: web.T(r, "Regions"), Live: refresh, Empty: web.T(r, "There is no region yet. An admin creates one with meridian ctl region create."),
+		Actions: []web.Action{{Label: web.T(r, "Servers and nodes"), Href: "/console/nodes"}},
 		Fetch: func(url.Values) (list api.List[RegionState], err error) {
 			err = r.Get("/v1/network/regions", &list)
 			return list, err

@@ -111,33 +111,37 @@ func (s service) saveContact(ctx context.Context, c contact) error {
 // states returns the user's regions by name, or only the named one.
 func (s service) states(ctx context.Context, user access.Principal, only string) ([]RegionState, error) {
 	return store.Read(ctx, s.DB, "network.regions", func(ctx context.Context, tx store.Tx) ([]RegionState, error) {
-		all, err := s.Core.Registry.ListTx(ctx, tx)
-		if err != nil {
-			return nil, err
-		}
-		all = slices.DeleteFunc(all, func(r regions.Region) bool { return !user.InRegion(r.Name) || only != "" && r.Name != only })
-		if only != "" && len(all) == 0 {
-			return nil, fault.Missing("region", only, "the region", "check its name")
-		}
-		shared, err := db.Rows[contact](ctx, tx, "read heartbeats", `SELECT region, heard_at, node, backlog
-			FROM region_contacts WHERE region = ANY($1::TEXT[])`,
-			db.Column(all, func(r regions.Region) string { return r.Name }))
-		if err != nil {
-			return nil, err
-		}
-		last := map[string]contact{}
-		for _, c := range shared {
-			last[c.Region] = c
-		}
-		out := make([]RegionState, len(all))
-		for i, r := range all {
-			if own, ok := s.Core.Regions.Report(r.Name); ok && own.At.After(last[r.Name].HeardAt) {
-				last[r.Name] = contactOf(r.Name, own)
-			}
-			out[i] = stateOf(r, last[r.Name], time.Now()) // heartbeats follow the real clock, not the office's //meridian:wallclock
-		}
-		return out, nil
+		return s.statesIn(ctx, tx, user, only)
 	})
+}
+
+func (s service) statesIn(ctx context.Context, tx store.Tx, user access.Principal, only string) ([]RegionState, error) {
+	all, err := s.Core.Registry.ListTx(ctx, tx)
+	if err != nil {
+		return nil, err
+	}
+	all = slices.DeleteFunc(all, func(r regions.Region) bool { return !user.InRegion(r.Name) || only != "" && r.Name != only })
+	if only != "" && len(all) == 0 {
+		return nil, fault.Missing("region", only, "the region", "check its name")
+	}
+	shared, err := db.Rows[contact](ctx, tx, "read heartbeats", `SELECT region, heard_at, node, backlog
+		FROM region_contacts WHERE region = ANY($1::TEXT[])`,
+		db.Column(all, func(r regions.Region) string { return r.Name }))
+	if err != nil {
+		return nil, err
+	}
+	last := map[string]contact{}
+	for _, c := range shared {
+		last[c.Region] = c
+	}
+	out := make([]RegionState, len(all))
+	for i, r := range all {
+		if own, ok := s.Core.Regions.Report(r.Name); ok && own.At.After(last[r.Name].HeardAt) {
+			last[r.Name] = contactOf(r.Name, own)
+		}
+		out[i] = stateOf(r, last[r.Name], time.Now()) // heartbeats follow the real clock, not the office's //meridian:wallclock
+	}
+	return out, nil
 }
 
 func (s service) listRegions(ctx context.Context, c *api.Call, _ struct{}) (api.List[RegionState], error) {

@@ -62,7 +62,7 @@ var daily = []section{
 		{label: web.Mark("Campaigns"), path: "campaigns", national: true},
 	}},
 	{web.Mark("Network"), []page{
-		{label: web.Mark("Regions"), path: "regions", owns: "nas", hint: web.Mark("Nodes and routers (NAS)")},
+		{label: web.Mark("Regions"), path: "regions", owns: "nas nodes", hint: web.Mark("Nodes and routers (NAS)")},
 		{label: web.Mark("Sessions"), path: "sessions", hint: web.Mark("Who is online")},
 		{label: web.Mark("Login log"), path: "logins", hint: web.Mark("Why logins fail")},
 		{label: web.Mark("Alarms"), path: "region-alarms"},
