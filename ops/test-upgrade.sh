@@ -39,7 +39,7 @@ for commit in "$@"; do
 	fi
 	before_040=true
 	if git merge-base --is-ancestor "$first_with_contracts" "$commit"; then
-		tests+='|TestReopenContracts'
+		tests+='|TestReopenContracts|TestWayBack'
 		before_040=false
 	fi
 	# One test at a time, because each runs a whole system.

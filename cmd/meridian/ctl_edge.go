@@ -19,7 +19,7 @@ import (
 func (c *ctl) memberCommands() []*cobra.Command {
 	return []*cobra.Command{
 		c.show("members", "List the region's nodes and its leader", "edge members --dir .demo", 0, "/v1/members"),
-		c.addMember(), c.removeMember(), c.replaceMember(), c.transfer(),
+		c.addMember(), c.removeMember(), c.replaceMember(), c.transfer(), c.prepareStop(),
 		c.show("policy", "Show the region's policy: its limits and time-outs", "edge policy --dir .demo", 0, "/v1/policy"),
 		c.setPolicy(), c.confirmTime(),
 		c.show("keys", "Show a node's data encryption keys and the oldest one still in use", "edge keys --dir .demo", 0, "/v1/keys"),

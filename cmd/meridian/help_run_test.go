@@ -29,7 +29,7 @@ func notRun() []string {
 		// They need a failure, a second node, an archive, an export directory or an enrolment listener that the demo does not have.
 		"archive", "analytics export", "ctl region release", "ctl region release-suspense", "ctl region new-epoch", "ctl region take-release",
 		"ctl region late", "ctl region invite", "ctl region nodes", "ctl region revoke-certificate", "certify", "ctl rerate",
-		"ctl edge replace", "ctl edge transfer", "ctl edge clear", "ctl recovery write-off",
+		"ctl edge replace", "ctl edge transfer", "ctl edge prepare-stop", "ctl edge clear", "ctl recovery write-off",
 		"ctl recovery release", "ctl recovery check-cards", "ctl recovery block-vouchers",
 		"ctl recovery finish", "invite", "doctor",
 	}

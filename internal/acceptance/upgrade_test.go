@@ -77,6 +77,8 @@ func TestRollingUpgrade(t *testing.T) {
 	}
 	u := beginUpgrade(t, binary, nextVersion(t))
 	u.reaches(command.Level) // it was founded with the lowest
+	u.stopsOnlyOne(u.old)
+	u.lists(reportsAll(command.Level, 0))
 	u.roll(func(n int) {
 		if status := u.cut(n); status != http.StatusServiceUnavailable {
 			t.Errorf("north-%d proposes what the others do not know: %d", n, status)
