@@ -92,7 +92,7 @@ test-cockroach: ## run the central suite and the demo on the CockroachDB that CO
 test-upgrade: setup ## upgrade running systems and stored data of every release to this tree (FROM=commit checks one)
 	@GO="$(GO)" ops/test-upgrade.sh $(FROM)
 
-test-release: setup ## test with Patroni, PgBouncer and pppd, and install from the package and the image (root)
+test-release: setup ## test with Patroni, PgBouncer, pppd and Ansible, and install from the package and the image (root)
 	@ops/setup-release.sh
 	$(GO) test ./internal/acceptance -tags release -vet=off -count=1 -parallel 1 -timeout 90m -v -run '^TestRelease'
 
