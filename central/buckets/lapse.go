@@ -2,6 +2,7 @@ package buckets
 
 import (
 	"fmt"
+	"slices"
 
 	"meridian/internal/journal"
 )
@@ -13,6 +14,7 @@ import (
 func (s *State) Return(l *Lease, at int64) *journal.Journal {
 	n := l.Suspense()
 	l.Released += n
+	s.termsChanged = s.termsChanged || s.ID == CashID(s.Account) // the home learns that the suspense is over
 	if !s.Given || n <= 0 {
 		return nil
 	}
@@ -62,4 +64,9 @@ func (s *State) Unlend(c *Claim) ([]journal.Journal, error) {
 	}
 	j := journal.Transfer("lapsed/"+c.ID, c.At, "given", journal.Allowances, journal.CustomerPrepaid+s.Account, s.Unit, c.Amount)
 	return []journal.Journal{j}, s.Credit(c.Amount)
+}
+
+// InSuspense reports whether an ended epoch has some of the bucket's money.
+func (s *State) InSuspense() bool {
+	return slices.ContainsFunc(s.Leases, func(l Lease) bool { return l.Suspense() > 0 })
 }

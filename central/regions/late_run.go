@@ -388,7 +388,11 @@ func (s *Service) writeLate(ctx context.Context, tx store.Tx, w *lateWork) error
 		}
 		b.state.Debited += b.out
 		if b.lease != nil {
-			b.lease.Released += b.suspense
+			if b.suspense > 0 && b.state.ID == buckets.CashID(b.state.Account) {
+				b.state.Return(b.lease, w.now) // which also tells the home; cash never lapses
+			} else {
+				b.lease.Released += b.suspense
+			}
 			released = append(released, *b.lease)
 		}
 		j, err := s.lateDebts(ctx, tx, w, b)

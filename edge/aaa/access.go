@@ -152,7 +152,7 @@ func (h *Handler) waiveSlot(v *candidate) {
 
 // deny answers a candidate who has proven who it is but may not go online, by the replica or by the log.
 func (h *Handler) deny(req *radius.Request, w *radius.Responder, v *candidate, why Reject, stale bool) {
-	if v.walled != nil {
+	if why = why.inView(&v.found); v.walled != nil {
 		why = v.blocked
 	} else if s := h.gardenFor(req, why); s != nil && !stale {
 		go h.enterGarden(req, w, *v, why, s) // the log's callback must not read the replica

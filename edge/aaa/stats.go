@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"meridian/edge/command"
+	"meridian/edge/fsm"
 	"meridian/radius"
 )
 
@@ -54,8 +55,9 @@ const (
 	RejectCardDevices
 	RejectCardMethod
 	RejectCardGuessing
-	rejectStaff // a sign-in to the NAS itself
-	numReasons  // of both lists
+	rejectStaff    // a sign-in to the NAS itself
+	rejectSuspense // the money that would pay is in suspense
+	numReasons     // of both lists
 )
 
 // maxNewerRejects is the length of Stats.NewerRejects. It leaves room, because an exported array cannot grow.
@@ -68,6 +70,7 @@ func (r Reject) String() string {
 		"no_balance", "session_limit", "backlog", "no_offering", "destination", "barred_zone", "moving", "no_service", "maximum_cost", "other",
 		"paused", "suspended", "over_limit", "pool_full", "eap", "home_server", "bound", "sandbox",
 		"card_used_up", "card_expired", "card_blocked", "card_devices", "card_method", "card_guessing", "staff_sign_in",
+		"in_suspense",
 	}
 	if r >= numReasons {
 		r = RejectOther
@@ -111,6 +114,8 @@ func (r Reject) Message() string {
 		return "The period is not paid. Please top up your account."
 	case RejectNoBalance:
 		return "The balance is used up. Please top up your account."
+	case rejectSuspense:
+		return "Your balance is being restored after a fault on our side. Please try again later."
 	case RejectSessionLimit:
 		return "Too many sessions are open for this login."
 	case RejectBacklog, RejectPoolFull:
@@ -125,6 +130,14 @@ func (r Reject) Message() string {
 		return "Calls to this number are barred at present. Please check your balance."
 	}
 	return cmp.Or(cardMessages[r], "The login is refused.")
+}
+
+// inView replaces a lack of money by the suspense that causes it, so that a subscriber is not asked to pay twice.
+func (r Reject) inView(found *fsm.Login) Reject {
+	if found.InSuspense && (r == RejectUnpaid || r == RejectNoBalance || r == RejectOverLimit) {
+		return rejectSuspense
+	}
+	return r
 }
 
 // rejectOf translates the state machine's reason.

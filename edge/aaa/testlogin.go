@@ -143,7 +143,7 @@ func (h *Handler) testAdmission(req *radius.Request, v *candidate, out *outcome)
 	}
 	out.Result, out.Message = reply.Accepted, "Every check has passed."
 	if res.Reason != command.ReasonNone {
-		why := rejectOf(res.Reason)
+		why := rejectOf(res.Reason).inView(&v.found)
 		out.refuse(why, false)
 		if s := h.gardenFor(req, why); s != nil {
 			if c := h.gardenLogin(req, v, s); c != nil {

@@ -1,6 +1,9 @@
 package command
 
-import "meridian/internal/tariff"
+import (
+	"meridian/internal/feed"
+	"meridian/internal/tariff"
+)
 
 // A feature level says what the commands of a region's log do, and what may stand in its log
 // and snapshots. Nodes of two versions apply one log while a region is upgraded, and each
@@ -73,6 +76,7 @@ const (
 	LevelKeptValue       = 9 // carried value first pays the fees that are not refundable, and a new epoch keeps what a pause has settled
 	LevelRetry           = 9 // an unpaid service restarts on the first day on which its money is enough
 	LevelRouters         = 9 // doubtful counters cost the smaller reading, records have remarks, and a flow has one exporter
+	LevelRebuilt         = 9 // a new epoch keeps flat-rate sessions and reported addresses, and knows whose money is in suspense
 )
 
 // LevelOf is the level that a region must have before the command is proposed.
@@ -98,20 +102,7 @@ func LevelOf(c Command) uint64 {
 }
 
 // LevelOfOffering is the level that a region must have before the offering enters its log.
-func LevelOfOffering(o *tariff.Offering) uint64 {
-	if o.Bundle() != nil {
-		return LevelBundles
-	}
-	for i := range o.Promotions {
-		if o.Promotions[i].PartPeriod != "" {
-			return LevelPartPeriod
-		}
-		if o.Promotions[i].Offer != nil {
-			return LevelOffers
-		}
-	}
-	return FirstLevel
-}
+func LevelOfOffering(o *tariff.Offering) uint64 { return max(feed.LevelOfOffering(o), FirstLevel) }
 
 func (d *Details) level() uint64 {
 	switch {

@@ -216,6 +216,8 @@ func (s *State) unrated(sess *Session) string {
 		return "subscription " + sess.Subscription + " is not served here any more"
 	case s.beforeCutOver(sess):
 		return journal.BeforeCutOver
+	case s.beforeEpoch(sess):
+		return journal.BeforeEpoch
 	case sess.Subscription != "" && !rating.Timely(sess.CutMeter.Event, sess.Meter.Event, sess.Meter.Seconds-sess.CutMeter.Seconds):
 		return "no such time: more than 400 days between two reports, or a clock that is wrong"
 	case sess.Subscription != "" && sess.Meter.In-sess.CutMeter.In+sess.Meter.Out-sess.CutMeter.Out > uint64(tariff.Bytes.Most()):

@@ -57,10 +57,10 @@ func (s *State) beforeCutOver(sess *Session) bool {
 	return sub != nil && sub.cutOver != 0 && sess.CutMeter.Event < int64(sub.cutOver)
 }
 
-// takeBaseline records counters that reach back before the cut-over without a price, because they cannot be divided.
-// It reports whether it did. A Stop closes the record itself.
+// takeBaseline records counters that reach back before the cut-over or the epoch without a price, because they cannot
+// be divided. It reports whether it did. A Stop closes the record itself.
 func (s *State) takeBaseline(sess *Session, c *command.Accounting) bool {
-	if !s.beforeCutOver(sess) {
+	if !s.beforeCutOver(sess) && !s.beforeEpoch(sess) {
 		return false
 	}
 	if sess.Uncut = max(s.seconds(), 1); c.Status != command.Stop {

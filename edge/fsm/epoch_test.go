@@ -82,8 +82,6 @@ func TestNewEpochAfterAFence(t *testing.T) {
 	r.want("granted in this epoch", r.available(), 15*eur)
 	r.want("not charged again", r.sum(journal.KindRecurring), 0)
 	r.want("not barred by an order of before", r.login("s").Code, command.OK)
-	r.want("a session of before", r.acct(command.Interim, "old", t0, r.now-t0, 5_000).Code, command.Quarantined)
-	r.want("is ended", r.s.Effects(9)[0].Session, journal.SessionKey{NAS: "nas", ID: "old", Start: t0})
 	r.want("one that does not say when it began", r.apply(&command.Accounting{NAS: "nas", SessionID: "older", Login: "u", Status: command.Interim,
 		Event: r.now, Seconds: -1, Out: 7}).Code, command.Quarantined)
 	r.want("a new session", r.acct(command.Start, "new", r.now, 0, 0).Code, command.OK)

@@ -169,6 +169,7 @@ func (s *State) applyLease(l *feed.Lease, ver uint64) {
 	if s.Level >= command.LevelPostpaid {
 		b.CreditLimit, b.Postpaid = l.CreditLimit, l.Postpaid
 	}
+	s.noteSuspense(l)
 	becameOverdue := false
 	if s.Level >= command.LevelUsageLimit {
 		becameOverdue = s.applyUsageLimit(l)

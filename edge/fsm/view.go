@@ -27,6 +27,7 @@ type Login struct {
 	SlotOnly     bool            // with MustReserve: it needs no hold and no pool address
 	Address      string          // fixed, of this session; "" = one of the profile's pool
 	Changed      int64           // when its plan was last changed, if that is recent; Unix seconds
+	InSuspense   bool            // an ended epoch has some of the account's money
 }
 
 // FindLogin answers a login at a NAS from the replica's own state; called is the number
@@ -36,7 +37,7 @@ func (s *State) FindLogin(login, nas, called string) Login {
 	if sub == nil {
 		return Login{Reason: reason}
 	}
-	l := Login{Subscription: sub.ID, Reason: reason}
+	l := Login{Subscription: sub.ID, Reason: reason, InSuspense: s.inSuspense(sub.Account)}
 	if before := sub.seldom().former; len(before) > 0 {
 		l.Changed = before[len(before)-1].until
 	}

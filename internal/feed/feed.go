@@ -156,6 +156,9 @@ type Lease struct {
 	// centre's own unpaid charges that the limit leaves out. Regions below feature level 9 ignore both.
 	Overdue          bool  `json:"overdue,omitempty"`
 	ChargesUncounted int64 `json:"charges_uncounted,omitempty"`
+
+	// Suspense says that an ended epoch has some of the bucket's money. Regions below feature level 9 ignore it.
+	Suspense bool `json:"suspense,omitempty"`
 }
 
 // Action is what an order asks the home edge to do.

@@ -9,10 +9,14 @@ const DetailGarden = "walled garden"
 // BeforeCutOver is the Detail of the unpriced record of what a session had used when its subscription was migrated.
 const BeforeCutOver = "used before the cut-over from another billing system"
 
+// BeforeEpoch is the Detail of the unpriced record of what a flat-rate session had used when its region was rebuilt.
+const BeforeEpoch = "used on a flat rate before this epoch"
+
 // DetailHotspot and a serial number are the Detail of the usage of a hotspot card, which was paid for with the card.
 const DetailHotspot = "hotspot card "
 
 // IsFreeUsage reports whether a KindQuarantine entry is unpriced on purpose, and so is no lost revenue.
 func (e *Entry) IsFreeUsage() bool {
-	return e.Detail == DetailGarden || e.Detail == DetailFlows || e.Detail == BeforeCutOver || strings.HasPrefix(e.Detail, DetailHotspot)
+	return e.Detail == DetailGarden || e.Detail == DetailFlows || e.Detail == BeforeCutOver || e.Detail == BeforeEpoch ||
+		strings.HasPrefix(e.Detail, DetailHotspot)
 }

@@ -10,6 +10,7 @@ import (
 type ledgerSession struct {
 	seen        int64 // region time of its last entry, Unix microseconds
 	records     uint32
+	epoch       uint64 // of the newest record
 	counters    Counters
 	offering    offeringKey
 	after       rating.State         // rating state after the newest record, of one without parts
@@ -92,6 +93,10 @@ func (w *walk) usage(e *journal.Entry) {
 	}
 	v.checked++
 	w.a.usageRecords++
+	if u.Number == 1 && e.Kind == journal.KindQuarantine && s.epoch < w.epoch { // a new epoch counts it anew, unpriced
+		*s = ledgerSession{seen: s.seen, quarantined: s.quarantined, late: s.late}
+	}
+	s.epoch = w.epoch
 	if u.Number != s.records+1 {
 		v.fail("%s: usage record %d of session %s follows record %d: one is missing or duplicated", w.here(), u.Number, e.Session, s.records)
 	}
