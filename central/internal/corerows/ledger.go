@@ -43,3 +43,11 @@ func LastEntry(ctx context.Context, tx store.Tx, region string, kinds ...int16) 
 		WHERE region = $1 AND epoch = (SELECT epoch FROM regions WHERE name = $1) AND kind = ANY($2::INT2[])
 		ORDER BY seq DESC LIMIT 1)`, region, kinds)
 }
+
+// InSuspense returns those of the accounts of whose cash an ended epoch has a part: see buckets.State.InSuspense.
+func InSuspense(ctx context.Context, tx store.Tx, accounts []string) ([]string, error) {
+	return db.Values[string](ctx, tx, "read whose money is in suspense", `SELECT DISTINCT a.id
+		FROM unnest($1::TEXT[]) AS a (id) JOIN leases AS l ON l.bucket = a.id || '/cash' JOIN regions AS r ON r.name = l.region
+		WHERE (r.revoked OR l.epoch < r.epoch)
+			AND l.granted + l.taken + l.borrowed - l.repaid - l.spent - l.returned > l.released`, accounts)
+}

@@ -135,6 +135,9 @@ func (x *serviceFacts) diagnose(account *accountFacts, now time.Time) (status.Se
 	} else if out.Cause == feed.BlockedUnpaid && standing.Resume.Short == 0 && !out.Live && x.paidSinceHeard {
 		out.State, out.Cause = status.Pending, status.PaymentInTransit
 	}
+	if account.waitsForSuspense(out.Cause) {
+		out.Cause = status.InSuspense
+	}
 	if out.Cause == feed.BlockedUnpaid && standing.Resume.Short == 0 && out.Live {
 		// Below feature level 9, only a payment makes the region try again.
 		standing.Resume.Short = 1
@@ -146,6 +149,13 @@ func (x *serviceFacts) diagnose(account *accountFacts, now time.Time) (status.Se
 		out.ToPay = unlessZero(account.funds.toPay(standing.Resume.Short))
 	}
 	return out, standing.Resume
+}
+
+// waitsForSuspense reports whether a cause is a lack of money, and some of the account's money is in suspense.
+func (a *accountFacts) waitsForSuspense(cause string) bool {
+	forMoney := []string{feed.BlockedUnpaid, feed.BlockedNoMoney, feed.BlockedOverLimit, "no_balance"}
+	cash := func(b buckets.State) bool { return b.ID == buckets.CashID(a.ID) && b.InSuspense() }
+	return slices.Contains(forMoney, cause) && slices.ContainsFunc(a.funds.buckets, cash)
 }
 
 // inTransit is the money that the centre has sent to the region, and that the region has not received yet.

@@ -72,6 +72,9 @@ func (s *Service) onEvents(ctx context.Context, tx store.Tx, list []events.Event
 	if err != nil {
 		return err
 	}
+	if all, err = withoutSuspense(ctx, tx, all); err != nil {
+		return err
+	}
 	people, err := s.recipients(ctx, tx, db.Column(all, (*facts).customer))
 	if err != nil {
 		return err

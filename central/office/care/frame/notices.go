@@ -132,6 +132,9 @@ func diagnosis(r *console.Request, o *status.Overview, s *status.Service) (text 
 		return text + " " + web.T(r, "It also needs a payment of {amount}.", web.Money(r, s.ToPay, s.Plan.Currency)), pay
 	case status.PaymentInTransit:
 		return web.T(r, "a payment is on its way to region {region}. The service starts when it arrives.", s.Region), fix
+	case status.InSuspense:
+		return web.T(r, "region {region} was rebuilt, and the customer's money is held until an admin releases it. "+
+			"Do not ask for a payment.", s.Region), fix
 	case feed.BlockedUnpaid:
 		return unpaidText(r, o, s), pay
 	case feed.BlockedNoMoney, "no_balance":

@@ -69,6 +69,9 @@ const (
 // PaymentInTransit is the cause of a Pending service for which the region has not received a payment yet.
 const PaymentInTransit = "payment_in_transit"
 
+// InSuspense is the cause of a Blocked service whose money an ended epoch of its region has.
+const InSuspense = "in_suspense"
+
 // Service is a subscription and whether it works.
 type Service struct {
 	ID      string `json:"id"`
