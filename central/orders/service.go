@@ -54,6 +54,8 @@ type Deps struct {
 	Withdraw func(ctx context.Context, tx store.Tx, account string) error
 	// Promote is accounts.Service.SellPromotionTx. It may be nil.
 	Promote func(ctx context.Context, tx store.Tx, sale accounts.Sale, subscription, command string) (string, error)
+	// MayMove is a fault if one region cannot take accounts from another. It may be nil.
+	MayMove func(ctx context.Context, tx store.Tx, from, to string) error
 }
 
 // Feed is what orders need of central/feed.

@@ -29,6 +29,7 @@ func Register(env *feature.Env) {
 	s.endedAddressRoutes()
 	s.dailyLoginRoutes()
 	s.fleetRoutes()
+	s.guardLevels()
 	s.watchAway()
 
 	pages := env.Console.Pages(textContext)
