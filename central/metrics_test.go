@@ -37,7 +37,7 @@ func TestMetricsAreDocumented(t *testing.T) {
 	} else if table != want {
 		t.Errorf("docs/reference/metrics.md is not what is described; run with -update. It should be:\n%s", want)
 	}
-	allowed := []string{"alarm", "cause", "class", "code", "kind", "listener", "node", "pool", "region", "route", "severity", "state"}
+	allowed := []string{"alarm", "cause", "class", "code", "kind", "listener", "node", "pool", "region", "route", "severity", "state", "version"}
 	for _, r := range rows {
 		for _, l := range r.Labels {
 			if !slices.Contains(allowed, l) {

@@ -55,7 +55,7 @@ func TestMetricsAreDocumented(t *testing.T) {
 	if len(rows) != len(describedMetrics()) {
 		t.Errorf("%d metrics are exported, %d described", len(rows), len(describedMetrics()))
 	}
-	allowed := []string{"alarm", "cause", "code", "direction", "kind", "listener", "node", "part", "port", "reason", "region", "severity", "state", "unit", "who"}
+	allowed := []string{"alarm", "cause", "code", "direction", "kind", "listener", "node", "part", "port", "reason", "region", "severity", "state", "unit", "version", "who"}
 	for _, r := range rows {
 		for _, l := range r.Labels {
 			if !slices.Contains(allowed, l) {
