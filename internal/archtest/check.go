@@ -258,6 +258,7 @@ func inSQLHome(dir string) bool {
 	return matches("central/cockroach/...", dir) || dir == "central/embedded" || matches("central/office/...", dir) ||
 		dir == "central/internal/corerows" ||
 		dir == "cmd/meridian/internal/doctor" || // it reads only PostgreSQL's own catalogs
+		dir == "central/internal/dbwatch" || // the same
 		dir == "cmd/meridian/internal/anonymise" || // it rewrites whole tables of a copy that no centre serves
 		dir == "deploy/branch" || // examples of queries for other systems
 		dir == "internal/branch/extract" || dir == "internal/branch/sample" // other systems' databases
