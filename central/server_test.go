@@ -324,6 +324,9 @@ func documented(t *testing.T, reg *metrics.Registry) {
 	}
 	for line := range lines {
 		// These have no value before a node has signed, the database has refused, or there is a backup.
+		if strings.Contains(line, "as last reported") || strings.Contains(line, "offline_endurance") {
+			continue // this region does not answer the question for its nodes
+		}
 		if !strings.Contains(line, "region_signed_") && !strings.Contains(line, "backup_age_seconds") && !strings.Contains(line, "transactions_refused_total") {
 			t.Errorf("documented and not exported: %s", line)
 		}

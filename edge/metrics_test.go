@@ -169,7 +169,7 @@ func TestBoundsAreDocumented(t *testing.T) {
 	}
 	for metric, there := range exported {
 		limit := strings.HasSuffix(metric, "_max") || strings.Contains(metric, "_max_") && !strings.HasSuffix(metric, "_seconds") || strings.HasSuffix(metric, "_limit_bytes")
-		if limit && !there && metric != "store_batch_max" { // that one is a size, at which nothing ends
+		if limit && !there && metric != "store_batch_max" && metric != "feature_level_max" { // nothing ends at these
 			t.Errorf("the limit %s is not in the table", metric)
 		}
 	}

@@ -13,8 +13,8 @@ import (
 // that, nil when there is none.
 func (s *State) Return(l *Lease, at int64) *journal.Journal {
 	n := l.Suspense()
-	l.Released += n
 	s.termsChanged = s.termsChanged || s.ID == CashID(s.Account) // the home learns that the suspense is over
+	l.Released += n
 	if !s.Given || n <= 0 {
 		return nil
 	}

@@ -38,6 +38,7 @@ func (w *world) awaitRest() {
 		var status struct{ Backlog int }
 		var open struct {
 			Items []struct {
+				Action    string
 				NotBefore time.Time `json:"not_before"`
 			}
 		}
@@ -45,7 +46,7 @@ func (w *world) awaitRest() {
 		w.client().get("/v1/orders?status=open", &open)
 		due := status.Backlog
 		for _, o := range open.Items {
-			due += count(o.NotBefore.Before(time.Now()))
+			due += count(o.NotBefore.Before(time.Now()) && o.Action != "resume") // that one waits for the end of its pause
 		}
 		quiet = (quiet + 1) * count(due == 0)
 		time.Sleep(200 * time.Millisecond) // one answer can cause the next order
@@ -63,10 +64,14 @@ func TestEachActionSurvivesARestoreOfTheCentre(t *testing.T) {
 	w := &world{sandbox: newInstallation(t, "--zone", zone), regions: 1, now: time.Now().In(berlin())}
 	w.post("/v1/billing/tax/default", object{"country": "DE", "percent": "19", "code": "STD"})
 	w.post("/v1/nas", object{"id": "nas", "region": mainRegion, "address": w.host, "vendor": "generic", "secret": forecastSecret})
+	w.post("/v1/outages/compensation-rule", object{"per_day": "0.10", "minimum_minutes": 0, "planned_exempt": true})
 	var pairs []*pair
 	for _, a := range lineActions() {
 		if a.name == "backdated-end" { // it needs a service that was entered before today
 			continue
+		}
+		if a.name == "outage" { // the lines were not sold yet yesterday
+			a.do = func(l *pairLine) { l.placed(l.mass(l.creditForLastSecond(), "")) }
 		}
 		p := &pair{id: fmt.Sprint("p", len(pairs)), actions: [2]*lineAction{a, a}, kind: planKinds()[2],
 			payment: "prepaid", offer: "list"}
@@ -120,11 +125,17 @@ func TestEachActionSurvivesARestoreOfTheCentre(t *testing.T) {
 	}
 }
 
+// creditForLastSecond declares an outage that has just ended, and returns the request that compensates it.
+func (l *pairLine) creditForLastSecond() object {
+	end := time.Now().Truncate(time.Second)
+	outage := l.pastOutage(object{"customers": []string{l.login}}, end.Add(-time.Second), end)
+	return object{"action": "compensate", "outage": outage, "declared_time": true, "reason": "down"}
+}
+
 // creditWhileHeld compensates an outage again. That waits for its release, and then for the number series.
 func creditWhileHeld(w *world, l *pairLine) {
-	outage := l.pastOutage(object{"customers": []string{l.login}}, (l.today()-1).at(0, 0), l.today().at(0, 0))
 	var m massChange
-	l.post("/v1/mass-changes", object{"action": "compensate", "outage": outage, "reason": "again"}, &m)
+	l.post("/v1/mass-changes", l.creditForLastSecond(), &m)
 	l.awaitMass(&m, func() bool { return m.State != "previewing" })
 	l.post("/v1/mass-changes/"+m.ID+"/start", object{}, nil)
 	w.awaitRest()

@@ -1,22 +1,33 @@
 package network_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
 
+	"meridian/central"
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/internal/fixture"
+	"meridian/replication/identity"
 )
 
 func TestAnOfflineRegionIsListedAsItLastReported(t *testing.T) {
-	c := fixture.Start(t)
+	ca, err := identity.NewCA("test", time.Now(), 48*time.Hour)
+	fixture.Must(t, err)
+	bundle, err := ca.Issue(identity.Centre(), time.Now(), time.Hour)
+	fixture.Must(t, err)
+	dir := t.TempDir()
+	fixture.Must(t, bundle.Save(dir, "centre"))
+	c := fixture.Start(t, func(cfg *central.Config) {
+		cfg.LinkTLS, cfg.CertFile, cfg.KeyFile, cfg.CAFile = nil, dir+"/centre.crt", dir+"/centre.key", dir+"/ca.crt"
+	})
 	left := time.Now().Add(-47 * time.Hour)
 	c.Exec(`INSERT INTO region_contacts (region, heard_at, node, backlog) VALUES ('south', $1, 'south-1', 3)`, left)
 	c.Exec(`INSERT INTO fleet_reports (name, kind, at, report) VALUES ('south', 'region', $1, $2::JSONB)`, left,
 		`{"level":8,"nodes":[
-		{"name":"south-1","responds":true,"version":"<b>","max_level":9,"held_at":8,"offline":{"seconds":2592000,"limit":"backlog_age"}},
+		{"name":"south-1","responds":true,"version":"<blink>","max_level":9,"held_at":8,"offline":{"seconds":2592000,"limit":"backlog_age"}},
 		{"name":"south-2","responds":true,"version":"0.5.0","max_level":9,"offline":{"seconds":864000,"limit":"disk"}}]}`)
 	type member struct {
 		Region, Name string
@@ -37,9 +48,11 @@ func TestAnOfflineRegionIsListedAsItLastReported(t *testing.T) {
 		t.Errorf("got %+v, want %+v", list.Items[1], want)
 	}
 
+	c.Contains(fmt.Sprint(c.Env.Samples()), "region_feature_level", "region_offline_endurance_seconds", "south south-2 0.5.0")
+
 	page := c.Page(c.User("boss", access.Admin), "/console/nodes")
 	for _, want := range []string{"8, held; supports 9", "8 days, until a disk is full", "Centre"} {
-		if !strings.Contains(page.Text(), want) || strings.Contains(page.Body, "<b>") {
+		if !strings.Contains(page.Text(), want) || strings.Contains(page.Body, "<blink>") {
 			t.Errorf("want %q in: %s", want, page.Text())
 		}
 	}

@@ -30,7 +30,7 @@ func TestNothingIsSentAgainAfterARestore(t *testing.T) {
 	// A job that is not held overtakes the held ones, and a sign-in code is still sent.
 	var other []string
 	f.Tx(func(ctx context.Context, tx store.Tx) (err error) {
-		other, err = f.Env.Jobs.Enqueue(ctx, tx, jobs.Request{Kind: "webhooks.purge"})
+		other, err = f.Env.Jobs.Enqueue(ctx, tx, jobs.Request{Kind: "subscriptions.sweep"})
 		return err
 	})
 	f.Await("other jobs run", func() bool { return f.Text(`SELECT state FROM jobs WHERE id = $1`, other[0]) == "done" })

@@ -1,0 +1,79 @@
+package moneytest
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+// TestSubscribersOfARebuiltRegion follows a flat-rate session and a prepaid balance through the loss of their region.
+func TestSubscribersOfARebuiltRegion(t *testing.T) {
+	t.Parallel()
+	start := time.Date(2028, time.April, 16, 10, 0, 0, 0, time.UTC)
+	w := &world{sandbox: newSandbox(t, start), regions: 1, now: start}
+	w.connectThroughRelay()
+	w.post("/v1/billing/tax/default", object{"country": "DE", "percent": "19", "code": "STD"})
+	w.post("/v1/offerings", outagePlan("flat", monthlyFee))
+	w.post("/v1/offerings", "{id: meter, name: Meter, currency: EUR, service: internet, overrun: owed, "+
+		"profile: {session_limit: 1, interim: 60s}, reservation: {quota: 1MB, ttl: 180s}, "+
+		"usage: [{name: data, unit: bytes, rates: [{price: 1.00 per GB}]}]}")
+	w.post("/v1/nas", object{"id": "nas", "region": mainRegion, "address": w.host, "vendor": "generic", "secret": forecastSecret})
+	c := &customer{client: w.client(), site: w.sandbox, t: t}
+	for _, c.id = range []string{"flat", "meter"} {
+		c.post("/v1/customers", object{"id": c.id, "kind": "individual", "name": c.id, "emails": []string{c.id + "@example.org"}}, nil)
+		c.post("/v1/accounts", object{"id": c.id, "customer": c.id, "currency": "EUR"}, nil)
+		c.pay("50.00", "")
+		c.do("/v1/subscriptions", object{
+			"id": c.id, "account": c.id, "home": mainRegion, "login": c.id, "password": "secret", "offering": c.id,
+		}, nil)
+	}
+	router := &peers{sandbox: w.sandbox, router: w.host}
+	attribute := func(kind byte, value any) []byte { return wire(kind, byte(2+len(wire(value))), value) }
+	report := func(status, bytes uint32) {
+		w.must(router.account(wire(attribute(1, []byte("flat")), attribute(40, status), attribute(43, bytes),
+			attribute(44, []byte("1")), attribute(46, uint32(w.now.Sub(start).Seconds())), attribute(55, uint32(w.now.Unix())))))
+	}
+	const starts, stops, goesOn = 1, 2, 3
+	cause := func() string {
+		var page struct{ Services []struct{ Cause string } }
+		c.get("/v1/customers/meter/overview", &page)
+		w.must(c.err)
+		return page.Services[0].Cause
+	}
+
+	report(starts, 0)
+	w.moveTo(start.Add(20 * time.Minute))
+	report(goesOn, 1000)
+	w.settle()
+	w.setCut(true)
+	w.loseRegion()
+	w.moveTo(start.Add(40 * time.Minute))
+	report(goesOn, 5000)
+	var online struct {
+		Sessions []struct {
+			Login         string
+			Disconnecting bool
+		}
+	}
+	w.node(mainRegion).get("/v1/sessions", &online)
+	c.want("the sessions", online.Sessions, "[{flat false}]")
+
+	c.want("a login whose money is in suspense", w.admits("meter", "secret"), "false")
+	w.moveTo(start.Add(time.Hour))
+	c.want("the clerk's diagnosis", cause(), "in_suspense")
+	var messages struct{ Items []struct{ Topic string } }
+	c.get("/v1/customers/meter/messages", &messages)
+	for _, m := range messages.Items {
+		c.want("the message "+m.Topic+" asks for money", strings.HasPrefix(m.Topic, "balance."), "false")
+	}
+
+	for range 2 { // the first call is a proposal
+		w.run("ctl", "region", "release-suspense", "--region", mainRegion, "--epoch", "1", "--reason", "fire")
+	}
+	w.settle()
+	c.want("the login after the release", w.admits("meter", "secret"), "true")
+	report(stops, 5700)
+	w.moveTo(start.Add(3 * time.Hour))
+	c.want("balances", []amount{c.balance("flat"), c.balance("meter")}, "[32.00 50.00]")
+	w.verify()
+}
