@@ -27,7 +27,7 @@ func TestWayBack(t *testing.T) {
 	raise := []string{"region", "raise-level", "--region", "north", "--level", fmt.Sprint(command.Level)}
 	u.centre.stop(t, promised)
 	u.startCentreOf(u.next)
-	u.lists(func(n listed) bool { return n.Level == held })
+	u.lists(func(n listedNode) bool { return n.Level == held })
 	u.says(1, "upgrade every node first", raise...)
 
 	u.centre.stop(t, promised) // the hold needs no centre

@@ -45,8 +45,8 @@ func (u *upgrade) stopsOnlyOne(build string) {
 	u.follows(lead)
 }
 
-// listed is a row of ctl region versions.
-type listed struct {
+// listedNode is a row of ctl region versions.
+type listedNode struct {
 	Region, Name, Version string
 	Responds              bool
 	Level                 uint64    `json:"feature_level"`
@@ -57,11 +57,11 @@ type listed struct {
 }
 
 // lists waits until the centre lists a server, and every node as wanted.
-func (u *upgrade) lists(want func(node listed) bool) {
+func (u *upgrade) lists(want func(node listedNode) bool) {
 	u.t.Helper()
 	eventually(u.t, time.Minute, func() error {
 		out, _ := u.ctl("region", "versions")
-		var list struct{ Items []listed }
+		var list struct{ Items []listedNode }
 		if err := json.Unmarshal([]byte(out), &list); err != nil {
 			return fmt.Errorf("%w: %s", err, out)
 		}
@@ -83,8 +83,8 @@ func (u *upgrade) lists(want func(node listed) bool) {
 }
 
 // reportsAll is true for a node of this build whose region is at a level.
-func reportsAll(level, heldAt uint64) func(listed) bool {
-	return func(n listed) bool {
+func reportsAll(level, heldAt uint64) func(listedNode) bool {
+	return func(n listedNode) bool {
 		return n.Level == level && n.HeldAt == heldAt && n.MaxLevel == command.Level && n.Days > 0 && n.Ends.After(time.Now())
 	}
 }
