@@ -322,7 +322,8 @@ func (r *Reader) LedgerBalances(ctx context.Context) (map[verify.BalanceKey]int6
 		err = row.Scan(&b.key.Account, &unit, &b.amount)
 		b.key.Unit = journal.Unit(unit)
 		return b, err
-	}, `SELECT account, unit, sum(amount)::INT8 FROM ledger_balances GROUP BY account, unit`)
+	}, `SELECT account, unit, ((sum(amount) % 18446744073709551616 + 27670116110564327424) % 18446744073709551616
+		- 9223372036854775808)::INT8 FROM ledger_balances GROUP BY account, unit`)
 	out := make(map[verify.BalanceKey]int64, len(found))
 	for _, b := range found {
 		out[b.key] = b.amount

@@ -14,7 +14,7 @@ const Query = "fleet"
 // The region setting whose value is the highest feature level that the centre allows, as a number.
 const (
 	LevelKind setting.Kind = "feature-level"
-	LevelKey               = "allowed"
+	LevelKey  string       = "allowed"
 )
 
 // Process is a server of the centre or a node. What it has not reported is zero.

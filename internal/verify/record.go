@@ -101,6 +101,7 @@ type CentreReader interface {
 	// component, unit and day.
 	Revenue(ctx context.Context, fn func(Revenue) error) error
 	// LedgerBalances returns the stored balance rows by (account code, unit), kept beside the postings.
+	// A balance that does not fit 64 bits wraps around.
 	LedgerBalances(ctx context.Context) (map[BalanceKey]int64, error)
 }
 

@@ -87,7 +87,8 @@ func Register(env *feature.Env) {
 	finish.And = []access.Permission{access.BillingConfigure}
 	api.Post(env.API, finish, s.finish)
 	env.AlarmWhen(alarm.Definition{Name: "held_after_restore", Severity: alarm.Critical,
-		Means: "The centre was restored from a backup. Scheduled orders, billing, vouchers, card charges, payouts and messages wait until a person releases them."},
+		Means: "The centre was restored from a backup. " +
+			"Scheduled orders, billing, vouchers, card charges, payouts and messages wait until a person releases them."},
 		feature.Probe{State: hold.Mark}, s.holdsProblem)
 	loop.Start(env, loop.Loop{Name: "look for a restore", RealTime: true, Every: time.Second, AtOnce: true, Step: s.notice,
 		When: feature.Probe{State: hold.Mark}})

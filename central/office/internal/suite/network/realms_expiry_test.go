@@ -23,12 +23,12 @@ func TestCertificatesOfEAPAndRadSecRaiseAnAlarm(t *testing.T) {
 		t.Helper()
 		c.Await(want, func() bool { return strings.HasPrefix(fmt.Sprint(alarm.Find(t.Context())), want) })
 	}
-	pem := func(name string, days time.Duration) string {
-		certificate, _ := keyPair(t, name, days*day)
+	pem := func(name string, days int) string {
+		certificate, _ := keyPair(t, name, time.Duration(days)*day)
 		return certificate
 	}
-	upload := func(days time.Duration, cas string) {
-		certificate, key := keyPair(t, "radius", days*day)
+	upload := func(days int, cas string) {
+		certificate, key := keyPair(t, "radius", time.Duration(days)*day)
 		c.Post(radiusRoute+"/certificate", realms.CertificateUpload{Chain: certificate + cas, Key: key}, nil)
 	}
 	c.Post("/v1/nas", `{"id":"one","address":"192.0.2.1","region":"north","vendor":"generic","secret":"a-long-enough-nas-secret"}`, nil)
