@@ -200,8 +200,9 @@ var newItems = map[string][]string{
 	"/v1/books/accounts": {"income/bundles/", "/hotspot", "tax-accrued", "/deferred-revenue", "deferral/",
 		"earlier-periods", "/other-entities"},
 	"/v1/sales-processes": {"repair"},
+	"/v1/radius/profiles": {"pppd"},
 	"/v1/jobs": {"cards.poll", "balances.compare", "invoices.checkpoint", "mass.purge", "mass.results",
-		"unpaid.backfill"},
+		"unpaid.backfill", "series.years"},
 }
 
 // frequentJobs are the kinds of job that run at every start of a centre, or at least once an hour.
