@@ -275,6 +275,9 @@ var correctedSince = regexp.MustCompile(strings.Join([]string{
 	`^/v1/accounts/rita/credit \.limit_needed was "10.00" and is "13.00"$`, // it covers the scheduled plan
 	`^/v1/offerings/fixed/results \.revenue was "20.01" and is "18.01"$`,   // less a credit note
 
+	// A CoA to accel-ppp has the time that is left.
+	`^/v1/radius/profiles \.items\[0\]\.coa\[0\] was "Session-Timeout = \{time\}" and is "Session-Timeout = \{time_left\}"$`,
+
 	// The reports of services have new measures.
 	`^/v1/dashboard \.items\[3\]\.result\.(definition was|columns had [67] items and has 9)`,
 	`^/v1/dashboard/home \.panels\.(arpu|customers|recurring)\w*\.result\.(definition was|columns had) `,

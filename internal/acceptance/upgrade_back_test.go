@@ -86,7 +86,7 @@ func (u *upgrade) replace(n int, build, hold string) {
 // snapshots names each node's complete snapshots.
 func (u *upgrade) snapshots() (names [nodes]string) {
 	for i := range names {
-		all, _ := filepath.Glob(filepath.Join(u.dir, fmt.Sprint("north-", i+1), "snapshots", "*"))
+		all, _ := filepath.Glob(filepath.Join(u.dir, "data", fmt.Sprint("north-", i+1), "snapshots", "*"))
 		names[i] = fmt.Sprint(slices.DeleteFunc(all, func(name string) bool { return filepath.Ext(name) == ".tmp" }))
 	}
 	return names
