@@ -62,7 +62,7 @@ func TestWayBack(t *testing.T) {
 	u.says(0, "north", raise...)
 	u.reaches(command.Level)
 	u.lists(reportsAll(command.Level, 0))
-	u.says(0, "POST /v1/regions/raise-level", "api", "GET", "/v1/audit?limit=1000")
+	u.says(0, "POST /v1/regions/raise-level", "api", "GET", "/v1/audit/search")
 	u.settles()
 	u.alike(someUncut)
 	u.end()
