@@ -93,7 +93,8 @@ func (w *walk) usage(e *journal.Entry) {
 	}
 	v.checked++
 	w.a.usageRecords++
-	if u.Number == 1 && e.Kind == journal.KindQuarantine && s.epoch < w.epoch { // a new epoch counts it anew, unpriced
+	baseline := u.Number == 1 && e.Kind == journal.KindQuarantine && e.IsFreeUsage()
+	if baseline && s.epoch < w.epoch { // a flat-rate session goes on in a new epoch
 		*s = ledgerSession{seen: s.seen, quarantined: s.quarantined, late: s.late}
 	}
 	s.epoch = w.epoch

@@ -193,7 +193,8 @@ func Table() []Mutation {
 		},
 		{
 			Name: "session-of-ended-epoch-charged", Breaks: "a session that began before the epoch serves is not charged from its first octet again", World: Disks, Seed: 1, Caught: "V",
-			Edits: []Edit{{"edge/fsm/epoch.go", "\treturn r.Start() < s.Since || s.seconds() >= s.Since && s.seconds()-r.Seconds < s.Since", "\treturn false"}},
+			Edits: []Edit{{"edge/fsm/epoch.go", "\treturn r.Start() < s.Since || s.seconds() >= s.Since && s.seconds()-r.Seconds < s.Since", "\treturn false"},
+				{"edge/fsm/epoch_sessions.go", "sess.Subscription != \"\" && sess.CutMeter.Event < s.Since", "false"}},
 		},
 		{
 			Name: "lease-rows-begin-anew", Breaks: "a lease's rows go on in version over epochs", World: Disks, Seed: 1, Caught: "auditor",
