@@ -264,8 +264,8 @@ func TestRestoredCentreResynchronisesItsFeed(t *testing.T) {
 		}
 	}
 	d.wantFindings("restore audit log", "account acc-new", "excess acc-new 90.00", "excess acc000001 20.00", "excess acc000004 4.00", "nas nas-new",
-		"order bar", "order debit", "order waits", "restore feed", "restore ledger", "staff lost", "staff newcomer", "staff scoped",
-		"subscription sub-new", "subscription sub000003")
+		"order bar", "order debit", "order waits", "restore feed", "restore ledger", "setting daily-login nas-new", "staff lost",
+		"staff newcomer", "staff scoped", "subscription sub-new", "subscription sub000003")
 	d.awaitText(d.url("/v1/recovery/holds"), `"amount":"114.00","accounts":3`)
 	d.centre.prints(t, "centre_restored", time.Minute)
 	d.centre.prints(t, "held_after_restore", time.Minute)
