@@ -22,7 +22,7 @@ type Config struct {
 	Dir string
 
 	// Prefer is Auto (what the directory holds already, else CockroachDB if its
-	// binary is there, else PostgreSQL), Cockroach or Postgres.
+	// binary is named, else PostgreSQL), Cockroach or Postgres.
 	Prefer string
 
 	// CockroachBinary is the path of a cockroach binary. Empty means the

@@ -4,8 +4,8 @@
 // It owns one server process and one directory: it finds the binary, creates
 // the store, starts the server on the loopback interface, waits until it
 // answers, creates the database `meridian`, and stops the server again. The
-// server is a single-node CockroachDB when a `cockroach` binary is named or in
-// PATH, else a private PostgreSQL; a directory that already holds a store keeps
+// server is a single-node CockroachDB when a `cockroach` binary is named,
+// else a private PostgreSQL; a directory that already holds a store keeps
 // its kind.
 //
 // It does not own schemas, roles or connections, knows nothing of billing, and

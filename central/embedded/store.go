@@ -89,6 +89,8 @@ func startKind(ctx context.Context, cfg Config) (server, error) {
 		return server{}, err
 	}
 	if kind == Cockroach {
+		cfg.Log.WarnContext(ctx, "the embedded CockroachDB is for trials: every user of this machine can connect as its root, "+
+			"and meridian backup cannot copy it")
 		return startCockroach(ctx, cfg, binary)
 	}
 	return startPostgres(ctx, cfg)
@@ -106,7 +108,7 @@ func chooseKind(cfg Config) (kind, binary string, err error) {
 			ErrForeignStore, prefer, Auto)
 	case prefer == Auto && holdsCockroach:
 		prefer = Cockroach
-	case prefer == Auto && holdsPostgres:
+	case prefer == Auto && (holdsPostgres || cfg.CockroachBinary == "" && os.Getenv("COCKROACH_BINARY") == ""):
 		prefer = Postgres
 	}
 	if prefer == Postgres {
