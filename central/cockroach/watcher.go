@@ -22,6 +22,8 @@ const (
 	WatchTick = 250 * time.Millisecond
 	// watchTimeout ends the statement, and watchSilence the wait for a server that does not answer.
 	watchTimeout, watchSilence = 2 * WatchTick, 2 * time.Second
+	// farWatch multiplies both on CockroachDB, where each probe may go to another site.
+	farWatch = 10
 	// rereadEvery is how often a State wakes its work without a change. It bounds the harm of a wake-up that was lost
 	// to a failure.
 	rereadEvery = time.Minute
@@ -48,6 +50,8 @@ type Watcher struct {
 	log  *slog.Logger
 	well atomic.Bool
 
+	silence time.Duration // the longest wait for an answer
+
 	synchronous atomic.Bool // commits wait for a standby
 
 	mu      sync.Mutex
@@ -71,8 +75,17 @@ func (db *DB) StartWatcher(ctx context.Context, log *slog.Logger) (*Watcher, err
 	pc := db.pool.Config()
 	pc.MaxConns, pc.MinConns, pc.MinIdleConns = 1, 0, 0
 	pc.ConnConfig.RuntimeParams["application_name"] = db.cfg.ApplicationName + "-watcher"
+	c, err := db.pool.acquire(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("open the watcher's connection: %w", connected(err))
+	}
+	timeout, silence := watchTimeout, watchSilence
+	if isCockroach(c.Conn()) {
+		timeout, silence = farWatch*timeout, farWatch*silence
+	}
+	c.Release()
 	own := &session{
-		limits:  db.cfg.limits().with(parameters{defaultIsolation: "read committed", "statement_timeout": milliseconds(watchTimeout)}),
+		limits:  db.cfg.limits().with(parameters{defaultIsolation: "read committed", "statement_timeout": milliseconds(timeout)}),
 		planner: planByIndex().with(parameters{"plan_cache_mode": "force_generic_plan"}),
 		history: &db.history,
 	}
@@ -82,7 +95,7 @@ func (db *DB) StartWatcher(ctx context.Context, log *slog.Logger) (*Watcher, err
 	if err != nil {
 		return nil, fmt.Errorf("open the watcher's connection: %w", err)
 	}
-	w := &Watcher{db: db, pool: pool, log: log}
+	w := &Watcher{db: db, pool: pool, log: log, silence: silence}
 	ctx, w.cancel = context.WithCancel(ctx)
 	w.done.Go(func() { w.run(ctx) })
 	w.done.Go(func() { w.keepBeating(ctx) })
@@ -118,6 +131,7 @@ func (w *Watcher) run(ctx context.Context) {
 	tick := time.NewTicker(WatchTick)
 	defer tick.Stop()
 	logged := false
+	var slow time.Time // when a time-out was last logged
 	for last := time.Duration(0); ; {
 		select {
 		case <-ctx.Done():
@@ -129,6 +143,10 @@ func (w *Watcher) run(ctx context.Context) {
 		broken := sqlState(err) != "" && store.CauseOf(classify(err)) == "" // an unwell database has its own alarms
 		if broken && !logged {
 			w.log.Warn("background work cannot be watched, and polls by itself", slog.Any("error", err))
+		}
+		if sqlState(err) == codeCanceled && time.Since(slow) >= time.Hour { //meridian:wallclock
+			slow = time.Now() //meridian:wallclock
+			w.log.Info("the check for background work timed out, so the work polls by itself", slog.Any("error", err))
 		}
 		last, logged = now, broken
 	}
@@ -149,7 +167,7 @@ func (w *Watcher) between(from, to time.Duration) (out []*watch) {
 
 // look runs probes and wakes their work.
 func (w *Watcher) look(ctx context.Context, watches []*watch) error {
-	ctx, cancel := context.WithTimeout(ctx, watchSilence)
+	ctx, cancel := context.WithTimeout(ctx, w.silence)
 	defer cancel()
 	var readOnly string
 	var due []bool
