@@ -137,6 +137,7 @@ func (s *Server) Start(ctx context.Context) (err error) {
 	if s.auditKey, err = access.LoadKey(s.cfg.AuditKeyFile); err != nil {
 		return err
 	}
+	s.cfg.Database.MigrationLog = s.log
 	if s.db, err = cockroach.Open(ctx, s.cfg.StoreURL, s.cfg.Database); err != nil {
 		return err
 	}

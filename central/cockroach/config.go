@@ -3,6 +3,7 @@ package cockroach
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"time"
 )
 
@@ -25,6 +26,8 @@ type Config struct {
 	ApplicationName string
 	// DeriveUsageJournals stores no journals for usage charges. Releases before 0.4.0 cannot read such a database.
 	DeriveUsageJournals bool
+	// MigrationLog receives the progress of migrations. It may be nil.
+	MigrationLog *slog.Logger
 	// BeforeCommit is a hook for tests: when it returns an error, the attempt is
 	// rolled back and ends with that error. Nil in production.
 	BeforeCommit func(op string, attempt int) error

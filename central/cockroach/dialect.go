@@ -16,6 +16,19 @@ const hashSharded = " USING HASH"
 
 func isCockroach(c *pgx.Conn) bool { return c.PgConn().ParameterStatus("crdb_version") != "" }
 
+// unlockNewTables keeps CockroachDB from locking the schemas of the tables that a connection creates, because later
+// migrations alter them. Versions without the setting lock none.
+func unlockNewTables(ctx context.Context, c *pgx.Conn) error {
+	const codeUndefined = "42704"
+	if !isCockroach(c) {
+		return nil
+	}
+	if _, err := c.Exec(ctx, `SET create_table_with_schema_locked = off`); sqlState(err) != codeUndefined {
+		return err
+	}
+	return nil
+}
+
 // LimitsEachRow reports whether the server stops a correlated subquery at its LIMIT. CockroachDB reads every match first.
 func LimitsEachRow(tx store.Tx) bool { return !isCockroach(running(tx).Conn()) }
 

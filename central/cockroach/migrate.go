@@ -28,6 +28,8 @@ const (
 	migrationPoll  = 100 * time.Millisecond // while another runner has the lease
 	migrationLock  = time.Second            // for which a statement waits for its table, and all others behind it
 	migrationLocks = 60                     // times that it does
+
+	migrationReports = 5 * time.Second
 )
 
 // bootstrap makes the two tables that migrating itself needs.
@@ -46,6 +48,7 @@ type migrator struct {
 	lease  time.Duration // how long others wait for a runner that died
 	before func(file string)
 	holder string
+	logged time.Time // the last report of progress
 
 	spreadOnPostgres bool
 }
@@ -94,6 +97,9 @@ func (m *migrator) run(ctx context.Context) error {
 		if err := execAlone(ctx, c, sql); err != nil {
 			return fmt.Errorf("prepare migrations: %w", classify(err))
 		}
+	}
+	if err := unlockNewTables(ctx, c); err != nil {
+		return fmt.Errorf("prepare migrations: %w", classify(err))
 	}
 	m.holder = rand.Text()
 	if err := m.take(ctx, c); err != nil {
@@ -193,7 +199,7 @@ func (m *migrator) apply(ctx context.Context, c *pgx.Conn) error {
 	if err != nil {
 		return err
 	}
-	for _, file := range files {
+	for i, file := range files {
 		body, err := fs.ReadFile(m.files, file)
 		if err != nil {
 			return err
@@ -210,6 +216,7 @@ func (m *migrator) apply(ctx context.Context, c *pgx.Conn) error {
 		if err := m.step(ctx, c, file, string(body), checksum); err != nil {
 			return err
 		}
+		m.report(ctx, i+1, len(files))
 	}
 	switch {
 	case isCockroach(c):
@@ -218,6 +225,14 @@ func (m *migrator) apply(ctx context.Context, c *pgx.Conn) error {
 		return m.spread(ctx, c, files, "")
 	}
 	return nil
+}
+
+// report logs the first step and the last, and one in between every few seconds.
+func (m *migrator) report(ctx context.Context, done, total int) {
+	if log := m.db.cfg.MigrationLog; log != nil && (done == total || time.Since(m.logged) >= migrationReports) {
+		m.logged = time.Now()
+		log.InfoContext(ctx, "migrating the schema", "done", done, "total", total)
+	}
 }
 
 // execPatiently changes the schema, and tries again while a transaction keeps the table.

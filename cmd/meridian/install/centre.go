@@ -46,7 +46,9 @@ func (d *Dir) Init(ctx context.Context, o Options, storeURL string) error {
 // migrateEmpty brings a database to the current schema. It refuses one that belongs
 // to another installation, whose credentials new keys could not open.
 func migrateEmpty(ctx context.Context, storeURL string) error {
-	db, err := cockroach.Open(ctx, storeURL, cockroach.DefaultConfig())
+	cfg := cockroach.DefaultConfig()
+	cfg.MigrationLog = slog.Default()
+	db, err := cockroach.Open(ctx, storeURL, cfg)
 	if err != nil {
 		return exitcode.Missing("%w: check that the database exists and that the URL is right", err)
 	}

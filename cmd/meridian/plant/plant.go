@@ -199,7 +199,17 @@ func (p *Plant) StartCentre(ctx context.Context) error {
 	p.mu.Lock()
 	p.centre = proc
 	p.mu.Unlock()
-	return p.ready(ctx, proc, p.Centre, migratedTimeout)
+	for steps := 0; ; { // there is no limit while migrations advance
+		err := p.ready(ctx, proc, p.Centre, migratedTimeout)
+		if err == nil || proc.Exited() || ctx.Err() != nil {
+			return err
+		}
+		logged, _ := os.ReadFile(proc.log) // without a log, nothing advances
+		before := steps
+		if steps = strings.Count(string(logged), "migrating the schema"); steps == before {
+			return err
+		}
+	}
 }
 
 // KillCentre ends the centre with SIGKILL.
