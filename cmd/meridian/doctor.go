@@ -26,8 +26,9 @@ func doctorCommand() *cobra.Command {
 	var d doctorFlags
 	cmd := &cobra.Command{
 		Use: "doctor (--dir DIR | --config FILE | --store-url-file FILE)", Short: "Examine the centre's database, and say what to change",
-		Long: "Checks the version, replication and settings of a PostgreSQL database. It changes nothing, and works before\n" +
-			"meridian init too. The exit status is 1 if money or service is at risk.",
+		Long: "Checks the version, replication and settings of PostgreSQL, or the version, licence and replication of\n" +
+			"CockroachDB. It changes nothing, and works before meridian init too.\n" +
+			"The exit status is 1 if money or service is at risk.",
 		Example: "  meridian doctor --store-url-file database.url\n  meridian doctor --dir centre", Args: cobra.NoArgs,
 		RunE: d.run,
 	}

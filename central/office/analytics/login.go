@@ -127,7 +127,8 @@ func runEach(ctx context.Context, database store.Runner, statements ...string) e
 			return err
 		})
 		if err != nil {
-			return fmt.Errorf("%w: connect as a database user who may create roles and owns the schema analytics", err)
+			return fmt.Errorf("%w: connect as a database user who may create roles and owns the schema analytics; "+
+				"on CockroachDB it needs both CREATEROLE and CREATELOGIN", err)
 		}
 	}
 	return nil

@@ -3,6 +3,7 @@ package doctor
 
 import (
 	"context"
+	"strings"
 	"time"
 
 	"meridian/central/cockroach"
@@ -40,11 +41,19 @@ const readFacts = `SELECT d.datcollate::TEXT AS collation, pg_is_in_recovery() A
 
 // Examine returns a finding for each check.
 func Examine(ctx context.Context, database *cockroach.DB) ([]Finding, error) {
+	ask := func(sql string) (string, error) { // in its own transaction, because the user may lack the privilege
+		return store.Read(ctx, database, "doctor", func(ctx context.Context, tx store.Tx) (string, error) {
+			return db.Value[string](ctx, tx, "examine the database", sql)
+		})
+	}
+	version, err := ask(`SELECT version()`)
+	if err != nil {
+		return nil, err
+	}
+	if strings.HasPrefix(version, "CockroachDB") {
+		return examineCockroach(version, ask), nil
+	}
 	return store.Read(ctx, database, "doctor", func(ctx context.Context, tx store.Tx) ([]Finding, error) {
-		if !cockroach.LimitsEachRow(tx) {
-			return []Finding{{Check: "version", Level: Advice, Found: "The database is CockroachDB, which this command does not examine.",
-				Change: "Check its replication and clocks in its own console."}}, nil
-		}
 		before := time.Now()
 		f, err := db.Row[facts](ctx, tx, "examine the database", readFacts)
 		if err != nil {
