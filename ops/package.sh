@@ -47,7 +47,7 @@ stage() {
 		CGO_ENABLED=0 GOARCH=$arch "$GO" build -trimpath -o "$dir/$program" ./cmd/meridian
 	fi
 	# The checkout's layout is kept, so that links and the paths in alerts resolve.
-	find ./*.md LICENSE docs ops/runbooks ops/alerts ops/grafana/meridian.json deploy/{ansible,catalog,kubernetes,patroni,systemd} \
+	find ./*.md LICENSE docs ops/runbooks ops/alerts ops/grafana/meridian.json deploy/{ansible,catalog,cockroach,kubernetes,patroni,systemd} \
 		-type f ! -name '*.go' ! -name '*_test.yml' -exec cp --parents --no-preserve=mode -t "$dir/$manual" {} +
 }
 
