@@ -8,7 +8,7 @@ func baseReport() definition {
 			"An addition had none at the start, and a churned customer has none at the end. " +
 			"The churn rate is the share of the starting customers who left."),
 		dimensions: "region branch offering month", by: "region", sort: "-closing", per: "customer", byService: true,
-		facts: []fact{allServices(), arrivalFacts()}, users: arrivedAccounts(),
+		facts: []fact{allServices(), arrivalFacts()}, users: accountsOf(returns()),
 		measures: []measure{
 			customers("opening", web.Mark("At the start"), `opening > 0`),
 			customers("additions", web.Mark("Additions"), `opening = 0 AND from_file = 0`),

@@ -41,6 +41,7 @@ type fact struct {
 	services    bool // the rows are those of serviceFacts
 	imported    bool // the rows are a branch's history, and x.region is the region of an account without a home
 
+	opened string     // of serviceFacts: whether a row was in force when its period began
 	stored storedPart // which numbers of the monthly rows can stand for these
 	daily  []string   // the daily roll-ups that together have these rows
 	// rolled returns the fact from the roll-up of services. rows is a subquery; see rolledServices.

@@ -28,7 +28,7 @@ func recurringReport() definition {
 			"The movements lead from the start to the end."),
 		dimensions: "region branch offering month", by: "region", sort: "-closing", per: "customer", byService: true,
 		facts: append(formerFeeFacts(), serviceFacts(withFees("fee"), ownListPrices), reductionFacts(), arrivalFacts()),
-		users: reducedAccounts + ` UNION ALL ` + arrivedAccounts(),
+		users: reducedAccounts + ` UNION ALL ` + accountsOf(returns()),
 		measures: []measure{
 			sumOf("opening", web.Mark("At the start"), moneyKind, before),
 			moved("new", web.Mark("New"), joined),
@@ -53,7 +53,8 @@ const (
 
 // atPrices makes the fact's rows count with these amounts at both ends of each period p.
 func (f fact) atPrices(opening, closing string) fact {
-	f.where, f.columns, f.stored = inPeriod, ofService(), counts
+	f.where, f.opened = inPeriod, whenOpened
+	f.columns, f.stored = ofService(), counts
 	return f.with(columns{
 		"month": `p.name`, "opening_price": only(whenOpened, opening), "closing_price": only(whenClosed, closing),
 	})
@@ -93,7 +94,8 @@ const (
 )
 
 // unbilledMoves keeps a service that the operator has moved at its old price, until the new plan's first fee shows
-// what it pays. For that time it has a row that adds the old plan, and one that takes the new plan back.
+// what it pays. For that time it has a row that adds the old plan, and one that takes the new plan back. The changes are looked
+// up by account, because the planner expects few moves and would compare all of a wave's in pairs.
 func unbilledMoves() string {
 	scope := among(movedAccounts)
 	firstFee := `(SELECT ` + microsOf(`min(f.first_at)`) + ` FROM ` + projection.PricedFees + ` AS f
@@ -104,8 +106,10 @@ func unbilledMoves() string {
 			CASE WHEN e.sign > 0 THEN greatest(s.created_at, c.old_at) ELSE r.taken END, r.began,
 			greatest(r.began, least(r.ended, ` + firstFee + `, c.done_at + ` + discountMicros + `)), e.sign, e.sign
 		FROM ` + serviceRows(scope) + ` AS r
-			JOIN ` + planChanges(scope) + ` AS c ON c.subscription = r.subscription AND c.done_at = r.taken
-			JOIN published.operator_changes AS o ON o.subscription = c.subscription AND o.done_at = c.done_at
+			JOIN LATERAL ` + planChanges(`account = r.account`) + ` AS c
+				ON c.subscription = r.subscription AND c.done_at = r.taken
+			JOIN published.operator_changes AS o
+				ON o.account = c.account AND o.subscription = c.subscription AND o.done_at = c.done_at
 			JOIN published.subscriptions AS s ON s.id = r.subscription CROSS JOIN (VALUES (1), (-1)) AS e (sign)
 		WHERE r.offering = ANY(@fee_plans)`
 }

@@ -38,37 +38,44 @@ type shape struct {
 type rolledService struct {
 	Account, Customer string
 	Edition, Crowded  int64
+	FromFile          bool // only in a row of the source
 	shape
 }
 
+// A row that a subscriber file brought is stored as beginning one microsecond into its day. A column of its own would
+// change the key of rollup_customers, on which servers of 0.4.0 rely during an upgrade.
+const storedShape = shapeColumns + `, began % 2 = 1 AS from_file`
+
 // changedServices selects the source's rows of @accounts.
 func changedServices() string {
-	return `SELECT x.account, a.customer, x.home, coalesce(b.branch, '') AS branch, a.currency, x.offering, x.taken, x.began, x.ended, x.imported
+	return `SELECT x.account, a.customer, x.home, coalesce(b.branch, '') AS branch, a.currency, x.offering, x.taken, x.began, x.ended, x.imported,
+			(SELECT count(*) FROM published.file_imports AS f WHERE f.subscription = x.subscription AND f.at = x.began) > 0
+				AS from_file
 		FROM ` + serviceRows(changedAccounts) + ` AS x JOIN published.accounts AS a ON a.id = x.account AND a.id = ANY(@accounts)
 			LEFT JOIN branch_accounts AS b ON b.account = x.account AND b.account = ANY(@accounts)`
 }
 
-// rolledServices is a subquery with account, customer, the shape's columns and weight. A row without a customer stands
-// for weight customers, each with just this row, and a negative weight takes some back. These customers are named: those
+// rolledServices is a subquery with account, customer, the shape's columns, from_file and weight. A row without a customer
+// stands for weight customers, each with just this row, and a negative weight takes some back. These customers are named: those
 // with several rows since crowdedSince, those of the accounts that users selects, and those who have changed.
 func rolledServices(crowdedSince, users string, changed bool) string {
-	const copies, unchanged = shapeColumns + `, 1::INT8 FROM rollup_services WHERE `, ` AND account <> ALL(@accounts)`
-	parts := []string{`SELECT ''::TEXT AS account, ''::TEXT AS customer, ` + shapeColumns + `, weight FROM rollup_customers`}
+	const copies, unchanged = storedShape + `, 1::INT8 FROM rollup_services WHERE `, ` AND account <> ALL(@accounts)`
+	parts := []string{`SELECT ''::TEXT AS account, ''::TEXT AS customer, ` + storedShape + `, weight FROM rollup_customers`}
 	if users != "" {
-		parts = append(parts, `SELECT account, CASE WHEN e.sign > 0 THEN customer ELSE '' END, `+shapeColumns+`, e.sign::INT8
+		parts = append(parts, `SELECT account, CASE WHEN e.sign > 0 THEN customer ELSE '' END, `+storedShape+`, e.sign::INT8
 			FROM rollup_services CROSS JOIN (VALUES (1), (-1)) AS e (sign)
 			WHERE crowded < greatest(`+crowdedSince+`, 1) AND account IN (`+users+`)`+unchanged)
 	}
 	parts = append(parts, `SELECT account, CASE WHEN crowded >= `+crowdedSince+` THEN customer ELSE '' END, `+copies+`crowded > 0`+unchanged)
 	if changed {
-		parts = append(parts, `SELECT account, '', `+shapeColumns+`, -1::INT8 FROM rollup_services WHERE crowded = 0 AND `+changedAccounts,
-			`SELECT account, customer, `+shapeColumns+`, 1::INT8 FROM (`+changedServices()+`) AS c`)
+		parts = append(parts, `SELECT account, '', `+storedShape+`, -1::INT8 FROM rollup_services WHERE crowded = 0 AND `+changedAccounts,
+			`SELECT account, customer, `+shapeColumns+`, from_file, 1::INT8 FROM (`+changedServices()+`) AS c`)
 	}
 	return `(` + strings.Join(parts, ` UNION ALL `) + `)`
 }
 
 // serviceRules numbers the definitions of serviceRows and of the monthly rows. Raising it restarts their roll-ups.
-const serviceRules = 2
+const serviceRules = 3
 
 // serviceSettings is what the roll-up depends on besides its source.
 type serviceSettings struct {
@@ -164,6 +171,9 @@ func diffServices(ctx context.Context, tx store.Tx, state rollup.State, accounts
 	}
 	for i := range right {
 		cut(&right[i].shape)
+		if right[i].FromFile {
+			right[i].Began, right[i].FromFile = right[i].Began+1, false // see storedShape
+		}
 		ends[right[i].Customer] = append(ends[right[i].Customer], right[i].Ended)
 	}
 	for i := range right {

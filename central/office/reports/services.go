@@ -78,15 +78,19 @@ func leavings() string {
 		FROM ` + lifetimes(allAccounts) + ` AS l JOIN ` + lapses(allAccounts) + ` AS u ON ` + same + `)`
 }
 
-// arrivals has the services that came back after a lapse, or from a subscriber file, within the period.
-func arrivals() string {
+// returns has the services that came back after a lapse within the period.
+func returns() string {
 	return `(SELECT account, subscription, back_at AS at, 1 AS came_back FROM ` + lapses(allAccounts) + ` AS u
-			WHERE ` + inMicros(`back_at`) + `
-		UNION ALL SELECT account, subscription, at, 0 FROM published.file_imports
-			WHERE ` + inMicros(`at`) + ` AND ` + allAccounts + `)`
+		WHERE ` + inMicros(`back_at`) + `)`
 }
 
-func arrivedAccounts() string { return `SELECT account FROM ` + arrivals() + ` AS n` }
+// arrivals adds those that came from a subscriber file.
+func arrivals() string {
+	return `(` + returns() + ` UNION ALL SELECT account, subscription, at, 0 FROM published.file_imports
+		WHERE ` + inMicros(`at`) + ` AND ` + allAccounts + `)`
+}
+
+func accountsOf(rows string) string { return `SELECT account FROM ` + rows + ` AS n` }
 
 // among is the scope of the accounts that a query selects.
 func among(accounts string) string { return allAccounts + ` AND account IN (` + accounts + `)` }
@@ -96,11 +100,17 @@ func ofService() columns {
 	return columns{"region": `x.home`, "offering": `x.offering`, "subscription": `x.subscription`}
 }
 
+// arrivalFacts goes with serviceFacts, whose roll-up tells by itself which rows came from a file.
 func arrivalFacts() fact {
-	return fact{stored: counts, where: `TRUE`, columns: ofService(),
-		from: serviceRows(among(arrivedAccounts())) + ` AS x
-			JOIN ` + arrivals() + ` AS n ON n.subscription = x.subscription AND n.at = x.began`,
-	}.with(columns{"day": dayOfMicros(`n.at`), "came_back": `n.came_back`, "from_file": `1 - n.came_back`})
+	of := func(rows string) fact {
+		return fact{stored: counts, where: `TRUE`, columns: ofService(),
+			from: serviceRows(among(accountsOf(rows))) + ` AS x
+				JOIN ` + rows + ` AS n ON n.subscription = x.subscription AND n.at = x.began`,
+		}.with(columns{"day": dayOfMicros(`n.at`), "came_back": `n.came_back`, "from_file": `1 - n.came_back`})
+	}
+	f := of(arrivals())
+	f.rolled = func(func(string) string) fact { return of(returns()) }
+	return f
 }
 
 // Whether a row of serviceFacts was in force when the period began, and when it ended.
@@ -111,12 +121,13 @@ const (
 
 // serviceFacts has the rows of serviceRows that touch the period. more is joined to them, and change may alter the fact.
 func serviceFacts(more string, change func(fact) fact) fact {
-	f := change(fact{services: true, stored: counts, columns: ofService(),
+	f := change(fact{services: true, stored: counts, opened: atOpening, columns: ofService(),
 		from: serviceRows(allAccounts) + ` AS x` + more, where: `x.began < @end_us AND x.ended >= @start_us`,
 	}.with(columns{
 		"opening": oneIf(atOpening), "closing": oneIf(atClosing), "served": `1`, "former": oneIf(`x.imported`),
 	}))
-	rolled := f.with(columns{"customer": `x.customer`, "branch": `x.branch`, "currency": `x.currency`, "weight": `x.weight`})
+	rolled := f.with(columns{"customer": `x.customer`, "branch": `x.branch`, "currency": `x.currency`, "weight": `x.weight`,
+		"from_file": oneIf(`x.from_file AND NOT ` + f.opened)})
 	f.rolled = func(rows func(string) string) fact {
 		rolled.from = rows(`@start_us`) + ` AS x` + more
 		return rolled
@@ -131,7 +142,11 @@ func (f fact) byMonth() fact {
 	inMonth := strings.NewReplacer(`@start_us`, `m.opens`, `@end_us`, `m.closes`).Replace
 	f.from += withParts
 	f.where = inMonth(f.where)
-	return f.with(columns{"month": `m.name`, "opening": inMonth(f.columns["opening"]), "closing": inMonth(f.columns["closing"])})
+	f = f.with(columns{"month": `m.name`})
+	for _, name := range []string{"opening", "closing", "from_file"} {
+		f = f.with(columns{name: inMonth(f.columns[name])})
+	}
+	return f
 }
 
 func (p *plan) uses(dimension string) bool {

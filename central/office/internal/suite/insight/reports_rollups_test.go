@@ -9,6 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"meridian/central/imports"
 	"meridian/central/internal/corerows"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/reports"
@@ -144,4 +145,23 @@ func (w *reportsWorld) testRolledDamage(t *testing.T) {
 		fixture.Must(t, w.verifyRollUps())
 	}
 	sameAnswers(t, "after the repairs", w.answers(t), good)
+}
+
+// A file can bring a million services in one month, so reports must not look at each of them.
+//
+//meridian:deep
+func TestRollUpKnowsServicesFromAFile(t *testing.T) {
+	w := newReportsWorld(t)
+	w.afterChange(t, "an existing base", func() {})
+	w.afterChange(t, "a file", func() {
+		for login, day := range map[string]string{"file-1": "01-23", "file-2": "02-23", "file-3": "02-23"} {
+			row := imports.Row{Name: login, Login: login, Password: "secret", Offering: "home", Region: "north"}
+			w.Post("/v1/imports/subscribers", body{"rows": []imports.Row{row}}, nil)
+			w.Exec(`UPDATE subscriptions SET created_at = $2 WHERE login = $1`, login, at(day).UnixMicro())
+		}
+	})
+	w.Exec(`DELETE FROM events WHERE kind = 'subscription.created'`)
+	var base reports.ReportResult
+	w.Get("/v1/reports/customer-base?from=2025-02-21&through=2025-02-25", &base)
+	w.Equal("imported", base.Totals[0]["imported"], "2")
 }
