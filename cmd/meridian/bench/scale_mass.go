@@ -6,12 +6,14 @@ import (
 	"encoding/json"
 	"fmt"
 	"strings"
+
+	"meridian/cmd/meridian/apiclient"
 )
 
 const (
 	dearerOffering = "home-plus"
-	// massFilter selects about one customer in twelve, in all regions. They can all pay the dearer plan.
-	massFilter = "offering=" + flatOffering + "&min_balance=70"
+	// massFilter selects about one customer in thirty, in all regions. They can all pay the dearer plan.
+	massFilter = "offering=" + flatOffering + "&min_balance=74"
 	massRoute  = "/v1/mass-changes"
 )
 
@@ -39,10 +41,32 @@ func (g *growth) previewMassChange(ctx context.Context) (int, error) {
 }
 
 func (g *growth) runMassChange(ctx context.Context) (int, error) {
-	if _, err := g.Centre.Send(ctx, massRoute+"/"+g.mass.ID+"/start", rand.Text(), struct{}{}); err != nil {
+	text, err := g.Centre.Send(ctx, massRoute+"/"+g.mass.ID+"/start", rand.Text(), struct{}{})
+	if err != nil {
 		return 0, err
 	}
+	var started struct{ Proposal struct{ ID string } }
+	if err := json.Unmarshal([]byte(text), &started); err != nil {
+		return 0, err
+	}
+	if id := started.Proposal.ID; id != "" {
+		if err := g.approve(ctx, id); err != nil {
+			return 0, err
+		}
+	}
 	return g.awaitMassChange(ctx, "done")
+}
+
+// approve has a new admin approve a proposal.
+func (g *growth) approve(ctx context.Context, proposal string) error {
+	token := rand.Text() + rand.Text()
+	admin := map[string]string{"login": "approver", "role": "admin", "token": token}
+	if _, err := g.Centre.Send(ctx, "/v1/operators", rand.Text(), admin); err != nil {
+		return err
+	}
+	decision := map[string]string{"id": proposal, "outcome": "approved"}
+	_, err := apiclient.New(g.Centre.Addr(), token).Send(ctx, "/v1/proposals/decide", rand.Text(), decision)
+	return err
 }
 
 // awaitMassChange waits until the change and its rows have a state, and returns their number.

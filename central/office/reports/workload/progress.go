@@ -3,6 +3,7 @@ package workload
 import (
 	"context"
 
+	"meridian/central/internal/corerows"
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/store"
@@ -21,8 +22,10 @@ const (
 		WHERE paid_until IS NOT NULL AND check_at <= now()`
 	// Compared is reached with a count of 0, when every customer's duplicates have been looked for.
 	Compared Probe = `SELECT count(*) <= $1 FROM (` + customers.UncomparedSQL + `) AS c`
-	// RolledUp is reached with a count of 0. A small installation has no roll-ups.
-	RolledUp Probe = `SELECT count(*) <= $1 FROM rollups WHERE walk IS NOT NULL OR EXISTS (SELECT 1 FROM rollup_changes)`
+	// RolledUp is reached with a count of 0. A small installation has no roll-ups. It does not wait for the next
+	// periodic refresh of the monthly rows, which can be hours away.
+	RolledUp Probe = `SELECT count(*) <= $1 FROM rollups WHERE walk IS NOT NULL
+		OR EXISTS (SELECT 1 FROM rollup_changes WHERE topic <> '` + corerows.MonthsStale + `')`
 )
 
 // Reached runs the probe.
