@@ -3,7 +3,6 @@ package reports
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -19,7 +18,7 @@ import (
 // Limits of the monthly rows.
 const (
 	keptYears  = 10     // before the present one
-	monthBatch = 20_000 // accounts times months in one transaction
+	monthBatch = 20_000 // accounts times months that are computed at once
 	staleBatch = 50_000 // notes that one refresh takes in
 )
 
@@ -142,15 +141,16 @@ func (s *Service) startRefresh(ctx context.Context) error {
 	return (&monthsBatch{state: state, changes: stale}).store(ctx, s.env.DB)
 }
 
-// monthsBatch is the work of one transaction.
+// monthsBatch is the work of one snapshot.
 type monthsBatch struct {
+	before   rollup.State // as it was read
 	state    rollup.State
 	changes  []rollup.Change
 	accounts []string
 	from     time.Time // the first month
 	full     bool      // more changes may wait
 
-	wrong, right []string // rows as JSON: those to delete, and those to insert
+	parts []monthsPart
 }
 
 // size is how many accounts the batch may have.
@@ -210,7 +210,8 @@ func (s *Service) rollMonths(ctx context.Context) (more bool, _ error) {
 		if err != nil {
 			return err
 		}
-		b = monthsBatch{state: v.States[corerows.MonthsChanged]}
+		state := v.States[corerows.MonthsChanged]
+		b = monthsBatch{before: state, state: state}
 		if b.state.Name == "" || v.Rebuilding() {
 			return nil
 		}
@@ -258,71 +259,14 @@ func (s *Service) compareMonths(ctx context.Context, tx store.Tx, c catalog, b *
 	if err := s.addDeferrals(ctx, tx, p, known); err != nil {
 		return err
 	}
-	sql, args := known.bind(`SELECT sum(sign) > 0 AS fresh, to_jsonb(` + textArray(each(namesIn(monthColumns), `%s::TEXT`)) +
-		`)::TEXT AS cells FROM (SELECT ` + monthColumns + `, 1 AS sign FROM (` + p.selectMonths() + `) AS r
+	sql, args := known.bind(`SELECT account, sum(sign) > 0 AS fresh,
+			to_jsonb(` + textArray(each(namesIn(monthColumns), `%s::TEXT`)) + `)::TEXT AS cells
+		FROM (SELECT ` + monthColumns + `, 1 AS sign FROM (` + p.selectMonths() + `) AS r
 			UNION ALL SELECT ` + monthColumns + `, -1 FROM rollup_months WHERE ` + inScope + ` AND month >= @since) AS u
 		GROUP BY ` + monthColumns + ` HAVING sum(sign) <> 0`)
-	differing, err := db.Rows[struct {
-		Fresh bool
-		Cells string
-	}](ctx, tx, "compute monthly rows", sql, args...)
-	for _, d := range differing {
-		if d.Fresh {
-			b.right = append(b.right, d.Cells)
-		} else {
-			b.wrong = append(b.wrong, d.Cells)
-		}
+	differing, err := db.Rows[differingRow](ctx, tx, "compute monthly rows", sql, args...)
+	if err != nil {
+		return err
 	}
-	return err
-}
-
-// selectCells reads the first columns of the JSON rows in a parameter.
-func selectCells(columns, rows string) string {
-	var cells []string
-	for i, name := range namesIn(columns) {
-		sqlType := "TEXT"
-		if slices.Contains(namesIn(monthNumbers), name) || name == "edition" {
-			sqlType = "INT8"
-		} else if name == "month" || name == "since" || name == "left_on" {
-			sqlType = "DATE"
-		}
-		cells = append(cells, fmt.Sprintf(`(t.cells ->> %d)::%s`, i, sqlType))
-	}
-	return `SELECT ` + list(cells) + ` FROM jsonb_array_elements(` + rows + `) AS t (cells)`
-}
-
-// statements exchange the rows, and their part of the totals.
-func (b *monthsBatch) statements() []string {
-	if len(b.wrong)+len(b.right) == 0 {
-		return nil
-	}
-	count := func(sign string) string {
-		return `INSERT INTO rollup_month_totals AS t (` + totalColumns + `, weight) ` +
-			selectTotals(inScope+` AND month >= @since AND edition = @edition`, sign) + `
-			ON CONFLICT (` + totalColumns + `) DO UPDATE SET weight = t.weight + excluded.weight`
-	}
-	return []string{
-		count(`-1`),
-		`DELETE FROM rollup_months WHERE (` + monthKey + `) IN (` + selectCells(monthKey, `@wrong`) + `)`,
-		`INSERT INTO rollup_months (` + monthColumns + `) ` + selectCells(monthColumns, `@right`),
-		count(`1`),
-		`DELETE FROM rollup_month_totals WHERE weight = 0`,
-	}
-}
-
-func (b *monthsBatch) store(ctx context.Context, database store.Runner) error {
-	known := parameters{"scope": texts(b.accounts), "since": {"DATE", b.from}, "edition": {"INT8", b.state.Edition},
-		"wrong": {"JSONB", "[" + list(b.wrong) + "]"}, "right": {"JSONB", "[" + list(b.right) + "]"}}
-	return database.Do(ctx, "reports.roll_months", func(ctx context.Context, tx store.Tx) error {
-		if err := b.state.Save(ctx, tx); err != nil {
-			return err
-		}
-		for _, statement := range b.statements() {
-			sql, args := known.bind(statement)
-			if _, err := db.Exec(ctx, tx, "store monthly rows", sql, args...); err != nil {
-				return err
-			}
-		}
-		return rollup.Forget(ctx, tx, b.changes)
-	})
+	return b.divide(ctx, tx, differing)
 }
