@@ -14,8 +14,10 @@ import (
 )
 
 const (
-	// batchSize is how many entries are read at a time. An entry changes at most three rows.
+	// batchSize is how many entries are read at a time.
 	batchSize = 2000
+	// mostRows ends a batch within a read. Its last entry can add 500 samples.
+	mostRows = 4000
 	// maxReads is how many reads one transaction projects while they change fewer than batchSize rows. Writing a row
 	// costs far more than reading an entry, and a backlog often has many entries for the same rows.
 	maxReads = 10
@@ -138,7 +140,9 @@ func (p *Projector) projectNext(ctx context.Context, region string) (more bool, 
 			return p.projectExtras(ctx, tx, pos.Generation)
 		})
 	case i >= 0 && !pos.Clearing:
-		more, err = cursors[i].Head-cursors[i].Seq > batchSize, p.projectEntries(ctx, pos.generation, cursors[i])
+		var upTo int64
+		upTo, err = p.projectEntries(ctx, pos.generation, cursors[i])
+		more = upTo < cursors[i].Head
 	}
 	if errors.Is(err, errOvertaken) { // the loser of a race between servers leaves the backlog to the winner
 		return false, nil
@@ -177,9 +181,8 @@ func (p *Projector) commit(ctx context.Context, g generation, routine bool, fn f
 
 // projectEntries projects the batch after a cursor. Entries never change, so they are read outside
 // the writing transaction, which then cannot conflict with settlement. Moving the cursor from the
-// value that was read makes the batch count once.
-func (p *Projector) projectEntries(ctx context.Context, g generation, c cursor) error {
-	var upTo int64
+// value that was read makes the batch count once. It returns the batch's last entry.
+func (p *Projector) projectEntries(ctx context.Context, g generation, c cursor) (upTo int64, _ error) {
 	b, err := store.Read(ctx, p.env.DB, "projection.read", func(ctx context.Context, tx store.Tx) (*batch, error) {
 		b := newBatch()
 		upTo = c.Seq
@@ -188,8 +191,13 @@ func (p *Projector) projectEntries(ctx context.Context, g generation, c cursor) 
 			if err != nil {
 				return nil, err
 			}
-			if err := p.tariffs.foldEntries(ctx, tx, b, rows); err != nil {
+			left, err := p.tariffs.foldUpTo(ctx, tx, b, rows, mostRows)
+			if err != nil {
 				return nil, err
+			}
+			if len(left) > 0 {
+				upTo = left[0].Seq - 1
+				break
 			}
 			upTo = last
 		}
@@ -202,14 +210,14 @@ func (p *Projector) projectEntries(ctx context.Context, g generation, c cursor) 
 		return b, b.dropExpired(ctx, tx)
 	})
 	if err != nil {
-		return err
+		return 0, err
 	}
 	if b.watermark > c.Watermark {
 		c.Watermark, c.DailyLag = b.watermark, b.dailyLag
 	}
 	// A rebuild deletes the cursors. A snapshot notices that only by a row that it has seen and that it then locks.
 	routine := c.Seq > 0 && b.routine()
-	return p.commit(ctx, g, routine, func(ctx context.Context, tx store.Tx) error {
+	return upTo, p.commit(ctx, g, routine, func(ctx context.Context, tx store.Tx) error {
 		move := `UPDATE projection_cursors SET seq = $3, watermark = $4, daily_lag = $5 WHERE region = $1 AND epoch = $2 AND seq = $6`
 		if c.Seq == 0 {
 			move = `INSERT INTO projection_cursors AS c (region, epoch, seq, watermark, daily_lag) VALUES ($1, $2, $3, $4, $5)

@@ -3,6 +3,7 @@ package projection
 import (
 	"context"
 	"fmt"
+	"math"
 	"time"
 
 	"meridian/central/office/db"
@@ -36,6 +37,13 @@ const selectLate = `SELECT region, epoch, seq, raw, fault <> '' AS skip, TRUE AS
 
 // foldEntries adds entries to a batch. The result does not depend on how a ledger is cut into batches.
 func (c *tariffs) foldEntries(ctx context.Context, tx store.Tx, b *batch, rows []ledgerRow) error {
+	_, err := c.foldUpTo(ctx, tx, b, rows, math.MaxInt)
+	return err
+}
+
+// foldUpTo is foldEntries until the batch writes a number of rows, and returns the entries that are left. It does not
+// part a usage record from its charges, because it could not find an archived record again.
+func (c *tariffs) foldUpTo(ctx context.Context, tx store.Tx, b *batch, rows []ledgerRow, most int) ([]ledgerRow, error) {
 	var record *journal.Entry // the last usage record
 	for i := range rows {
 		r := &rows[i]
@@ -44,7 +52,11 @@ func (c *tariffs) foldEntries(ctx context.Context, tx store.Tx, b *batch, rows [
 		}
 		e, err := journal.DecodeEntry(r.Raw)
 		if err != nil {
-			return fmt.Errorf("entry %s/%d/%d: %w", r.Region, r.Epoch, r.Seq, err)
+			return nil, fmt.Errorf("entry %s/%d/%d: %w", r.Region, r.Epoch, r.Seq, err)
+		}
+		// A charge also notes its account for the roll-ups.
+		if b.rows()+len(b.details) >= most && (e.Cut == 0 || e.Usage != nil) {
+			return rows[i:], nil
 		}
 		if e.Kind == journal.KindAction {
 			b.actions = append(b.actions, ActionEntry{e, r.Late})
@@ -52,7 +64,7 @@ func (c *tariffs) foldEntries(ctx context.Context, tx store.Tx, b *batch, rows [
 		}
 		if e.Kind == journal.KindSamples {
 			if err := c.foldSamples(ctx, tx, b, r, &e); err != nil {
-				return err
+				return nil, err
 			}
 			continue
 		}
@@ -65,7 +77,7 @@ func (c *tariffs) foldEntries(ctx context.Context, tx store.Tx, b *batch, rows [
 			record = &e
 		} else if chargesUsage(&e) && !sameRecord(record, &e) {
 			if record, err = recordOf(ctx, tx, r, &e); err != nil {
-				return err
+				return nil, err
 			}
 		}
 		if e.Usage != nil || chargesUsage(&e) {
@@ -73,11 +85,11 @@ func (c *tariffs) foldEntries(ctx context.Context, tx store.Tx, b *batch, rows [
 		}
 		t, err := c.of(ctx, tx, id)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		b.add(r, &e, record, t)
 	}
-	return nil
+	return nil, nil
 }
 
 func chargesUsage(e *journal.Entry) bool {
