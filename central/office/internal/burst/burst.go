@@ -134,7 +134,11 @@ func (s service) closeCollected(caller context.Context, c billing.Collected) err
 		if !behind {
 			until = c.Until
 		}
-		err := s.DB.Do(ctx, "burst.close", func(ctx context.Context, tx store.Tx) error { return s.closeLine(ctx, tx, l.subscription, until) })
+		err := loop.Drain(func(ctx context.Context) (bool, error) {
+			return store.Run(ctx, s.DB, "burst.close", func(ctx context.Context, tx store.Tx) (bool, error) {
+				return s.closeLine(ctx, tx, l.subscription, until)
+			})
+		})(ctx)
 		if caller.Err() != nil {
 			return caller.Err()
 		} else if err != nil {

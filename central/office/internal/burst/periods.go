@@ -124,28 +124,43 @@ const maxSamples = 32 * 24 * int(time.Hour/slot)
 
 // closeLine closes a line's periods that have ended by an instant, deletes its expired samples, and notes when it next
 // needs attention. A period and its charge are stored together, so a restored centre has both or neither.
-func (s service) closeLine(ctx context.Context, tx store.Tx, id string, until time.Time) error {
+// It reports whether expired samples are left for another transaction.
+func (s service) closeLine(ctx context.Context, tx store.Tx, id string, until time.Time) (more bool, _ error) {
 	if rebuilding, err := projection.Rebuilding(ctx, tx); err != nil || rebuilding {
-		return err
+		return false, err
 	}
 	l, err := loadLine(ctx, tx, s.Env, id)
 	if err != nil {
-		return err
+		return false, err
 	}
 	p, err := l.next(ctx, tx, l.closedUntil)
 	for ; err == nil && p != nil && !p.until.After(until); p, err = l.next(ctx, tx, l.closedUntil) {
 		if err := s.closePeriod(ctx, tx, l, p); err != nil {
-			return err
+			return false, err
 		}
 		l.closedUntil = p.until
 	}
 	if err != nil {
-		return err
+		return false, err
 	}
 	expired := s.Now().Add(-projection.SampleRetention)
 	if p != nil && p.from.Before(expired) {
 		expired = p.from
 	}
+	const expireAtOnce = 4000
+	old, err := projection.Samples(ctx, tx, id, time.Unix(0, 0), expired, expireAtOnce+1)
+	if err != nil {
+		return false, err
+	}
+	if len(old) > expireAtOnce {
+		_, err := projection.ForgetSamples(ctx, tx, id, old[expireAtOnce].At)
+		return true, err
+	}
+	return false, finishLine(ctx, tx, id, p, expired)
+}
+
+// finishLine deletes the last expired samples, and notes when the line is due again. p is its open period, or nil.
+func finishLine(ctx context.Context, tx store.Tx, id string, p *period, expired time.Time) error {
 	oldest, err := projection.ForgetSamples(ctx, tx, id, expired)
 	switch {
 	case err != nil:
