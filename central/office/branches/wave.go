@@ -18,8 +18,12 @@ import (
 	"meridian/internal/tariff"
 )
 
-// batchRows is about how many database rows one transaction writes. An account is never divided.
-const batchRows = 4000
+const (
+	// batchRows is how many rows one transaction reads or writes.
+	batchRows = 4000
+	// waveRows ends a batch of accounts. It is lower, because their rows are estimated, and an account is never divided.
+	waveRows = 3000
+)
 
 func (s *service) startWave(ctx context.Context, c *call, in WaveRequest) (Run, error) {
 	b, filtered := &c.branch, len(in.Groups)+len(in.Plans)+len(in.Accounts)+in.Count > 0
@@ -336,7 +340,7 @@ func (l *loader) pass(ctx context.Context, m mode) error {
 				u.target.ID = l.past.moved[u.ID]
 				moved, rows = append(moved, *u), rows+12+len(u.entries)
 			}
-			if rows >= batchRows || rows > 0 && i == len(units)-1 {
+			if rows >= waveRows || rows > 0 && i == len(units)-1 {
 				if err := l.batch(ctx, m, fresh, moved, units[i].position+1); err != nil {
 					return err
 				}
