@@ -41,8 +41,9 @@ const inScope = `account = ANY(@scope)`
 
 // scoped keeps a fact to the accounts of plan.scope, and tells their customers apart.
 func (f fact) scoped() fact {
-	// Narrowing the scope to the arrivals changes no result, and makes the planner compare the accounts in pairs.
-	narrow := strings.NewReplacer(among(accountsOf(arrivals())), inScope, allAccounts, inScope)
+	// Narrowing the scope further changes no result. The planner would expect one row, and compare the accounts in pairs.
+	narrow := strings.NewReplacer(among(accountsOf(arrivals())), inScope, among(movedAccounts), inScope,
+		allAccounts, inScope)
 	f.from, f.rolled = narrow.Replace(f.from), nil
 	return f.and(`x.` + inScope).with(columns{"weight": `1`, "account": `x.account`})
 }

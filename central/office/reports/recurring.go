@@ -95,7 +95,7 @@ const (
 
 // unbilledMoves keeps a service that the operator has moved at its old price, until the new plan's first fee shows
 // what it pays. For that time it has a row that adds the old plan, and one that takes the new plan back. The changes are looked
-// up by account, because the planner expects few moves and would compare all of a wave's in pairs.
+// up by account and not joined, because the planner expects few moves and would compare all of a wave's in pairs.
 func unbilledMoves() string {
 	scope := among(movedAccounts)
 	firstFee := `(SELECT ` + microsOf(`min(f.first_at)`) + ` FROM ` + projection.PricedFees + ` AS f
@@ -106,12 +106,11 @@ func unbilledMoves() string {
 			CASE WHEN e.sign > 0 THEN greatest(s.created_at, c.old_at) ELSE r.taken END, r.began,
 			greatest(r.began, least(r.ended, ` + firstFee + `, c.done_at + ` + discountMicros + `)), e.sign, e.sign
 		FROM ` + serviceRows(scope) + ` AS r
-			JOIN LATERAL ` + planChanges(`account = r.account`) + ` AS c
-				ON c.subscription = r.subscription AND c.done_at = r.taken
-			JOIN published.operator_changes AS o
-				ON o.account = c.account AND o.subscription = c.subscription AND o.done_at = c.done_at
+			JOIN LATERAL ` + planChanges(`account = r.account AND subscription = r.subscription`) + ` AS c
+				ON c.done_at = r.taken
 			JOIN published.subscriptions AS s ON s.id = r.subscription CROSS JOIN (VALUES (1), (-1)) AS e (sign)
-		WHERE r.offering = ANY(@fee_plans)`
+		WHERE r.offering = ANY(@fee_plans) AND (SELECT count(*) FROM published.operator_changes AS o
+			WHERE o.account = r.account AND o.subscription = r.subscription AND o.done_at = r.taken) > 0`
 }
 
 // withLastFee joins, under a name, the price and the discount that the fee p of a service x had when it was last
