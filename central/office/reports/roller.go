@@ -36,8 +36,9 @@ type roller struct {
 	mu   sync.Mutex // held for a round of the days
 	days map[string]*dayPace
 
-	months sync.Mutex // held for a batch of the monthly rows
-	rested time.Time  // when the next refresh of those may begin
+	months    sync.Mutex // held for a batch of the monthly rows
+	walksTurn bool       // it is a walk's turn, and not that of the changes
+	rested    time.Time  // when the next refresh of those rows may begin
 }
 
 // dayPace is what a server remembers of a changed day.

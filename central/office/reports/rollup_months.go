@@ -150,7 +150,8 @@ type monthsBatch struct {
 	from     time.Time // the first month
 	full     bool      // more changes may wait
 
-	parts []monthsPart
+	walksTurn bool
+	parts     []monthsPart
 }
 
 // size is how many accounts the batch may have.
@@ -165,7 +166,7 @@ func (b *monthsBatch) choose(ctx context.Context, tx store.Tx, kept monthSetting
 	if err != nil {
 		return err
 	}
-	if b.state.Walk != nil && (len(changes) == 0 || b.state.Version%2 == 0) {
+	if b.state.Walk != nil && (len(changes) == 0 || b.walksTurn) {
 		return b.walk(ctx, tx, kept)
 	}
 	if len(changes) == 0 {
@@ -205,13 +206,14 @@ func (s *Service) rollMonths(ctx context.Context) (more bool, _ error) {
 	defer s.roller.months.Unlock()
 	var b monthsBatch
 	var outdated bool
+	s.roller.walksTurn = !s.roller.walksTurn
 	err := s.env.Reports.View(ctx, "reports.months", func(ctx context.Context, tx store.Tx) error {
 		v, err := rollup.Read(ctx, tx)
 		if err != nil {
 			return err
 		}
 		state := v.States[corerows.MonthsChanged]
-		b = monthsBatch{before: state, state: state}
+		b = monthsBatch{before: state, state: state, walksTurn: s.roller.walksTurn}
 		if b.state.Name == "" || v.Rebuilding() {
 			return nil
 		}
