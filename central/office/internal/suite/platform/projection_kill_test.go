@@ -117,14 +117,15 @@ func hourlyRecords(subscribers []officetest.Subscriber, hours int) (entries []jo
 //meridian:norace
 func TestKillingTheCentreLosesAndRepeatsNothing(t *testing.T) {
 	c, subscribers, database, core := stoppedCentre(t, 1200)
-	fixture.NewLedger(t, core.Regions, "north").Ingest(hourlyRecords(subscribers, 5)...) // six batches, settled as by a version without projections
+	fixture.NewLedger(t, core.Regions, "north").Ingest(hourlyRecords(subscribers, 5)...) // eight batches, settled as by a version without projections
 	fixture.Must(t, database.Do(t.Context(), "test", func(ctx context.Context, tx store.Tx) error {
 		_, err := tally(database, time.Now).Enqueue(ctx, tx, jobs.Request{Kind: "tally", ID: "tally"})
 		return err
 	}))
 
 	c.RunVictim("projection", 0)
-	if seq := fixture.Value[int64](t, database, `SELECT sum(seq)::INT8 FROM projection_cursors`); seq != 2000 {
+	// A record and its charge write five rows, so 800 of them fill a batch. They follow the ledger's first entry.
+	if seq := fixture.Value[int64](t, database, `SELECT sum(seq)::INT8 FROM projection_cursors`); seq != 1+2*800 {
 		t.Errorf("after the first kill the cursor is at %d, want one batch", seq)
 	}
 	c.RunVictim("projection", 1)
