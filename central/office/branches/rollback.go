@@ -29,6 +29,7 @@ import (
 const (
 	handBackJob   = "branches.hand_back"
 	rollBackBatch = 100
+	historyBatch  = 2000             // rows of imported history that one transaction removes
 	confirmWait   = 20 * time.Second // for a region that is online and confirms nothing
 )
 
@@ -63,6 +64,7 @@ type waveBatch struct {
 	ids           []string
 	subscriptions []accounts.Subscription
 	next          string // empty after the last batch
+	again         bool   // the batch needs another transaction
 }
 
 func (s *service) readWave(ctx context.Context, tx store.Tx, branch string, wave int64, after string) (b waveBatch, err error) {
@@ -97,8 +99,14 @@ func (w *worker) overWave(ctx context.Context, fn func(context.Context, store.Tx
 			}
 			return fn(ctx, tx, r, &b)
 		})
-		if w.done.Add(int64(len(b.ids))); err != nil || b.next == "" {
+		if err != nil {
 			return err
+		}
+		if b.again {
+			continue
+		}
+		if w.done.Add(int64(len(b.ids))); b.next == "" {
+			return nil
 		}
 		after = b.next
 	}
@@ -177,6 +185,12 @@ func (w *worker) awaitRegion(ctx context.Context, online bool) error {
 
 // reverse takes back what waves have loaded, and hands back the rest.
 func (w *worker) reverse(ctx context.Context, tx store.Tx, r *Run, b *waveBatch) error {
+	if err := b.removeHistory(ctx, tx); err != nil {
+		return err
+	}
+	if b.again {
+		return nil
+	}
 	if err := w.listChanges(ctx, tx, r, b); err != nil {
 		return err
 	}
@@ -198,10 +212,7 @@ func (w *worker) reverse(ctx context.Context, tx store.Tx, r *Run, b *waveBatch)
 		WHERE account = ANY($1::TEXT[])`, b.ids, w.Now()); err != nil {
 		return err
 	}
-	if err := execAll(ctx, tx, b.ids, `DELETE FROM branch_history WHERE account = ANY($1::TEXT[])`,
-		`DELETE FROM branch_records WHERE account = ANY($1::TEXT[])`,
-		`DELETE FROM branch_services WHERE account = ANY($1::TEXT[])`,
-		`DELETE FROM branch_sessions WHERE account = ANY($1::TEXT[])`); err != nil {
+	if err := execAll(ctx, tx, b.ids, `DELETE FROM branch_services WHERE account = ANY($1::TEXT[])`); err != nil {
 		return err
 	}
 	if err := bank.ForgetImportedPayers(ctx, tx, b.ids); err != nil {
@@ -222,6 +233,27 @@ func (w *worker) reverse(ctx context.Context, tx store.Tx, r *Run, b *waveBatch)
 	r.Result.count("subscriptions", len(b.subscriptions))
 	r.Result.count("unconfirmed", len(b.running()))
 	return err
+}
+
+// removeHistory deletes up to historyBatch rows of the accounts' imported history, and sets again if more may be left.
+func (b *waveBatch) removeHistory(ctx context.Context, tx store.Tx) error {
+	room := int64(historyBatch)
+	for _, statement := range []string{
+		`DELETE FROM branch_history WHERE (account, side, source_id) IN (
+			SELECT account, side, source_id FROM branch_history WHERE account = ANY($1::TEXT[]) LIMIT $2)`,
+		`DELETE FROM branch_records WHERE (account, side, source_id) IN (
+			SELECT account, side, source_id FROM branch_records WHERE account = ANY($1::TEXT[]) LIMIT $2)`,
+		`DELETE FROM branch_sessions WHERE (account, started_at, line) IN (
+			SELECT account, started_at, line FROM branch_sessions WHERE account = ANY($1::TEXT[]) LIMIT $2)`,
+	} {
+		removed, err := db.Exec(ctx, tx, "remove imported history", statement, b.ids, room)
+		if err != nil {
+			return err
+		}
+		room -= removed
+	}
+	b.again = room == 0
+	return nil
 }
 
 func (w *worker) removeAliases(ctx context.Context, tx store.Tx, a *movedAccount, all []accounts.Subscription) error {
