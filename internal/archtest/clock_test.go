@@ -33,8 +33,8 @@ func realTimeCode() []string {
 		"central/cockroach/peersql", "central/office/billing/workload", "central/office/intake/baresql",
 		"central/office/internal/fixture", "central/office/officetest", "central/office/reports/workload",
 		// Mechanisms.
-		"central/office/backups", "central/office/internal/loop", "central/office/jobs/long",
-		"central/office/internal/roster",
+		"central/office/backups", "central/office/internal/platform/loop", "central/office/jobs/long",
+		"central/office/internal/platform/roster",
 		// The first release's files, which have timers, deadlines and certificates.
 		"central/alarms.go", "central/cockroach/db.go", "central/cockroach/migrate.go",
 		"central/metrics.go", "edge/aaa/effects.go", "edge/aaa/effects_queue.go",

@@ -34,7 +34,7 @@ func TestAreasAreDocumented(t *testing.T) {
 			t.Fatalf("docs/development/architecture.md lacks the area %s, or has it out of order", area.Name)
 		}
 		row, _, _ := strings.Cut(rest, "\n")
-		for _, feature := range area.Features {
+		for _, feature := range area.Released {
 			if !slices.Contains(strings.Fields(row), feature) {
 				t.Errorf("docs/development/architecture.md lacks %s in the area %s", feature, area.Name)
 			}
@@ -58,7 +58,7 @@ func TestOfficeWalls(t *testing.T) {
 		"an earlier area":  {file: tickets, text: `import "meridian/central/office/invoices"`},
 		"the same area":    {file: tickets, text: `import "meridian/central/office/notify/pages"`},
 		"a later area":     {file: tickets, text: `import "meridian/central/office/portal"`, want: "must not import central/office/portal (selfcare)"},
-		"from internal":    {file: "central/office/internal/loop/a.go", text: `import "meridian/central/office/roles"`, want: "(platform) must not import"},
+		"from internal":    {file: "central/office/internal/platform/loop/a.go", text: `import "meridian/central/office/roles"`, want: "(platform) must not import"},
 		"the released one": {file: "central/office/leads/form.go", text: `import "meridian/central/office/portal"`},
 		"a second one":     {file: "central/office/leads/a.go", text: `import "meridian/central/office/portal"`, want: "must not import"},
 		"in no area":       {file: "central/office/internal/loyalty/a.go", want: "loyalty is in no area"},

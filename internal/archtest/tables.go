@@ -65,8 +65,9 @@ func (c *checker) tables(root string) error {
 			}
 		}
 	}
+	ranks := c.featureRanks()
 	for _, a := range crossReads {
-		if areaOf(s.owners[a.table]) > areaOf(a.feature) {
+		if ranks[s.owners[a.table]] > ranks[a.feature] {
 			c.report(crossReadsFile, "table", "%s reads %s of a later area: let its owner publish a view",
 				a.feature, a.table)
 		}
@@ -85,7 +86,7 @@ func sqlAuthor(dir string) string {
 	case path.Base(dir) == "workload" || path.Base(dir) == "baresql":
 		return "" // they fill a benchmark's own database
 	}
-	return Feature(dir)
+	return featureOf(dir)
 }
 
 // migrated compares the owners with the migrations. A view reads tables in its owner's name.

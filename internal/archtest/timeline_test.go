@@ -33,13 +33,13 @@ func TestOnlyTheTimelineBuildsContractsInTheOffice(t *testing.T) {
 	inTimeline := 0
 	for _, p := range tree.pkgs {
 		for _, f := range p.files {
-			if f.test || Feature(p.dir) == "" {
+			if f.test || featureOf(p.dir) == "" {
 				continue
 			}
-			if found := ownPricing(f.syntax); Feature(p.dir) == "timeline" {
+			if found := ownPricing(f.syntax); featureOf(p.dir) == "timeline" {
 				inTimeline += len(found)
 			} else if len(found) > 0 {
-				t.Errorf("%s uses %s: ask central/office/internal/timeline, which knows all that decides a fee",
+				t.Errorf("%s uses %s: ask central/office/internal/customers/timeline, which knows all that decides a fee",
 					f.path, strings.Join(found, ", "))
 			}
 		}

@@ -154,7 +154,7 @@ func inArea(packages []*testPackage, name string) ([]*testPackage, error) {
 		return slices.DeleteFunc(packages, func(p *testPackage) bool {
 			_, dir, _ := strings.Cut(p.path, "/")
 			suite := dir == filepath.Join("central/office/internal/suite", area.Name)
-			return !suite && !slices.Contains(area.Features, archtest.Feature(dir))
+			return !suite && archtest.AreaOf(dir) != area.Name
 		}), nil
 	}
 	return nil, fmt.Errorf("there is no area %q: choose one of %s", name, strings.Join(names, ", "))

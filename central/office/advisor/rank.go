@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/fault"
-	"meridian/central/office/internal/naming"
+	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/invoices"
 	"meridian/central/office/offerings"
 	"meridian/internal/money"

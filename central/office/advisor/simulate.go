@@ -10,7 +10,7 @@ import (
 
 	"meridian/central/office/calendar"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/timeline"
+	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/offerings"
 	"meridian/internal/contract"
 	"meridian/internal/money"

@@ -13,7 +13,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/imports"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
 	"meridian/internal/alerting"

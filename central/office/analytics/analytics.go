@@ -11,8 +11,8 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/hold"
-	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/platform/hold"
+	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 )

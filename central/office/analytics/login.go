@@ -11,7 +11,7 @@ import (
 	"meridian/central/cockroach"
 	"meridian/central/fault"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/rollup"
+	"meridian/central/office/internal/platform/rollup"
 	"meridian/central/store"
 )
 

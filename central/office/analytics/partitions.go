@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"meridian/central/office/db"
-	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/platform/loop"
 	"meridian/internal/parquetfile"
 )
 

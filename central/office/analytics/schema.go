@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"meridian/central/office/db"
-	"meridian/central/office/internal/loop"
-	"meridian/central/office/internal/settings"
-	"meridian/central/office/internal/tz"
+	"meridian/central/office/internal/platform/loop"
+	"meridian/central/office/internal/platform/settings"
+	"meridian/central/office/internal/platform/tz"
 	"meridian/central/store"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central/office/internal/discounts"
+	"meridian/central/office/internal/customers/discounts"
 	"meridian/internal/contract"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/internal/reports/listprice"
-	"meridian/central/office/internal/tz"
+	"meridian/central/office/internal/insight/reports/listprice"
+	"meridian/central/office/internal/platform/tz"
 	"meridian/internal/branch/check"
 	"meridian/internal/money"
 )

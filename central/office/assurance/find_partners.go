@@ -5,7 +5,7 @@ import (
 	"context"
 
 	"meridian/central/office/db"
-	"meridian/central/office/internal/partners"
+	"meridian/central/office/internal/support/partners"
 	"meridian/central/store"
 	"meridian/internal/web"
 )

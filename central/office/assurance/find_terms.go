@@ -3,7 +3,7 @@ package assurance
 import (
 	"context"
 
-	"meridian/central/office/internal/mass"
+	"meridian/central/office/internal/sales/mass"
 	"meridian/central/office/termination"
 	"meridian/central/store"
 	"meridian/internal/lang"

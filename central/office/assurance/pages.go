@@ -9,7 +9,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/console"
-	"meridian/central/office/internal/branchfilter"
+	"meridian/central/office/internal/platform/branchfilter"
 	"meridian/central/office/regionactions"
 	"meridian/internal/branch/check"
 	"meridian/internal/web"

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"meridian/central/cockroach"
-	"meridian/central/office/internal/assurance/days"
+	"meridian/central/office/internal/insight/assurance/days"
 	"meridian/internal/verify"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/clause"
+	"meridian/central/office/internal/platform/clause"
 	"meridian/central/store"
 )
 

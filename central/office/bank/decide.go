@@ -11,7 +11,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/intake"
-	"meridian/central/office/internal/customers/payref"
+	"meridian/central/office/internal/customers/customers/payref"
 	"meridian/central/store"
 )
 

@@ -8,7 +8,7 @@ import (
 	"unicode"
 
 	"meridian/central/office/db"
-	"meridian/central/office/internal/customers/payref"
+	"meridian/central/office/internal/customers/customers/payref"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/money"

@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/customers/payref"
+	"meridian/central/office/internal/customers/customers/payref"
 	"meridian/central/store"
 	"meridian/internal/bankfile"
 )

@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/customers/payref"
+	"meridian/central/office/internal/customers/customers/payref"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/bankfile"

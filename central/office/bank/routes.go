@@ -3,7 +3,7 @@ package bank
 import (
 	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/platform/readtx"
 	"meridian/internal/bankfile"
 )
 

@@ -11,7 +11,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/intake"
-	"meridian/central/office/internal/valuedate"
+	"meridian/central/office/internal/billing/valuedate"
 	"meridian/central/payments"
 	"meridian/central/store"
 	"meridian/internal/bankfile"

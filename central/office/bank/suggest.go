@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/db"
 	"meridian/central/office/intake"
-	"meridian/central/office/internal/customers/payref"
+	"meridian/central/office/internal/customers/customers/payref"
 	"meridian/central/store"
 	"meridian/internal/money"
 	"meridian/internal/tabular"

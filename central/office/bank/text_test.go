@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"meridian/central/office/entities"
-	"meridian/central/office/internal/customers/payref"
+	"meridian/central/office/internal/customers/customers/payref"
 	"meridian/central/office/invoices"
 	"meridian/internal/money"
 )

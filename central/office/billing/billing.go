@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/loop"
-	"meridian/central/office/internal/tz"
+	"meridian/central/office/internal/platform/loop"
+	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
 	"meridian/internal/web"

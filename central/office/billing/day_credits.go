@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/office/internal/timeline"
+	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/money"

@@ -12,7 +12,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
-	"meridian/central/office/internal/settings"
+	"meridian/central/office/internal/platform/settings"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/sheet"

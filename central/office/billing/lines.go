@@ -9,7 +9,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/naming"
+	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/invoices"
 	"meridian/central/office/projection"
 	"meridian/central/store"

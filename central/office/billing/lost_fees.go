@@ -10,7 +10,7 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/office/care"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/timeline"
+	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/money"

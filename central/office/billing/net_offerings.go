@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"meridian/central/fault"
-	"meridian/central/office/internal/settings"
+	"meridian/central/office/internal/platform/settings"
 	"meridian/central/store"
 )
 

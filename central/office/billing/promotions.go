@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"meridian/central/office/care"
-	"meridian/central/office/internal/naming"
+	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/invoices"
 	"meridian/central/office/projection"
 	"meridian/central/store"

@@ -7,8 +7,8 @@ import (
 
 	"meridian/central/observe"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/loop"
-	"meridian/central/office/internal/settings"
+	"meridian/central/office/internal/platform/loop"
+	"meridian/central/office/internal/platform/settings"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 	"meridian/internal/feed"

@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/settings"
+	"meridian/central/office/internal/platform/settings"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/feed"

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"meridian/central/office/db"
-	"meridian/central/office/internal/monthend"
+	"meridian/central/office/internal/billing/monthend"
 	"meridian/central/office/invoices"
 	"meridian/central/office/postpaid"
 	"meridian/central/office/projection"

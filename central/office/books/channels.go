@@ -8,7 +8,7 @@ import (
 	"meridian/central/office/cashdesk"
 	"meridian/central/office/db"
 	"meridian/central/office/intake"
-	"meridian/central/office/internal/valuedate"
+	"meridian/central/office/internal/billing/valuedate"
 	"meridian/central/store"
 	"meridian/internal/journal"
 )

@@ -7,8 +7,8 @@ import (
 
 	"meridian/central/office/bank"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/bank/continuity"
-	"meridian/central/office/internal/monthend"
+	"meridian/central/office/internal/billing/monthend"
+	"meridian/central/office/internal/payments/bank/continuity"
 	"meridian/internal/journal"
 )
 

@@ -5,9 +5,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/central/office/internal/invoices/dayend"
-	"meridian/central/office/internal/loop"
-	"meridian/central/office/internal/monthend"
+	"meridian/central/office/internal/billing/invoices/dayend"
+	"meridian/central/office/internal/billing/monthend"
+	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/jobs"
 	"meridian/central/office/jobs/long"
 	"meridian/central/office/projection"

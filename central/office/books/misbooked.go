@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
-	"meridian/central/office/internal/invoices/bookregion"
+	"meridian/central/office/internal/billing/invoices/bookregion"
 	"meridian/central/store"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"meridian/central/office/db"
-	"meridian/central/office/internal/monthend"
+	"meridian/central/office/internal/billing/monthend"
 	"meridian/central/store"
 	"meridian/internal/journal"
 )

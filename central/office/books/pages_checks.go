@@ -10,7 +10,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/console"
-	"meridian/central/office/internal/monthend"
+	"meridian/central/office/internal/billing/monthend"
 	"meridian/internal/journal"
 	"meridian/internal/web"
 )

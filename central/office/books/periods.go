@@ -12,7 +12,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
-	"meridian/central/office/internal/invoices/dayend"
+	"meridian/central/office/internal/billing/invoices/dayend"
 	"meridian/central/store"
 	"meridian/internal/web"
 )

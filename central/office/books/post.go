@@ -15,7 +15,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/invoices/bookregion"
+	"meridian/central/office/internal/billing/invoices/bookregion"
 	"meridian/central/store"
 	"meridian/internal/journal"
 )

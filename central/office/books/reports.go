@@ -9,7 +9,7 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/monthend"
+	"meridian/central/office/internal/billing/monthend"
 	"meridian/internal/journal"
 )
 

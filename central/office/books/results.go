@@ -8,8 +8,8 @@ import (
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
-	"meridian/central/office/internal/invoices/dayend"
-	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/billing/invoices/dayend"
+	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/projection"
 	"meridian/central/store"
 )

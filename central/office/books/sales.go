@@ -7,7 +7,7 @@ import (
 	"meridian/central/office/billing"
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
-	"meridian/central/office/internal/invoices/bookregion"
+	"meridian/central/office/internal/billing/invoices/bookregion"
 	"meridian/central/store"
 	"meridian/internal/journal"
 )

@@ -10,7 +10,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
-	"meridian/central/office/internal/monthend"
+	"meridian/central/office/internal/billing/monthend"
 	"meridian/central/store"
 )
 

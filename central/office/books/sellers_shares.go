@@ -9,8 +9,8 @@ import (
 
 	"meridian/central/office/billing"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/invoices/bookregion"
-	"meridian/central/office/internal/timeline"
+	"meridian/central/office/internal/billing/invoices/bookregion"
+	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/revenue"
 	"meridian/central/store"
 	"meridian/internal/journal"

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"meridian/central/office/entities"
-	"meridian/central/office/internal/monthend"
+	"meridian/central/office/internal/billing/monthend"
 	"meridian/central/store"
 	"meridian/internal/web"
 )

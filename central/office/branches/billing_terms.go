@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/imports"
 	"meridian/central/office/billing"
-	"meridian/central/office/internal/regionlevel"
+	"meridian/central/office/internal/platform/regionlevel"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/branch/pack"

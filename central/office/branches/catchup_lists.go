@@ -13,8 +13,8 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/mass"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/platform/readtx"
+	"meridian/central/office/internal/sales/mass"
 	"meridian/central/office/notify"
 	"meridian/central/store"
 )

@@ -9,8 +9,8 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/customers/taxnumber"
-	"meridian/central/office/internal/merging"
+	"meridian/central/office/internal/customers/customers/taxnumber"
+	"meridian/central/office/internal/takeover/merging"
 	"meridian/central/store"
 )
 

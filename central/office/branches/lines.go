@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/clause"
+	"meridian/central/office/internal/platform/clause"
 	"meridian/central/store"
 )
 

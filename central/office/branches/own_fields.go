@@ -9,7 +9,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/imports"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/ownfields"
+	"meridian/central/office/internal/customers/ownfields"
 	"meridian/central/store"
 	"meridian/internal/branch/pack"
 	"meridian/internal/tabular"

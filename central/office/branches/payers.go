@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"meridian/central/office/bank"
-	"meridian/central/office/internal/customers/payref"
+	"meridian/central/office/internal/customers/customers/payref"
 	"meridian/central/store"
 )
 

@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/bank"
 	"meridian/central/office/branches/internal/changes"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/jobs"
 	"meridian/central/office/loginrules"
 	"meridian/central/orders"

@@ -14,7 +14,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 	"meridian/internal/branch/acquisition"

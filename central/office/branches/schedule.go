@@ -5,7 +5,7 @@ import (
 
 	"meridian/central/imports"
 	"meridian/central/office/branches/internal/changes"
-	"meridian/central/office/internal/minterm"
+	"meridian/central/office/internal/customers/minterm"
 	"meridian/internal/contract"
 	"meridian/internal/tariff"
 )

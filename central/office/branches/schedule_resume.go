@@ -9,7 +9,7 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/observe"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/tz"
+	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/invoices"
 	"meridian/central/office/postpaid"
 	"meridian/central/orders"

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"meridian/central/office/calendar"
-	"meridian/central/office/internal/discounts"
-	"meridian/central/office/internal/minterm"
+	"meridian/central/office/internal/customers/discounts"
+	"meridian/central/office/internal/customers/minterm"
 	"meridian/internal/contract"
 	"meridian/internal/money"
 	"meridian/internal/sheet"

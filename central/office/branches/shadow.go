@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/fault"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/realms"
 	"meridian/central/office/regionsettings"
 	"meridian/central/regions"

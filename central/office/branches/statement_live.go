@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"meridian/central/office/db"
-	"meridian/central/office/internal/timeline"
+	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/store"
 	"meridian/internal/branch/acquisition"
 	"meridian/internal/branch/check"

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"meridian/central/fault"
-	"meridian/central/office/internal/settings"
+	"meridian/central/office/internal/platform/settings"
 	"meridian/central/store"
 )
 

@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/hold"
+	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/jobs"
 	"meridian/central/office/notify"
 	"meridian/central/store"

@@ -13,8 +13,8 @@ import (
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/branchfilter"
-	"meridian/central/office/internal/customers/idfile"
+	"meridian/central/office/internal/customers/customers/idfile"
+	"meridian/central/office/internal/platform/branchfilter"
 	"meridian/internal/web"
 )
 

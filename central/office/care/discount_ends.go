@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/timeline"
+	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/store"
 	"meridian/internal/feed"
 	"meridian/internal/tariff"

@@ -6,8 +6,8 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/giveaway"
-	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/platform/giveaway"
+	"meridian/central/office/internal/platform/loop"
 	"meridian/central/store"
 )
 

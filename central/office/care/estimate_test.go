@@ -3,7 +3,7 @@ package care
 import (
 	"testing"
 
-	"meridian/central/office/internal/timeline"
+	"meridian/central/office/internal/customers/timeline"
 	"meridian/internal/contract"
 	"meridian/internal/money"
 	"meridian/internal/tariff"

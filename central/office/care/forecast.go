@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"meridian/central/office/care/status"
-	"meridian/central/office/internal/minterm"
+	"meridian/central/office/internal/customers/minterm"
 	"meridian/internal/contract"
 	"meridian/internal/tariff"
 )

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"meridian/central/office/db"
-	"meridian/central/office/internal/naming"
+	"meridian/central/office/internal/customers/naming"
 	"meridian/central/orders"
 	"meridian/central/store"
 	"meridian/internal/tariff"

@@ -7,7 +7,7 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/office/care/status"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/timeline"
+	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/money"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"meridian/central/buckets"
-	"meridian/central/office/internal/care/fixedlimit"
+	"meridian/central/office/internal/customers/care/fixedlimit"
 	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/money"

@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/timeline"
+	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/store"
 )
 

@@ -12,8 +12,8 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/feature"
 	"meridian/central/office/intake"
-	"meridian/central/office/internal/readtx"
-	"meridian/central/office/internal/tz"
+	"meridian/central/office/internal/platform/readtx"
+	"meridian/central/office/internal/platform/tz"
 	"meridian/internal/web"
 )
 

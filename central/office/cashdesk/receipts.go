@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/intake"
-	"meridian/central/office/internal/invoices/bookregion"
+	"meridian/central/office/internal/billing/invoices/bookregion"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/money"

@@ -9,7 +9,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/console"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/customers/idfile"
+	"meridian/central/office/internal/customers/customers/idfile"
 	"meridian/internal/logit"
 	"meridian/internal/web"
 )

@@ -8,8 +8,8 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/clause"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/platform/clause"
+	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/jobs/long"
 	"meridian/central/store"
 )

@@ -9,7 +9,7 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/office/db"
 	"meridian/central/office/events"
-	"meridian/central/office/internal/regionlevel"
+	"meridian/central/office/internal/platform/regionlevel"
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
 	"meridian/central/store"

@@ -11,7 +11,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/calendar"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/postpaid"
 	"meridian/central/store"
 )

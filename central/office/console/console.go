@@ -20,7 +20,7 @@
 //
 // Name a form's fields like the route's JSON fields, so that each error appears beside its field.
 // The components and translations are described in internal/web. The menu, Settings and the search box list a page
-// once it is in central/office/internal/sitemap.
+// once it is in central/office/internal/insight/sitemap.
 package console
 
 import (

@@ -37,7 +37,7 @@ type Entry struct {
 	Also     access.Permission // if set, hide it from users who lack this one too
 }
 
-// Nav adds entries to Settings. The pages of the office itself are listed in central/office/internal/sitemap.
+// Nav adds entries to Settings. The pages of the office itself are listed in central/office/internal/insight/sitemap.
 func (p Pages) Nav(entries ...Entry) {
 	c := p.console
 	for _, e := range entries {

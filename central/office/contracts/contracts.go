@@ -11,8 +11,8 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/readtx"
-	"meridian/central/office/internal/tz"
+	"meridian/central/office/internal/platform/readtx"
+	"meridian/central/office/internal/platform/tz"
 	"meridian/internal/web"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/basesettings"
-	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/customers/basesettings"
+	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 )

@@ -9,8 +9,8 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/customers/normal"
-	"meridian/central/office/internal/customers/taxnumber"
-	"meridian/central/office/internal/ownfields"
+	"meridian/central/office/internal/customers/customers/taxnumber"
+	"meridian/central/office/internal/customers/ownfields"
 )
 
 // recordField says what masking, merging and the audit log do with one field of a record.

@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/basesettings"
+	"meridian/central/office/internal/customers/basesettings"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 )

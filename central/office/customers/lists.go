@@ -13,7 +13,7 @@ import (
 	"meridian/central/cockroach"
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/store"
 )
 

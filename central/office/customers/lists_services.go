@@ -13,8 +13,8 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/naming"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/customers/naming"
+	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/store"
 	"meridian/internal/feed"
 )

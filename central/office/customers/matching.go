@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/customers/taxnumber"
+	"meridian/central/office/internal/customers/customers/taxnumber"
 	"meridian/central/store"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/fault"
-	"meridian/central/office/internal/ownfields"
+	"meridian/central/office/internal/customers/ownfields"
 	"meridian/central/store"
 )
 

@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/store"
 )
 

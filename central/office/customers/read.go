@@ -10,7 +10,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/ownfields"
+	"meridian/central/office/internal/customers/ownfields"
 	"meridian/central/store"
 	"meridian/internal/feed"
 	"meridian/internal/journal"

@@ -11,7 +11,7 @@ import (
 
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/customers/payref"
+	"meridian/central/office/internal/customers/customers/payref"
 	"meridian/central/office/projection"
 )
 

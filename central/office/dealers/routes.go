@@ -6,8 +6,8 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/readtx"
-	"meridian/central/office/internal/tz"
+	"meridian/central/office/internal/platform/readtx"
+	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/jobs"
 )
 

@@ -9,7 +9,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
-	"meridian/central/office/internal/taxcodes"
+	"meridian/central/office/internal/billing/taxcodes"
 	"meridian/central/office/postpaid"
 	"meridian/internal/money"
 	"meridian/internal/web"

@@ -13,7 +13,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/clause"
+	"meridian/central/office/internal/platform/clause"
 	"meridian/central/office/postpaid"
 	"meridian/central/store"
 	"meridian/internal/money"

@@ -23,7 +23,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/gateways/provider"
 	"meridian/central/office/intake"
-	"meridian/central/office/internal/outbox"
+	"meridian/central/office/internal/platform/outbox"
 	"meridian/central/store"
 	"meridian/internal/money"
 	"meridian/internal/webhook"

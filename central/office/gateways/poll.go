@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/office/gateways/provider"
-	"meridian/central/office/internal/hold"
+	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 )

@@ -3,7 +3,7 @@ package gateways
 import (
 	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/platform/readtx"
 )
 
 const (

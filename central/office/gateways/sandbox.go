@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/gateways/provider"
 	"meridian/central/office/intake"
-	"meridian/central/office/internal/outbox"
+	"meridian/central/office/internal/platform/outbox"
 	"meridian/central/store"
 )
 

@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/outbox"
+	"meridian/central/office/internal/platform/outbox"
 	"meridian/central/store"
 	"meridian/internal/money"
 )

@@ -13,9 +13,9 @@ import (
 	"meridian/central/cockroach"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/agenda"
-	"meridian/central/office/internal/loop"
-	"meridian/central/office/internal/tz"
+	"meridian/central/office/internal/platform/agenda"
+	"meridian/central/office/internal/platform/loop"
+	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 )

@@ -11,7 +11,7 @@ import (
 	"meridian/central/archive"
 	"meridian/central/fault"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 )

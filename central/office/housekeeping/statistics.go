@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/observe"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/platform/loop"
 	"meridian/central/store"
 )
 

@@ -24,7 +24,7 @@ import (
 	"meridian/central/office/collections"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/valuedate"
+	"meridian/central/office/internal/billing/valuedate"
 	"meridian/central/office/invoices"
 	"meridian/central/payments"
 	"meridian/central/store"

@@ -14,7 +14,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
-	"meridian/central/office/internal/clause"
+	"meridian/central/office/internal/platform/clause"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/pdf"

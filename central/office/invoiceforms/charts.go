@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"meridian/central/office/db"
-	"meridian/central/office/internal/burst"
+	"meridian/central/office/internal/billing/burst"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/pdf"

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"meridian/central/office/entities"
-	"meridian/central/office/internal/burst"
+	"meridian/central/office/internal/billing/burst"
 	"meridian/central/office/invoices"
 	"meridian/internal/pdf"
 	"meridian/internal/web"

@@ -15,7 +15,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/entities"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/tz"
+	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/taxdoc"

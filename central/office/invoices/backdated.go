@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"meridian/central/office/db"
-	"meridian/central/office/internal/valuedate"
+	"meridian/central/office/internal/billing/valuedate"
 	"meridian/central/store"
 	"meridian/internal/money"
 )

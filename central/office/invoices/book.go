@@ -5,7 +5,7 @@ import (
 
 	"meridian/central/buckets"
 	"meridian/central/ledger"
-	"meridian/central/office/internal/giveaway"
+	"meridian/central/office/internal/platform/giveaway"
 	"meridian/central/payments"
 	"meridian/central/store"
 	"meridian/internal/journal"

@@ -12,7 +12,7 @@ import (
 	"meridian/central/observe"
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
-	"meridian/central/office/internal/timeline"
+	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 	"meridian/internal/feed"

@@ -6,8 +6,8 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/invoices/charged"
-	"meridian/central/office/internal/timeline"
+	"meridian/central/office/internal/billing/invoices/charged"
+	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/store"
 )
 

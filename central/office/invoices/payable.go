@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/observe"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/timeline"
+	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/orders"
 	"meridian/central/payments"
 	"meridian/central/store"

@@ -1,6 +1,6 @@
 package invoices
 
-import "meridian/central/office/internal/invoices/dayend"
+import "meridian/central/office/internal/billing/invoices/dayend"
 
 // DayEnd is the end of a day in SQL: the date, the instant, and that instant in Unix microseconds.
 type DayEnd struct{ Day, Instant, Micros string }

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"meridian/central/office/db"
-	"meridian/central/office/internal/invoices/dayend"
-	"meridian/central/office/internal/valuedate"
+	"meridian/central/office/internal/billing/invoices/dayend"
+	"meridian/central/office/internal/billing/valuedate"
 	"meridian/central/store"
 	"meridian/internal/money"
 )

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"meridian/central/office/db"
-	"meridian/central/office/internal/invoices/dayend"
+	"meridian/central/office/internal/billing/invoices/dayend"
 	"meridian/central/office/projection"
 	"meridian/central/payments"
 	"meridian/central/store"

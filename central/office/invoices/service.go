@@ -6,7 +6,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/tz"
+	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/jobs"
 )
 

@@ -19,7 +19,7 @@ import (
 	"meridian/central/cockroach"
 	"meridian/central/internal/author"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/agenda"
+	"meridian/central/office/internal/platform/agenda"
 	"meridian/central/store"
 	"meridian/internal/invariant"
 )

@@ -12,7 +12,7 @@ import (
 
 	"meridian/central/internal/isolation"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/hold"
+	"meridian/central/office/internal/platform/hold"
 	"meridian/central/store"
 )
 

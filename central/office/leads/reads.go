@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/dealers"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/clause"
+	"meridian/central/office/internal/platform/clause"
 	"meridian/central/store"
 )
 

@@ -10,7 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
 	"meridian/internal/addrlist"

@@ -7,7 +7,7 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/api"
 	"meridian/central/office/console"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
 	"meridian/internal/reply"

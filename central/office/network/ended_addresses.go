@@ -11,7 +11,7 @@ import (
 	"meridian/central/internal/cause"
 	"meridian/central/observe"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
 	"meridian/internal/addrlist"

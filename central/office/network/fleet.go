@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/platform/loop"
 	"meridian/ops/metrics"
 )
 

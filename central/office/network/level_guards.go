@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/regionlevel"
+	"meridian/central/office/internal/platform/regionlevel"
 	"meridian/central/store"
 	"meridian/internal/feed"
 	"meridian/internal/tariff"

@@ -14,7 +14,7 @@ import (
 	"meridian/central/internal/corerows"
 	"meridian/central/office/console"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/store"
 	"meridian/internal/web"
 )

@@ -8,8 +8,8 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/loop"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/platform/loop"
+	"meridian/central/office/internal/platform/readtx"
 	"meridian/internal/web"
 )
 

@@ -9,7 +9,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/platform/loop"
 	"meridian/central/regions"
 	"meridian/central/store"
 	"meridian/internal/feed"

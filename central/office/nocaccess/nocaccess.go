@@ -11,7 +11,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/platform/loop"
 	"meridian/internal/feed"
 	"meridian/internal/grant"
 )

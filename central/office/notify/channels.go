@@ -14,7 +14,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/outbox"
+	"meridian/central/office/internal/platform/outbox"
 	"meridian/central/store"
 	"meridian/internal/send"
 	"meridian/internal/send/mail"

@@ -12,8 +12,8 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/hold"
-	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/platform/hold"
+	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/invoiceforms"
 	"meridian/central/store"
 	"meridian/internal/send"

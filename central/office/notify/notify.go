@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/tz"
+	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"
 	"meridian/central/store"

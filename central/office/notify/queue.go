@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"meridian/central/office/db"
-	"meridian/central/office/internal/hold"
+	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/invoiceforms"
 	"meridian/central/store"
 )

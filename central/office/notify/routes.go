@@ -8,8 +8,8 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/clause"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/platform/clause"
+	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/store"
 )
 

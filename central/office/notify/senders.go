@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/office/internal/outbox"
+	"meridian/central/office/internal/platform/outbox"
 	"meridian/central/store"
 	"meridian/internal/send"
 	"meridian/internal/send/httpsms"

@@ -14,7 +14,7 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/fault"
-	"meridian/central/office/internal/settings"
+	"meridian/central/office/internal/platform/settings"
 	"meridian/central/store"
 	"meridian/internal/invariant"
 	"meridian/internal/lang"

@@ -5,7 +5,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/customers"
-	"meridian/central/office/internal/clause"
+	"meridian/central/office/internal/platform/clause"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 )

@@ -11,8 +11,8 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/fault"
-	"meridian/central/office/internal/offerings/effects"
-	"meridian/central/office/internal/tz"
+	"meridian/central/office/internal/customers/offerings/effects"
+	"meridian/central/office/internal/platform/tz"
 	"meridian/central/store"
 	"meridian/internal/sheet"
 	"meridian/internal/tariff"

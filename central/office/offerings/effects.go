@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"meridian/central/access"
-	"meridian/central/office/internal/care/fixedlimit"
-	"meridian/central/office/internal/offerings/effects"
+	"meridian/central/office/internal/customers/care/fixedlimit"
+	"meridian/central/office/internal/customers/offerings/effects"
 	"meridian/central/store"
 	"meridian/internal/tariff"
 )

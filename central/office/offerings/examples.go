@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"meridian/central/fault"
-	"meridian/central/office/internal/tz"
+	"meridian/central/office/internal/platform/tz"
 	"meridian/central/store"
 	"meridian/deploy/catalog"
 )

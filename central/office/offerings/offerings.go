@@ -1,6 +1,6 @@
 // Package offerings is the marketer's catalog: it reads published offerings back, keeps drafts, turns the form into
 // YAML, checks a draft, and previews its cost on real usage. Publishing is central/catalog's, and every price comes
-// from internal/trial. The pages that write and launch a draft are in central/office/internal/launch.
+// from internal/trial. The pages that write and launch a draft are in central/office/internal/sales/launch.
 package offerings
 
 import (
@@ -17,7 +17,7 @@ import (
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/care/fixedlimit"
+	"meridian/central/office/internal/customers/care/fixedlimit"
 	"meridian/central/store"
 	"meridian/internal/sheet"
 	"meridian/internal/tariff"

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"meridian/central/access"
-	"meridian/central/office/internal/discounts"
-	"meridian/central/office/internal/giveaway"
+	"meridian/central/office/internal/customers/discounts"
+	"meridian/central/office/internal/platform/giveaway"
 	"meridian/central/store"
 	"meridian/internal/tariff"
 )

@@ -11,7 +11,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/offerings/replay"
+	"meridian/central/office/internal/customers/offerings/replay"
 	"meridian/central/store"
 	"meridian/internal/journal"
 	"meridian/internal/money"

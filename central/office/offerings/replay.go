@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/internal/offerings/replay"
+	"meridian/central/office/internal/customers/offerings/replay"
 	"meridian/central/usage"
 	"meridian/internal/journal"
 	"meridian/internal/money"

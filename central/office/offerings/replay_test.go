@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/internal/offerings/replay"
+	"meridian/central/office/internal/customers/offerings/replay"
 	"meridian/internal/journal"
 	"meridian/internal/money"
 	"meridian/internal/rating"

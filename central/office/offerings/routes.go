@@ -3,7 +3,7 @@ package offerings
 import (
 	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/platform/readtx"
 )
 
 const tag = "Catalog"

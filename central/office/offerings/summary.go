@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/office/internal/minterm"
-	"meridian/central/office/internal/naming"
+	"meridian/central/office/internal/customers/minterm"
+	"meridian/central/office/internal/customers/naming"
 	"meridian/internal/sheet"
 	"meridian/internal/tariff"
 )

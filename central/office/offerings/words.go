@@ -3,7 +3,7 @@ package offerings
 import (
 	"context"
 
-	"meridian/central/office/internal/naming"
+	"meridian/central/office/internal/customers/naming"
 	"meridian/internal/money"
 	"meridian/internal/sheet"
 	"meridian/internal/tariff"

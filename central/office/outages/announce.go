@@ -10,7 +10,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
-	"meridian/central/office/internal/outages/impact"
+	"meridian/central/office/internal/support/outages/impact"
 	"meridian/central/store"
 	"meridian/internal/uptime"
 )

@@ -7,8 +7,8 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/office/internal/outages/impact"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/platform/readtx"
+	"meridian/central/office/internal/support/outages/impact"
 	"meridian/central/store"
 )
 

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"meridian/central/office/console"
-	"meridian/central/office/internal/outages/impact"
+	"meridian/central/office/internal/support/outages/impact"
 	"meridian/internal/web"
 )
 

@@ -14,8 +14,8 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
-	"meridian/central/office/internal/customers/idfile"
-	"meridian/central/office/internal/outages/impact"
+	"meridian/central/office/internal/customers/customers/idfile"
+	"meridian/central/office/internal/support/outages/impact"
 	"meridian/internal/uptime"
 	"meridian/internal/web"
 )

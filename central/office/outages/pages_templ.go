@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/office/internal/outages/impact"
+	"meridian/central/office/internal/support/outages/impact"
 	"meridian/central/office/tickets"
 	"meridian/internal/lang"
 	"meridian/internal/web"

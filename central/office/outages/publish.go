@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"meridian/central/office/db"
-	"meridian/central/office/internal/tz"
+	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/notify"
 	"meridian/central/store"
 	"meridian/internal/web"

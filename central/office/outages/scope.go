@@ -12,7 +12,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/outages/impact"
+	"meridian/central/office/internal/support/outages/impact"
 	"meridian/central/store"
 )
 

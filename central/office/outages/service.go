@@ -11,8 +11,8 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/clause"
-	"meridian/central/office/internal/outages/impact"
+	"meridian/central/office/internal/platform/clause"
+	"meridian/central/office/internal/support/outages/impact"
 	"meridian/central/office/tickets"
 	"meridian/central/store"
 )

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"meridian/central/office/care"
-	"meridian/central/office/internal/addons"
-	"meridian/central/office/internal/naming"
+	"meridian/central/office/internal/customers/addons"
+	"meridian/central/office/internal/customers/naming"
 	"meridian/central/store"
 )
 

@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
-	"meridian/central/office/internal/addons"
+	"meridian/central/office/internal/customers/addons"
 	"meridian/central/orders"
 	"meridian/internal/feed"
 	"meridian/internal/web"

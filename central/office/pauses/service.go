@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/care"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/orders"
 	"meridian/central/store"
 	"meridian/internal/feed"

@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/hold"
+	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/jobs"
 )
 

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/loop"
-	"meridian/central/office/internal/roster"
+	"meridian/central/office/internal/platform/loop"
+	"meridian/central/office/internal/platform/roster"
 )
 
 // joinRoster takes this server's share of the background work, and gives it up when the server stops.

@@ -24,7 +24,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/tz"
+	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/notify"
 	"meridian/central/office/signin"
 	"meridian/central/office/throttle"

@@ -13,7 +13,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/entities"
-	"meridian/central/office/internal/settings"
+	"meridian/central/office/internal/platform/settings"
 	"meridian/central/office/notify"
 	"meridian/central/store"
 	"meridian/internal/web"

@@ -8,7 +8,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/care/fixedlimit"
+	"meridian/central/office/internal/customers/care/fixedlimit"
 	"meridian/central/payments"
 	"meridian/central/store"
 	"meridian/internal/money"

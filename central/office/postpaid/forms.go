@@ -10,7 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
-	"meridian/central/office/internal/taxcodes"
+	"meridian/central/office/internal/billing/taxcodes"
 	"meridian/central/payments"
 	"meridian/internal/money"
 	"meridian/internal/web"

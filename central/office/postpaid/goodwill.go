@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/giveaway"
+	"meridian/central/office/internal/platform/giveaway"
 	"meridian/central/payments"
 	"meridian/central/store"
 	"meridian/internal/money"

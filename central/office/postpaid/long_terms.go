@@ -5,7 +5,7 @@ import (
 
 	"meridian/central/buckets"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/regionlevel"
+	"meridian/central/office/internal/platform/regionlevel"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
 	"meridian/internal/feed"

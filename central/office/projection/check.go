@@ -12,7 +12,7 @@ import (
 	"meridian/central/internal/isolation"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/platform/loop"
 	"meridian/central/regions"
 	"meridian/central/store"
 	"meridian/internal/feed"

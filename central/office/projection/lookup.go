@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"meridian/central/office/db"
-	"meridian/central/office/internal/cgnat"
-	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/network/cgnat"
+	"meridian/central/office/internal/platform/loop"
 	"meridian/central/store"
 	"meridian/internal/feed"
 	"meridian/internal/journal"

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"meridian/central/office/db"
-	"meridian/central/office/internal/cgnat"
+	"meridian/central/office/internal/network/cgnat"
 	"meridian/central/store"
 )
 

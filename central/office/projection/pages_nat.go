@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/central/office/internal/cgnat"
+	"meridian/central/office/internal/network/cgnat"
 	"meridian/internal/web"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"meridian/central/office/db"
-	"meridian/central/office/internal/cgnat"
+	"meridian/central/office/internal/network/cgnat"
 	"meridian/central/store"
 	"meridian/internal/journal"
 )

@@ -9,8 +9,8 @@ import (
 
 	"meridian/central/internal/isolation"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/agenda"
-	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/platform/agenda"
+	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 	"meridian/ops/alarm"

@@ -12,8 +12,8 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/readtx"
-	"meridian/central/office/internal/tz"
+	"meridian/central/office/internal/platform/readtx"
+	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 )

@@ -13,7 +13,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/projection"
 	"meridian/central/store"
 	"meridian/internal/local"

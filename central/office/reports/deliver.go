@@ -12,7 +12,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/fault"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/jobs"
 	"meridian/central/office/notify"
 	"meridian/central/store"

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"meridian/central/office/db"
-	"meridian/central/office/internal/invoices/charged"
-	"meridian/central/office/internal/monthend"
-	"meridian/central/office/internal/reports/deferral"
+	"meridian/central/office/internal/billing/invoices/charged"
+	"meridian/central/office/internal/billing/monthend"
+	"meridian/central/office/internal/insight/reports/deferral"
 	"meridian/central/store"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"meridian/central/internal/corerows"
-	"meridian/central/office/internal/invoices/charged"
-	"meridian/central/office/internal/valuedate"
+	"meridian/central/office/internal/billing/invoices/charged"
+	"meridian/central/office/internal/billing/valuedate"
 	"meridian/central/office/invoices"
 	"meridian/central/office/vouchers"
 )

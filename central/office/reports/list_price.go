@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"meridian/central/office/db"
-	"meridian/central/office/internal/monthend"
-	"meridian/central/office/internal/reports/listprice"
+	"meridian/central/office/internal/billing/monthend"
+	"meridian/central/office/internal/insight/reports/listprice"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/web"

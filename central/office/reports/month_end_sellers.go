@@ -5,7 +5,7 @@ import (
 
 	"meridian/central/office/billing"
 	"meridian/central/office/entities"
-	"meridian/central/office/internal/invoices/bookregion"
+	"meridian/central/office/internal/billing/invoices/bookregion"
 )
 
 // sellerKey groups a month end's figures by the legal entity that has sold. It is empty for that of the row's region.

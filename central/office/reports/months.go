@@ -7,9 +7,9 @@ import (
 
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/monthend"
-	"meridian/central/office/internal/outages/impact"
-	"meridian/central/office/internal/rollup"
+	"meridian/central/office/internal/billing/monthend"
+	"meridian/central/office/internal/platform/rollup"
+	"meridian/central/office/internal/support/outages/impact"
 	"meridian/central/store"
 )
 

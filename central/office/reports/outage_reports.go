@@ -3,8 +3,8 @@ package reports
 import (
 	"slices"
 
-	"meridian/central/office/internal/outages/impact"
-	"meridian/central/office/internal/projection/evidence"
+	"meridian/central/office/internal/platform/projection/evidence"
+	"meridian/central/office/internal/support/outages/impact"
 	"meridian/internal/web"
 )
 

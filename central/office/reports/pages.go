@@ -14,7 +14,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/console"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/ownfields"
+	"meridian/central/office/internal/customers/ownfields"
 	"meridian/internal/web"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/fault"
-	"meridian/central/office/internal/invoices/dayend"
+	"meridian/central/office/internal/billing/invoices/dayend"
 )
 
 // ReportQuery is what a user asks of a report. The fields from Region on are filters.

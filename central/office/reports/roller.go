@@ -11,9 +11,9 @@ import (
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/agenda"
-	"meridian/central/office/internal/loop"
-	"meridian/central/office/internal/rollup"
+	"meridian/central/office/internal/platform/agenda"
+	"meridian/central/office/internal/platform/loop"
+	"meridian/central/office/internal/platform/rollup"
 	"meridian/central/store"
 )
 

@@ -9,9 +9,9 @@ import (
 
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/invoices/charged"
-	"meridian/central/office/internal/loop"
-	"meridian/central/office/internal/rollup"
+	"meridian/central/office/internal/billing/invoices/charged"
+	"meridian/central/office/internal/platform/loop"
+	"meridian/central/office/internal/platform/rollup"
 	"meridian/central/store"
 )
 

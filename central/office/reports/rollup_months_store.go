@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"meridian/central/office/db"
-	"meridian/central/office/internal/rollup"
+	"meridian/central/office/internal/platform/rollup"
 	"meridian/central/store"
 )
 

@@ -13,8 +13,8 @@ import (
 	"meridian/central/api"
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/rollup"
-	"meridian/central/office/internal/tz"
+	"meridian/central/office/internal/platform/rollup"
+	"meridian/central/office/internal/platform/tz"
 	"meridian/central/store"
 )
 

@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/billing"
 	"meridian/central/office/books"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/rollup"
+	"meridian/central/office/internal/platform/rollup"
 	"meridian/central/store"
 	"meridian/internal/tariff"
 )

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/central/office/internal/invoices/bookregion"
+	"meridian/central/office/internal/billing/invoices/bookregion"
 	"meridian/internal/invariant"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/rollup"
+	"meridian/central/office/internal/platform/rollup"
 	"meridian/central/store"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/office/internal/ownfields"
+	"meridian/central/office/internal/customers/ownfields"
 	"meridian/internal/web"
 )
 

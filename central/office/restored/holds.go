@@ -13,7 +13,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/hold"
+	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 	"meridian/internal/money"

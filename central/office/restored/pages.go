@@ -10,7 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/console"
-	"meridian/central/office/internal/hold"
+	"meridian/central/office/internal/platform/hold"
 	"meridian/internal/web"
 )
 

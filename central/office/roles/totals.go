@@ -9,8 +9,8 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/readtx"
-	"meridian/central/office/internal/tz"
+	"meridian/central/office/internal/platform/readtx"
+	"meridian/central/office/internal/platform/tz"
 	"meridian/central/store"
 	"meridian/internal/money"
 )

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"meridian/central/office/db"
-	"meridian/central/office/internal/mass/placed"
+	"meridian/central/office/internal/sales/mass/placed"
 	"meridian/central/store"
 )
 

@@ -8,8 +8,8 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/equipment"
-	"meridian/central/office/internal/naming"
-	"meridian/central/office/internal/partners"
+	"meridian/central/office/internal/customers/naming"
+	"meridian/central/office/internal/support/partners"
 	"meridian/central/office/screening"
 	"meridian/central/store"
 )

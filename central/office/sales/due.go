@@ -11,7 +11,7 @@ import (
 	"meridian/central/internal/isolation"
 	"meridian/central/observe"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/mass/placed"
+	"meridian/central/office/internal/sales/mass/placed"
 	"meridian/central/store"
 	"meridian/internal/feed"
 )

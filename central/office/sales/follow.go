@@ -11,7 +11,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/care"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/partners"
+	"meridian/central/office/internal/support/partners"
 	"meridian/central/orders"
 	"meridian/central/store"
 	"meridian/internal/feed"

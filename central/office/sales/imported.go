@@ -7,7 +7,7 @@ import (
 	"meridian/central/internal/cause"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/minterm"
+	"meridian/central/office/internal/customers/minterm"
 	"meridian/central/store"
 )
 

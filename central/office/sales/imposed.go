@@ -12,8 +12,8 @@ import (
 	"meridian/central/office/care"
 	"meridian/central/office/db"
 	"meridian/central/office/events"
-	"meridian/central/office/internal/addons"
-	"meridian/central/office/internal/moves"
+	"meridian/central/office/internal/customers/addons"
+	"meridian/central/office/internal/sales/moves"
 	"meridian/central/office/termination"
 	"meridian/central/store"
 )

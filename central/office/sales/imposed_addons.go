@@ -7,9 +7,9 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/addons"
-	"meridian/central/office/internal/bundles"
-	"meridian/central/office/internal/moves"
+	"meridian/central/office/internal/customers/addons"
+	"meridian/central/office/internal/customers/bundles"
+	"meridian/central/office/internal/sales/moves"
 	"meridian/central/orders"
 	"meridian/central/store"
 	"meridian/internal/feed"

@@ -10,8 +10,8 @@ import (
 
 	"meridian/central/internal/cause"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/mass/placed"
-	"meridian/central/office/internal/moves"
+	"meridian/central/office/internal/sales/mass/placed"
+	"meridian/central/office/internal/sales/moves"
 	"meridian/central/office/termination"
 	"meridian/central/store"
 	"meridian/internal/contract"

@@ -9,7 +9,7 @@ import (
 	"meridian/central/observe"
 	"meridian/central/office/db"
 	"meridian/central/office/events"
-	"meridian/central/office/internal/moves"
+	"meridian/central/office/internal/sales/moves"
 	"meridian/central/office/termination"
 	"meridian/central/store"
 	"meridian/internal/feed"

@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/bundles"
+	"meridian/central/office/internal/customers/bundles"
 	"meridian/central/store"
 	"meridian/internal/tariff"
 )

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"meridian/central/fault"
-	"meridian/central/office/internal/timeline"
+	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/store"
 )
 

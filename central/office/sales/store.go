@@ -9,7 +9,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/fault"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/moves"
+	"meridian/central/office/internal/sales/moves"
 	"meridian/central/store"
 )
 

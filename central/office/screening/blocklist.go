@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/clause"
+	"meridian/central/office/internal/platform/clause"
 	"meridian/central/store"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/outbox"
+	"meridian/central/office/internal/platform/outbox"
 	"meridian/central/office/jobs"
 	"meridian/central/office/postpaid"
 	"meridian/central/store"

@@ -10,7 +10,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/fault"
 	"meridian/central/office/console"
-	"meridian/central/office/internal/tz"
+	"meridian/central/office/internal/platform/tz"
 	"meridian/internal/web"
 )
 

@@ -17,7 +17,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/intake"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/terminals/osmp"
 	"meridian/central/store"
 	"meridian/ops/alarm"

@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/billing"
 	"meridian/central/office/calendar"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/giveaway"
+	"meridian/central/office/internal/platform/giveaway"
 	"meridian/central/office/postpaid"
 	"meridian/central/office/warnings"
 	"meridian/central/store"

@@ -8,7 +8,7 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/office/care"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/giveaway"
+	"meridian/central/office/internal/platform/giveaway"
 	"meridian/central/store"
 	"meridian/internal/feed"
 	"meridian/internal/money"

@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/office/care"
-	"meridian/central/office/internal/invoices/charged"
+	"meridian/central/office/internal/billing/invoices/charged"
 	"meridian/central/store"
 	"meridian/internal/money"
 )

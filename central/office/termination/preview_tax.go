@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/office/billing"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/timeline"
+	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/invoices"
 	"meridian/central/office/projection"
 	"meridian/central/store"

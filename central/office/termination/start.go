@@ -14,7 +14,7 @@ import (
 	"meridian/central/internal/cause"
 	"meridian/central/office/billing"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/addons"
+	"meridian/central/office/internal/customers/addons"
 	"meridian/central/orders"
 	"meridian/central/store"
 	"meridian/internal/feed"

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/console"
 	"meridian/central/office/db"
 	"meridian/central/office/equipment"
-	"meridian/central/office/internal/addons"
+	"meridian/central/office/internal/customers/addons"
 	"meridian/central/office/invoices"
 	"meridian/internal/money"
 	"meridian/internal/web"

@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/losttime"
+	"meridian/central/office/internal/billing/losttime"
 	"meridian/central/store"
 	"meridian/internal/money"
 	"meridian/internal/uptime"

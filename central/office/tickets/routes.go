@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/store"
 )
 

@@ -10,7 +10,7 @@ import "github.com/a-h/templ"
 import templruntime "github.com/a-h/templ/runtime"
 
 import (
-	"meridian/central/office/internal/taxcodes"
+	"meridian/central/office/internal/billing/taxcodes"
 	"meridian/internal/web"
 )
 

@@ -13,8 +13,8 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
-	"meridian/central/office/internal/emergency"
-	"meridian/central/office/internal/taxcodes"
+	"meridian/central/office/internal/billing/taxcodes"
+	"meridian/central/office/internal/payments/emergency"
 	"meridian/internal/money"
 	"meridian/internal/web"
 )

@@ -11,7 +11,7 @@ import templruntime "github.com/a-h/templ/runtime"
 
 import (
 	"meridian/central/office/console"
-	"meridian/central/office/internal/taxcodes"
+	"meridian/central/office/internal/billing/taxcodes"
 	"meridian/internal/web"
 )
 

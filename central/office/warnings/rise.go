@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"meridian/central/internal/corerows"
-	"meridian/central/office/internal/timeline"
+	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/tariff"

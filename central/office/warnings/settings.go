@@ -12,7 +12,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/internal/readahead"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 	"meridian/internal/money"

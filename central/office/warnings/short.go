@@ -10,7 +10,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/office/events"
-	"meridian/central/office/internal/timeline"
+	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/jobs"
 	"meridian/central/payments"
 	"meridian/central/store"

@@ -7,9 +7,9 @@ import (
 	"net/http"
 
 	"meridian/central/office/db"
-	"meridian/central/office/internal/agenda"
-	"meridian/central/office/internal/loop"
-	"meridian/central/office/internal/outbox"
+	"meridian/central/office/internal/platform/agenda"
+	"meridian/central/office/internal/platform/loop"
+	"meridian/central/office/internal/platform/outbox"
 	"meridian/central/store"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/hold"
+	"meridian/central/office/internal/platform/hold"
 	"meridian/central/store"
 	"meridian/internal/send"
 	"meridian/internal/webhook"

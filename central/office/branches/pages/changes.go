@@ -8,7 +8,7 @@ import (
 	"meridian/central/office/branches/internal/changes"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
-	"meridian/central/office/internal/mass"
+	"meridian/central/office/internal/sales/mass"
 	"meridian/internal/web"
 )
 

@@ -12,7 +12,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/branches"
-	"meridian/central/office/internal/ownfields"
+	"meridian/central/office/internal/customers/ownfields"
 	"meridian/internal/branch/pack"
 	"meridian/internal/branch/survey"
 	"meridian/internal/web"

@@ -10,7 +10,7 @@ import "github.com/a-h/templ"
 import templruntime "github.com/a-h/templ/runtime"
 
 import (
-	"meridian/central/office/internal/ownfields"
+	"meridian/central/office/internal/customers/ownfields"
 	"meridian/internal/branch/pack"
 	"meridian/internal/branch/survey"
 	"meridian/internal/web"

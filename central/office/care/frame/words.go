@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"meridian/central/office/care/status"
-	"meridian/central/office/internal/naming"
+	"meridian/central/office/internal/customers/naming"
 	"meridian/internal/contract"
 	"meridian/internal/feed"
 	"meridian/internal/money"

@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
-	"meridian/central/office/internal/discounts"
+	"meridian/central/office/internal/customers/discounts"
 	"meridian/internal/web"
 )
 

@@ -18,7 +18,7 @@ import (
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
 	"meridian/central/office/events"
-	"meridian/central/office/internal/discounts"
+	"meridian/central/office/internal/customers/discounts"
 	"meridian/central/orders"
 	"meridian/internal/feed"
 	"meridian/internal/web"

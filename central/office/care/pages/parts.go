@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/office/care/frame"
 	"meridian/central/office/care/status"
-	"meridian/central/office/internal/bundles"
+	"meridian/central/office/internal/customers/bundles"
 	"meridian/internal/web"
 )
 

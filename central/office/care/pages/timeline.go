@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
-	"meridian/central/office/internal/timeline/view"
+	"meridian/central/office/internal/customers/timeline/view"
 	"meridian/internal/web"
 )
 

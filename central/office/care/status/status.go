@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/internal/minterm"
+	"meridian/central/office/internal/customers/minterm"
 	"meridian/internal/money"
 )
 

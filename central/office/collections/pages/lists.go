@@ -7,7 +7,7 @@ import (
 	"meridian/central/office/collections"
 	"meridian/central/office/console"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/customers/idfile"
+	"meridian/central/office/internal/customers/customers/idfile"
 	"meridian/internal/web"
 )
 

@@ -7,7 +7,7 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/office/console"
-	"meridian/central/office/internal/basesettings"
+	"meridian/central/office/internal/customers/basesettings"
 	"meridian/internal/web"
 )
 

@@ -12,8 +12,8 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
-	"meridian/central/office/internal/branchfilter"
-	"meridian/central/office/internal/selection"
+	"meridian/central/office/internal/customers/selection"
+	"meridian/central/office/internal/platform/branchfilter"
 	"meridian/internal/feed"
 	"meridian/internal/web"
 )

@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/ownfields"
+	"meridian/central/office/internal/customers/ownfields"
 	"meridian/internal/web"
 )
 

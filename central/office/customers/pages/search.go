@@ -18,8 +18,8 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
-	"meridian/central/office/internal/customers/idfile"
-	"meridian/central/office/internal/ownfields"
+	"meridian/central/office/internal/customers/customers/idfile"
+	"meridian/central/office/internal/customers/ownfields"
 	"meridian/internal/feed"
 	"meridian/internal/web"
 )

@@ -6,7 +6,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
-	"meridian/central/office/internal/customers/idfile"
+	"meridian/central/office/internal/customers/customers/idfile"
 	"meridian/central/office/invoices"
 	"meridian/internal/web"
 )

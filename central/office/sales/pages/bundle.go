@@ -9,7 +9,7 @@ import (
 	carepages "meridian/central/office/care/pages"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
-	"meridian/central/office/internal/bundles"
+	"meridian/central/office/internal/customers/bundles"
 	"meridian/central/office/sales"
 	"meridian/internal/web"
 )

@@ -12,7 +12,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/invoices"
 	"meridian/central/office/outages"
 	"meridian/central/office/portal"

@@ -5,7 +5,7 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/office/internal/bundles"
+	"meridian/central/office/internal/customers/bundles"
 	"meridian/central/office/portal"
 	"meridian/central/store"
 	"meridian/internal/tariff"

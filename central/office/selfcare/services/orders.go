@@ -9,7 +9,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/naming"
+	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/portal"
 	"meridian/central/orders"
 	"meridian/central/store"

@@ -15,7 +15,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/burst"
+	"meridian/central/office/internal/billing/burst"
 	"meridian/central/office/pauses"
 	"meridian/central/office/portal"
 	"meridian/central/office/sales"

@@ -7,7 +7,7 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/api"
-	"meridian/central/office/internal/timeline/view"
+	"meridian/central/office/internal/customers/timeline/view"
 	"meridian/central/office/portal"
 	"meridian/internal/web"
 )

@@ -6,7 +6,7 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/api"
-	"meridian/central/office/internal/partners"
+	"meridian/central/office/internal/support/partners"
 	"meridian/central/office/portal"
 	"meridian/central/store"
 )

@@ -7,9 +7,9 @@ import (
 
 	"meridian/central/office/care/frame"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/addons"
-	"meridian/central/office/internal/bundles"
-	"meridian/central/office/internal/naming"
+	"meridian/central/office/internal/customers/addons"
+	"meridian/central/office/internal/customers/bundles"
+	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/portal"
 	"meridian/central/orders"
 	"meridian/internal/tariff"

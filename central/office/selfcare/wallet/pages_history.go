@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/naming"
+	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/invoices"
 	"meridian/central/office/portal"
 	"meridian/internal/taxdoc"

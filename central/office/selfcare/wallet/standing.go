@@ -9,7 +9,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/care/status"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/invoices"
 	"meridian/central/office/portal"
 	"meridian/central/store"

@@ -10,7 +10,7 @@ import (
 	"meridian/central/catalog"
 	"meridian/central/fault"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/naming"
+	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/portal"
 	"meridian/central/store"
 	"meridian/internal/feed"

@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
-	"meridian/central/office/internal/customers/idfile"
+	"meridian/central/office/internal/customers/customers/idfile"
 	"meridian/central/office/tickets"
 	"meridian/central/office/tickets/sla"
 	"meridian/internal/web"

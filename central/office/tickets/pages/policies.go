@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/calendar"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
-	"meridian/central/office/internal/taxcodes"
+	"meridian/central/office/internal/billing/taxcodes"
 	"meridian/central/office/tickets"
 	"meridian/central/office/tickets/sla"
 	"meridian/internal/web"

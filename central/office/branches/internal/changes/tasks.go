@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/office/internal/mass"
+	"meridian/central/office/internal/sales/mass"
 	"meridian/internal/web"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/internal/moves/speeds"
+	"meridian/central/office/internal/sales/moves/speeds"
 	"meridian/internal/loginrule"
 	"meridian/internal/passhash"
 	"meridian/internal/shadow"

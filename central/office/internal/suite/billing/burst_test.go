@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"meridian/central/access"
-	"meridian/central/office/internal/burst"
+	"meridian/central/office/internal/billing/burst"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/jobs"
 	"meridian/central/office/officetest"

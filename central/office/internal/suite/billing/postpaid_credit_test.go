@@ -11,7 +11,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/office/internal/care/fixedlimit"
+	"meridian/central/office/internal/customers/care/fixedlimit"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 	"meridian/central/office/postpaid"

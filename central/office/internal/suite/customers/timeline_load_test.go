@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"meridian/central/cockroach"
+	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/office/internal/timeline"
 	"meridian/central/store"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"meridian/central/access"
-	"meridian/central/office/internal/basesettings"
+	"meridian/central/office/internal/customers/basesettings"
 	"meridian/central/office/internal/fixture"
 )
 

@@ -18,7 +18,7 @@ import (
 	"meridian/central/office/campaigns"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/office/internal/mass"
+	"meridian/central/office/internal/sales/mass"
 	"meridian/central/office/officetest"
 	"meridian/internal/send/mail/mailtest"
 )

@@ -9,8 +9,8 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/office/internal/billing/losttime"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/office/internal/losttime"
 	"meridian/central/office/network"
 	"meridian/central/office/officetest"
 	"meridian/central/office/reports"

@@ -8,7 +8,7 @@ import (
 
 	"meridian/central"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/office/internal/simulation"
+	"meridian/central/office/internal/insight/simulation"
 	"meridian/internal/clockfile"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/office/internal/exporters"
 	"meridian/central/office/internal/fixture"
+	"meridian/central/office/internal/network/exporters"
 )
 
 func TestExportersAndClassTablesAreSetUpAndChecked(t *testing.T) {

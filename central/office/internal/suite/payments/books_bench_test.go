@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"meridian/central/office/internal/billing/invoices/dayend"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/office/internal/invoices/dayend"
 )
 
 // fillMonths writes a fee for each of n customers in the months first to last, of which 1 is January 2023. Its invoice and

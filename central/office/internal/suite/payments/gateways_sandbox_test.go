@@ -11,7 +11,7 @@ import (
 	"meridian/central"
 	"meridian/central/api"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/office/internal/outbox"
+	"meridian/central/office/internal/platform/outbox"
 )
 
 func startSandboxCards(t *testing.T) (f cardsWorld) {

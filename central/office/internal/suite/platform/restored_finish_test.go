@@ -7,7 +7,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/entities"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/office/internal/hold"
+	"meridian/central/office/internal/platform/hold"
 )
 
 // restoreWithoutAPayment has a region hold 97.00 that the books lack. A new payment has covered all of it since.

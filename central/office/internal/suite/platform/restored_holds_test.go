@@ -10,7 +10,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/office/internal/hold"
+	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/officetest"
 	"meridian/central/office/restored"
 	"meridian/replication/link"

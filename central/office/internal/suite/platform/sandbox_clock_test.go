@@ -10,7 +10,7 @@ import (
 
 	"meridian/central"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/office/internal/sandbox"
+	"meridian/central/office/internal/platform/sandbox"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 	"meridian/internal/clockfile"

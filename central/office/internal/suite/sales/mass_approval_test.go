@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"meridian/central/office/internal/fixture"
-	"meridian/central/office/internal/mass"
+	"meridian/central/office/internal/sales/mass"
 )
 
 func TestSplittingAMassChangeAvoidsNoApproval(t *testing.T) {

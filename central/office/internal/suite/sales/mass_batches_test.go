@@ -14,8 +14,8 @@ import (
 
 	"meridian/central"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/office/internal/mass"
-	"meridian/central/office/internal/mass/retire"
+	"meridian/central/office/internal/sales/mass"
+	"meridian/central/office/internal/sales/mass/retire"
 	"meridian/internal/journal"
 )
 

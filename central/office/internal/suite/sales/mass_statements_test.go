@@ -8,7 +8,7 @@ import (
 	"meridian/central/cockroach/testdb"
 	"meridian/central/imports"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/office/internal/mass"
+	"meridian/central/office/internal/sales/mass"
 )
 
 // atMost bounds the statements that some kinds of work send during a step.

@@ -16,7 +16,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/office/internal/mass"
+	"meridian/central/office/internal/sales/mass"
 	"meridian/central/office/officetest"
 	"meridian/internal/journal"
 	"meridian/internal/send/mail/mailtest"

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"meridian/central/office/internal/fixture"
-	"meridian/central/office/internal/mass"
+	"meridian/central/office/internal/sales/mass"
 	"meridian/central/office/officetest"
 	"meridian/central/office/sales"
 )

@@ -15,7 +15,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/assurance"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/office/internal/partners"
+	"meridian/central/office/internal/support/partners"
 	"meridian/central/office/officetest"
 	"meridian/central/office/portal/portaltest"
 	"meridian/central/office/regionsettings"

@@ -15,7 +15,7 @@ import (
 
 	"meridian/central/imports"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/office/internal/partners"
+	"meridian/central/office/internal/support/partners"
 	"meridian/central/office/officetest"
 )
 

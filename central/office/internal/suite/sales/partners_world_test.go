@@ -12,7 +12,7 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/office/internal/partners"
+	"meridian/central/office/internal/support/partners"
 	"meridian/central/office/officetest"
 	"meridian/internal/journal"
 	"meridian/internal/money"

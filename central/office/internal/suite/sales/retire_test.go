@@ -9,8 +9,8 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/office/internal/mass"
-	"meridian/central/office/internal/mass/retire"
+	"meridian/central/office/internal/sales/mass"
+	"meridian/central/office/internal/sales/mass/retire"
 	"meridian/central/office/officetest"
 	"meridian/central/office/sales"
 )

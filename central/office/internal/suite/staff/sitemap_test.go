@@ -13,7 +13,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/office/internal/sitemap"
+	"meridian/central/office/internal/insight/sitemap"
 	"meridian/central/office/officetest"
 )
 

@@ -14,7 +14,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/events"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/office/internal/outbox"
+	"meridian/central/office/internal/platform/outbox"
 	"meridian/central/office/notify"
 	"meridian/central/store"
 	"meridian/internal/money"

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/internal/hold"
+	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/jobs"
 	"meridian/central/office/notify"
 	"meridian/central/office/restored"

@@ -11,7 +11,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/branches"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/office/internal/mass"
+	"meridian/central/office/internal/sales/mass"
 	"meridian/central/office/officetest"
 	"meridian/internal/branch/pack"
 	"meridian/internal/money"

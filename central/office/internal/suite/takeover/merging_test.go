@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/office/internal/merging"
+	"meridian/central/office/internal/takeover/merging"
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
 	"meridian/central/office/portal/portaltest"
