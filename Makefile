@@ -114,7 +114,7 @@ lint: ## check formatting, vet, layering, exported names and style
 	$(GO) mod tidy -diff
 	$(GO) vet -tags upgrade,release,screenshots ./internal/acceptance
 	$(GO) test -vet=off ./internal/archtest
-	$(GO) test -vet=off ./internal/compat -run '^TestCompatibilityOfSource$$'
+	$(GO) test -vet=off ./internal/tests/compat -run '^TestCompatibilityOfSource$$'
 	ops/templ.sh --check
 	ops/lint.sh
 
@@ -154,9 +154,9 @@ soak: ## many simulated runs of each world, and for each mutation of the rules t
 	$(GO) test ./internal/sim -count=1 -v -timeout 600m -run '^Test(Seeds|Epochs|Homes|Outages|Budgets|Calls|Transfers|OverrunBound|CentreRestores)$$' -seeds $(SEEDS) -after $(AFTER)
 	$(GO) test ./internal/sim ./edge/fsm -count=1 -p 1 -timeout 600m -run 'ByAnyVersion|ExactOrSaysSo|TakeTurns|WhateverComes' -seeds $(SEEDS) -after $(AFTER)
 	RAPID_CHECKS=$(SEEDS) $(GO) test -count=1 -p 1 -timeout 600m $$(grep -rl --include='*_test.go' pgregory.net/rapid $(GO_DIRS) | xargs -n1 dirname | sort -u | sed 's|^|./|')
-	$(GO) test ./internal/moneytest -count=1 -v -timeout 600m -run '^TestRandomSequences$$' -days 365 -seeds $(SEEDS) -after $(AFTER)
-	$(GO) test ./internal/moneytest -count=1 -v -timeout 600m -run '^TestPairs$$' -all-variants
-	$(GO) test ./internal/moneytest -count=1 -timeout 60m -run ForecastOfMany -accounts 1000
+	$(GO) test ./internal/tests/moneytest -count=1 -v -timeout 600m -run '^TestRandomSequences$$' -days 365 -seeds $(SEEDS) -after $(AFTER)
+	$(GO) test ./internal/tests/moneytest -count=1 -v -timeout 600m -run '^TestPairs$$' -all-variants
+	$(GO) test ./internal/tests/moneytest -count=1 -timeout 60m -run ForecastOfMany -accounts 1000
 	$(GO) test ./internal/sim/mutation -count=1 -v -timeout 60m -search 500
 
 MINUTES ?= 5

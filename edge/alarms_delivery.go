@@ -9,7 +9,7 @@ import (
 	"meridian/edge/fsm"
 	"meridian/edge/settings"
 	"meridian/edge/watch"
-	"meridian/internal/alerting"
+	"meridian/internal/setting/alerting"
 	"meridian/ops/alarm"
 )
 

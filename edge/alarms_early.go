@@ -14,8 +14,8 @@ import (
 	"meridian/edge/fsm"
 	"meridian/edge/settings"
 	"meridian/edge/watch"
-	"meridian/internal/alerting"
 	"meridian/internal/feed"
+	"meridian/internal/setting/alerting"
 )
 
 const (

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"meridian/edge/activity"
-	"meridian/internal/alerting"
 	"meridian/internal/feed"
 	"meridian/internal/setting"
+	"meridian/internal/setting/alerting"
 	"meridian/radius/attr"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"meridian/edge/mediation"
 	"meridian/internal/bounded"
-	"meridian/internal/cdr"
+	"meridian/internal/format/cdr"
 	"meridian/internal/jsonkeys"
 )
 

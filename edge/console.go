@@ -6,7 +6,7 @@ import (
 	"net/http"
 
 	"meridian/edge/console"
-	"meridian/internal/grant"
+	"meridian/internal/setting/grant"
 )
 
 // addConsole serves the NOC's console beside the API in mux.

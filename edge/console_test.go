@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"meridian/edge/console"
-	"meridian/internal/addrlist"
 	"meridian/internal/feed"
-	"meridian/internal/grant"
+	"meridian/internal/setting/addrlist"
+	"meridian/internal/setting/grant"
 	"meridian/radius/attr"
 )
 

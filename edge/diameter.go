@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"meridian/edge/internal/creditcontrol"
-	"meridian/internal/diameter/peer"
+	"meridian/internal/format/diameter/peer"
 	"meridian/ops/metrics"
 )
 

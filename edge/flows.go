@@ -13,8 +13,8 @@ import (
 
 	"meridian/edge/fsm"
 	"meridian/edge/internal/collector"
-	"meridian/internal/flowrule"
 	"meridian/internal/journal"
+	"meridian/internal/setting/flowrule"
 	"meridian/ops/alarm"
 	"meridian/ops/metrics"
 )

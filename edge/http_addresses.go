@@ -14,7 +14,7 @@ import (
 	"meridian/edge/activity"
 	"meridian/edge/fsm"
 	"meridian/edge/settings"
-	"meridian/internal/addrlist"
+	"meridian/internal/setting/addrlist"
 )
 
 // addressListHandler serves a router its list. Whatever is in doubt is an error, so that the router keeps what it has.

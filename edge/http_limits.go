@@ -5,9 +5,9 @@ import (
 	"net/http"
 
 	"meridian/edge/fsm"
-	"meridian/internal/grant"
 	"meridian/internal/journal"
 	"meridian/internal/money"
+	"meridian/internal/setting/grant"
 )
 
 // overLimit refuses a sale that the caller's role may not make alone. An edge has no approvals, and the price of a

@@ -10,7 +10,7 @@ import (
 
 	"meridian/edge/fsm"
 	"meridian/edge/settings"
-	"meridian/internal/entitlement"
+	"meridian/internal/setting/entitlement"
 )
 
 // playSeconds is how long a media server may rely on a permission before it asks again.

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/entitlement"
 	"meridian/internal/feed"
 	"meridian/internal/money"
 	"meridian/internal/setting"
+	"meridian/internal/setting/entitlement"
 	"meridian/internal/tariff"
 )
 

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"net/url"
 
-	"meridian/internal/reply"
+	"meridian/internal/setting/reply"
 )
 
 func (n *Node) getRADIUSSettings(w http.ResponseWriter, _ *http.Request) {

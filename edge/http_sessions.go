@@ -11,7 +11,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/diameter/peer"
+	"meridian/internal/format/diameter/peer"
 	"meridian/internal/journal"
 )
 

@@ -14,9 +14,9 @@ import (
 	"meridian/edge/activity"
 	"meridian/edge/fsm"
 	"meridian/edge/internal/creditcontrol"
-	"meridian/internal/alerting"
 	"meridian/internal/feed"
 	"meridian/internal/fleet"
+	"meridian/internal/setting/alerting"
 	"meridian/radius"
 )
 

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"meridian/edge/fsm"
-	"meridian/internal/grant"
 	"meridian/internal/journal"
 	"meridian/internal/money"
+	"meridian/internal/setting/grant"
 )
 
 // The views of accounts and subscriptions have Go's field names, micro-units and Unix seconds.

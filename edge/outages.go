@@ -13,7 +13,7 @@ import (
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/local"
-	"meridian/internal/uptime"
+	"meridian/internal/noc/uptime"
 )
 
 // outageRequest is the body of POST /v1/outages. The reason becomes the outage's title.

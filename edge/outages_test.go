@@ -7,9 +7,9 @@ import (
 
 	"meridian/edge/fsm"
 	"meridian/internal/feed"
-	"meridian/internal/grant"
+	"meridian/internal/noc/uptime"
 	"meridian/internal/setting"
-	"meridian/internal/uptime"
+	"meridian/internal/setting/grant"
 )
 
 func TestANodeKeepsOutagesUntilTheCentreHasThem(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 
 	"meridian/edge/activity"
 	"meridian/edge/fsm"
-	"meridian/internal/diameter/peer"
 	"meridian/internal/feed"
+	"meridian/internal/format/diameter/peer"
 	"meridian/replication/link"
 )
 

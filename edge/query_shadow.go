@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"meridian/internal/shadow"
+	"meridian/internal/branch/shadow"
 )
 
 // proxiedAtOnce is how many answers one node gives for a page.

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
+	"meridian/internal/branch/shadow"
 	"meridian/internal/feed"
-	"meridian/internal/realm"
 	"meridian/internal/setting"
-	"meridian/internal/shadow"
+	"meridian/internal/setting/realm"
 	"meridian/replication/link"
 )
 

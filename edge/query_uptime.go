@@ -9,7 +9,7 @@ import (
 
 	"meridian/edge/activity"
 	"meridian/edge/fsm"
-	"meridian/internal/uptime"
+	"meridian/internal/noc/uptime"
 )
 
 // maxPortGroups is as many as one page shows.

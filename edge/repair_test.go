@@ -11,10 +11,10 @@ import (
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/feed"
-	"meridian/internal/grant"
 	"meridian/internal/local"
 	"meridian/internal/loginrule"
 	"meridian/internal/setting"
+	"meridian/internal/setting/grant"
 	"meridian/radius/attr"
 )
 

@@ -3,7 +3,7 @@ package edge
 import (
 	"net/http"
 
-	"meridian/internal/grant"
+	"meridian/internal/setting/grant"
 )
 
 // route is a call of the node's API that needs a staff user.

@@ -11,9 +11,9 @@ import (
 
 	"meridian/edge/command"
 	"meridian/internal/feed"
-	"meridian/internal/grant"
 	"meridian/internal/local"
 	"meridian/internal/setting"
+	"meridian/internal/setting/grant"
 	"meridian/internal/tariff"
 	"meridian/internal/web/webtest"
 )

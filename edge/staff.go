@@ -15,7 +15,7 @@ import (
 	"meridian/edge/console"
 	"meridian/edge/fsm"
 	"meridian/internal/feed"
-	"meridian/internal/grant"
+	"meridian/internal/setting/grant"
 )
 
 type callerKey struct{}

@@ -15,8 +15,8 @@ import (
 	"meridian/edge/activity"
 	"meridian/edge/fsm"
 	"meridian/internal/feed"
-	"meridian/internal/grant"
 	"meridian/internal/money"
+	"meridian/internal/setting/grant"
 	"meridian/ops/alarm"
 	"meridian/radius/attr"
 )

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Records the public surfaces of a commit in internal/compat/testdata/COMMIT (see docs/admin/compatibility.md).
+# Records the public surfaces of a commit in internal/tests/compat/testdata/COMMIT (see docs/admin/compatibility.md).
 # It unpacks the commit, copies today's compatibility tests into it, and runs them there with -record.
 set -euo pipefail
 
@@ -13,9 +13,9 @@ tree=$(mktemp -d)
 trap 'rm -rf "$tree"' EXIT
 
 git archive "$release" | tar -x -C "$tree"
-rm -rf "$tree/internal/compat" "$tree"/cmd/meridian/*_test.go
-mkdir -p "$tree/internal/compat" "$tree/docs/reference"
-cp internal/compat/*.go "$tree/internal/compat"
+rm -rf "$tree/internal/tests/compat" "$tree"/cmd/meridian/*_test.go
+mkdir -p "$tree/internal/tests/compat" "$tree/docs/reference"
+cp internal/tests/compat/*.go "$tree/internal/tests/compat"
 cp cmd/meridian/compat_test.go "$tree/cmd/meridian"
 
 # The first release has no OpenAPI description, and lists its metrics in another file.
@@ -25,8 +25,8 @@ else
 	cp cmd/meridian/compat_api_test.go "$tree/cmd/meridian"
 fi
 
-"${GO:-go}" test -C "$tree" -count=1 -vet=off -run '^TestCompatibilityOf' ./internal/compat ./cmd/meridian \
+"${GO:-go}" test -C "$tree" -count=1 -vet=off -run '^TestCompatibilityOf' ./internal/tests/compat ./cmd/meridian \
 	-record "$release"
-rm -rf "internal/compat/testdata/$release"
-cp -r "$tree/internal/compat/testdata/$release" internal/compat/testdata/
-chmod -R a+rX "internal/compat/testdata/$release"
+rm -rf "internal/tests/compat/testdata/$release"
+cp -r "$tree/internal/tests/compat/testdata/$release" internal/tests/compat/testdata/
+chmod -R a+rX "internal/tests/compat/testdata/$release"

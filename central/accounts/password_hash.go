@@ -5,7 +5,7 @@ import (
 
 	"meridian/central/fault"
 	feedrow "meridian/internal/feed"
-	"meridian/internal/passhash"
+	"meridian/internal/format/passhash"
 )
 
 func badHash(field string, err error) error {

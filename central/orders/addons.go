@@ -11,7 +11,7 @@ import (
 	"meridian/central/internal/cause"
 	"meridian/central/observe"
 	"meridian/central/store"
-	"meridian/internal/addon"
+	"meridian/internal/contract/addon"
 	"meridian/internal/feed"
 	"meridian/internal/tariff"
 )

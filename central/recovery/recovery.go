@@ -22,7 +22,7 @@ import (
 	"meridian/central/observe"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/grant"
+	"meridian/internal/setting/grant"
 	"meridian/replication/link"
 )
 

@@ -11,8 +11,8 @@ import (
 	centralfeed "meridian/central/feed"
 	"meridian/central/store"
 	"meridian/internal/feed"
-	"meridian/internal/grant"
 	"meridian/internal/setting"
+	"meridian/internal/setting/grant"
 	"meridian/internal/tariff"
 )
 

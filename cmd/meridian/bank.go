@@ -14,7 +14,7 @@ import (
 
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/render"
-	"meridian/internal/bankfile"
+	"meridian/internal/format/bankfile"
 	"meridian/internal/money"
 )
 

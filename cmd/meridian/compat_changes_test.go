@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/cmd/meridian/settings"
-	"meridian/internal/compat"
+	"meridian/internal/tests/compat"
 )
 
 // wantBreak compares a tree with a release. An empty want means that the change is compatible.

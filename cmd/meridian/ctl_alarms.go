@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/central/office/alerts"
-	"meridian/internal/alerting"
+	"meridian/internal/setting/alerting"
 )
 
 func (c *ctl) alarms() *cobra.Command {

@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/jobs"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/render"
-	"meridian/internal/bankfile"
+	"meridian/internal/format/bankfile"
 )
 
 func (c *ctl) bank() *cobra.Command {

@@ -15,8 +15,8 @@ import (
 	"meridian/cmd/meridian/render"
 	"meridian/internal/bounded"
 	"meridian/internal/branch/acquisition"
+	"meridian/internal/branch/shadow"
 	"meridian/internal/branch/survey"
-	"meridian/internal/shadow"
 )
 
 func (c *ctl) branchUpload() *cobra.Command {

@@ -12,7 +12,7 @@ import (
 
 	"meridian/central/office/cdrsources"
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/cdr"
+	"meridian/internal/format/cdr"
 )
 
 func (c *ctl) cdrSources() *cobra.Command {

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/flowrule"
+	"meridian/internal/setting/flowrule"
 	"meridian/internal/tabular"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/taxdoc"
+	"meridian/internal/format/taxdoc"
 )
 
 var formUsage = "the `form`: " + strings.Join(taxdoc.FormIDs(), ", ") + " (default: by the legal entity's country)"

@@ -16,7 +16,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/replies"
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/reply"
+	"meridian/internal/setting/reply"
 	"meridian/radius/dictionary"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/uptime"
+	"meridian/internal/noc/uptime"
 	"meridian/radius"
 	"meridian/radius/attr"
 )

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"meridian/edge/fsm"
-	"meridian/internal/realm"
+	"meridian/internal/setting/realm"
 	"meridian/internal/tariff"
 	"meridian/radius"
 	"meridian/radius/attr"

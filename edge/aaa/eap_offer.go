@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/internal/realm"
+	"meridian/internal/setting/realm"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/eap"

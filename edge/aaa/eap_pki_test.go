@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/internal/realm"
+	"meridian/internal/setting/realm"
 	"meridian/radius/vendor"
 )
 

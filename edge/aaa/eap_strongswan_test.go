@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/internal/realm"
+	"meridian/internal/setting/realm"
 )
 
 // IPsec runs in user space, so that the kernel need not have it.

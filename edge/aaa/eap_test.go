@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"meridian/internal/loginrule"
-	"meridian/internal/realm"
+	"meridian/internal/setting/realm"
 	"meridian/internal/tariff"
 	"meridian/radius"
 	"meridian/radius/attr"

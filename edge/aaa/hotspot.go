@@ -13,7 +13,7 @@ import (
 	"meridian/edge/fsm"
 	"meridian/edge/settings"
 	"meridian/internal/local"
-	"meridian/internal/reply"
+	"meridian/internal/setting/reply"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/nasprofile"

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"meridian/edge/fsm"
-	"meridian/internal/realm"
-	"meridian/internal/reply"
+	"meridian/internal/setting/realm"
+	"meridian/internal/setting/reply"
 )
 
 // problemsShown bounds the problems of reply settings in InForce.

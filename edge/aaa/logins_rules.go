@@ -10,7 +10,7 @@ import (
 	"meridian/edge/fsm"
 	"meridian/edge/settings"
 	"meridian/internal/loginrule"
-	"meridian/internal/uptime"
+	"meridian/internal/noc/uptime"
 	"meridian/radius"
 	"meridian/radius/attr"
 )

@@ -6,7 +6,7 @@ import (
 	"runtime"
 	"time"
 
-	"meridian/internal/passhash"
+	"meridian/internal/format/passhash"
 	"meridian/radius"
 	"meridian/radius/attr"
 )

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"meridian/internal/feed"
-	"meridian/internal/passhash"
+	"meridian/internal/format/passhash"
 	"meridian/radius/radtest"
 	"meridian/radius/vendor"
 )

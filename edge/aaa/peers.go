@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/internal/realm"
+	"meridian/internal/setting/realm"
 )
 
 // A Diameter peer is a NAS. Its server shares the registry, the certificates, the counters and the login log.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"meridian/edge/fsm"
-	"meridian/internal/shadow"
+	"meridian/internal/branch/shadow"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/proxy"

@@ -7,7 +7,7 @@ import (
 
 	"meridian/edge/fsm"
 	"meridian/internal/loginrule"
-	"meridian/internal/realm"
+	"meridian/internal/setting/realm"
 	"meridian/radius"
 	"meridian/radius/attr"
 )

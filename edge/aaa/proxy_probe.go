@@ -8,8 +8,8 @@ import (
 	"strings"
 	"syscall"
 
-	"meridian/internal/realm"
-	"meridian/internal/shadow"
+	"meridian/internal/branch/shadow"
+	"meridian/internal/setting/realm"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/proxy"

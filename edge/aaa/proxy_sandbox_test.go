@@ -3,7 +3,7 @@ package aaa
 import (
 	"testing"
 
-	"meridian/internal/realm"
+	"meridian/internal/setting/realm"
 	"meridian/radius"
 	"meridian/radius/attr"
 )

@@ -4,7 +4,7 @@ import (
 	"sort"
 	"sync"
 
-	"meridian/internal/shadow"
+	"meridian/internal/branch/shadow"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/proxy"

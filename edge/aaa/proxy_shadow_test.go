@@ -3,7 +3,7 @@ package aaa
 import (
 	"testing"
 
-	"meridian/internal/shadow"
+	"meridian/internal/branch/shadow"
 )
 
 func TestProxiedLogKeepsTheNewestInOrder(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"log/slog"
 	"net/netip"
 
-	"meridian/internal/realm"
+	"meridian/internal/setting/realm"
 	"meridian/radius"
 	"meridian/radius/radsec"
 )

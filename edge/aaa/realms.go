@@ -14,7 +14,7 @@ import (
 
 	"meridian/edge/fsm"
 	"meridian/edge/settings"
-	"meridian/internal/realm"
+	"meridian/internal/setting/realm"
 	"meridian/radius/eap"
 	"meridian/radius/proxy"
 	"meridian/radius/radsec"

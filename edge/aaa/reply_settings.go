@@ -10,7 +10,7 @@ import (
 
 	"meridian/edge/fsm"
 	"meridian/edge/settings"
-	"meridian/internal/reply"
+	"meridian/internal/setting/reply"
 	"meridian/radius"
 	"meridian/radius/dictionary"
 	"meridian/radius/nasprofile"

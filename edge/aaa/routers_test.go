@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"meridian/edge/fsm"
-	"meridian/internal/uptime"
+	"meridian/internal/noc/uptime"
 	"meridian/radius/attr"
 	"meridian/radius/nasprofile"
 )

@@ -2,7 +2,7 @@ package aaa
 
 import (
 	"meridian/edge/fsm"
-	"meridian/internal/passhash"
+	"meridian/internal/format/passhash"
 )
 
 // ProvesSubscriber reports whether a password is that of a login, also while the subscriber is blocked. A password

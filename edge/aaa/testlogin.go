@@ -8,7 +8,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/reply"
+	"meridian/internal/setting/reply"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/dictionary"

@@ -3,7 +3,7 @@ package activity
 import (
 	"time"
 
-	"meridian/internal/flowrule"
+	"meridian/internal/setting/flowrule"
 )
 
 // Series is the response of GET /v1/traffic: the requests of a region's nodes over time.

@@ -3,7 +3,7 @@ package console
 import (
 	"net/http"
 
-	"meridian/internal/alerting"
+	"meridian/internal/setting/alerting"
 	"meridian/internal/web"
 )
 

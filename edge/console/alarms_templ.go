@@ -10,8 +10,8 @@ import "github.com/a-h/templ"
 import templruntime "github.com/a-h/templ/runtime"
 
 import (
-	"meridian/internal/alerting"
-	"meridian/internal/nocwords"
+	"meridian/internal/noc/nocwords"
+	"meridian/internal/setting/alerting"
 	"meridian/internal/web"
 )
 

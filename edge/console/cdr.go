@@ -6,7 +6,7 @@ import (
 	"io"
 	"net/http"
 
-	"meridian/internal/cdr"
+	"meridian/internal/format/cdr"
 	"meridian/internal/web"
 )
 

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"net/http"
 
-	"meridian/internal/cdr"
-	"meridian/internal/grant"
+	"meridian/internal/format/cdr"
+	"meridian/internal/setting/grant"
 	"meridian/internal/web"
 )
 

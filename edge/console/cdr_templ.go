@@ -12,9 +12,9 @@ import templruntime "github.com/a-h/templ/runtime"
 import (
 	"fmt"
 
-	"meridian/internal/cdr"
-	"meridian/internal/grant"
-	"meridian/internal/nocwords"
+	"meridian/internal/format/cdr"
+	"meridian/internal/noc/nocwords"
+	"meridian/internal/setting/grant"
 	"meridian/internal/web"
 )
 

@@ -19,7 +19,7 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/internal/grant"
+	"meridian/internal/setting/grant"
 	"meridian/internal/web"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"meridian/edge/activity"
-	"meridian/internal/grant"
+	"meridian/internal/setting/grant"
 	"meridian/internal/web"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"meridian/edge/activity"
-	"meridian/internal/grant"
+	"meridian/internal/setting/grant"
 	"meridian/internal/web"
 	"meridian/ops/alarm"
 )

@@ -13,8 +13,8 @@ import (
 	"strings"
 
 	"meridian/edge/activity"
-	"meridian/internal/grant"
-	"meridian/internal/nocwords"
+	"meridian/internal/noc/nocwords"
+	"meridian/internal/setting/grant"
 	"meridian/internal/web"
 )
 

@@ -3,7 +3,7 @@ package console
 import (
 	"net/http"
 
-	"meridian/internal/nocwords"
+	"meridian/internal/noc/nocwords"
 	"meridian/internal/pool"
 	"meridian/internal/web"
 )

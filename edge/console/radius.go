@@ -3,8 +3,8 @@ package console
 import (
 	"net/http"
 
-	"meridian/internal/radiusview"
-	"meridian/internal/reply"
+	"meridian/internal/noc/radiusview"
+	"meridian/internal/setting/reply"
 	"meridian/internal/web"
 )
 

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"meridian/edge/activity"
-	"meridian/internal/grant"
 	"meridian/internal/local"
+	"meridian/internal/setting/grant"
 	"meridian/internal/web"
 	"meridian/radius/nasprofile"
 )

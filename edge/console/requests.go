@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"meridian/edge/activity"
-	"meridian/internal/grant"
-	"meridian/internal/nocwords"
+	"meridian/internal/noc/nocwords"
+	"meridian/internal/setting/grant"
 	"meridian/internal/web"
 )
 

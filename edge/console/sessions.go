@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/grant"
-	"meridian/internal/nocwords"
+	"meridian/internal/noc/nocwords"
+	"meridian/internal/setting/grant"
 	"meridian/internal/web"
 )
 

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"meridian/internal/grant"
+	"meridian/internal/setting/grant"
 	"meridian/internal/web"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"meridian/edge/command"
 	"meridian/internal/local"
+	"meridian/internal/noc/uptime"
 	"meridian/internal/setting"
-	"meridian/internal/uptime"
 )
 
 // outagesRecord lists, in JSON, the outages that were declared or ended in this region.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"meridian/edge/command"
-	"meridian/internal/addon"
+	"meridian/internal/contract/addon"
 	"meridian/internal/feed"
 	"meridian/internal/tariff"
 )

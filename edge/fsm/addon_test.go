@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/addon"
+	"meridian/internal/contract/addon"
 	"meridian/internal/feed"
 	"meridian/internal/journal"
 	"meridian/internal/money"

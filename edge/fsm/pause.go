@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"meridian/edge/command"
-	"meridian/internal/addon"
 	"meridian/internal/canon"
+	"meridian/internal/contract/addon"
 	"meridian/internal/feed"
 )
 

@@ -6,7 +6,7 @@ import (
 	"meridian/edge/command"
 	"meridian/internal/feed"
 	"meridian/internal/journal"
-	"meridian/internal/uptime"
+	"meridian/internal/noc/uptime"
 )
 
 func (r *region) usageEntries() (list []*journal.Entry) {

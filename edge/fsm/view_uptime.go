@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"meridian/internal/journal"
-	"meridian/internal/uptime"
+	"meridian/internal/noc/uptime"
 )
 
 func (sess *Session) attachment() uptime.Place {

@@ -9,7 +9,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/cdr"
+	"meridian/internal/format/cdr"
 	"meridian/internal/loginrule"
 )
 

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/cdr"
+	"meridian/internal/format/cdr"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/cdr"
+	"meridian/internal/format/cdr"
 )
 
 // A call through one of Asterisk's Local channels has two rows (cdr.Halves), and a subscriber pays for one of them.

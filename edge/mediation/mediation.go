@@ -20,7 +20,7 @@ import (
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/edge/settings"
-	"meridian/internal/cdr"
+	"meridian/internal/format/cdr"
 	"meridian/replication/seal"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/cdr"
 	"meridian/internal/feed"
+	"meridian/internal/format/cdr"
 	"meridian/internal/loginrule"
 	"meridian/internal/money"
 	"meridian/internal/setting"

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/cdr"
+	"meridian/internal/format/cdr"
 )
 
 // discardedFor is how long a discarded row stays out of the queue.

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"meridian/internal/cdr"
+	"meridian/internal/format/cdr"
 	"meridian/replication/seal"
 )
 

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/internal/cdr"
 	"meridian/internal/feed"
+	"meridian/internal/format/cdr"
 )
 
 func newSwitch(t *testing.T, source string) *region {

@@ -1,6 +1,6 @@
 package watch
 
-import "meridian/internal/alerting/notifier"
+import "meridian/internal/setting/alerting/notifier"
 
 // The delivery of alarms, which the centre shares.
 type (

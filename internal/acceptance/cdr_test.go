@@ -17,11 +17,11 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/officetest"
-	"meridian/internal/cdr"
+	"meridian/internal/format/cdr"
 	"meridian/internal/send/mail/mailtest"
 	"meridian/internal/send/telegram/telegramtest"
+	"meridian/internal/send/webhook"
 	"meridian/internal/web/webtest"
-	"meridian/internal/webhook"
 )
 
 const callsOffering = `

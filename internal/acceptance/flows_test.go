@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/internal/flowtest"
+	"meridian/internal/tests/flowtest"
 )
 
 const classesOffering = `

@@ -9,7 +9,7 @@ import (
 
 	"meridian/central/office/officetest"
 	"meridian/central/office/projection"
-	"meridian/internal/flowtest"
+	"meridian/internal/tests/flowtest"
 )
 
 // TestDeepWhoWasBehindTheNAT follows port blocks from IPFIX and RADIUS through a real node to the lookup. It uses a

@@ -19,7 +19,7 @@ var connects = regexp.MustCompile(`^(` +
 	`net/http\.(Client|Transport|DefaultClient|DefaultTransport|Get|Head|Post|PostForm)|` +
 	`(net|crypto/tls|net/smtp|net/rpc)\.(Dial\w*|Lookup\w+|Resolver|DefaultResolver|SendMail)|os/exec\.Command\w*|` +
 	`google.golang.org/grpc\.(Dial\w*|NewClient)|` +
-	`meridian/internal/webhook\.Guard|meridian/internal/alerting/notifier\.Notifier|meridian/radius/(proxy|coa)\.New|` +
+	`meridian/internal/send/webhook\.Guard|meridian/internal/setting/alerting/notifier\.Notifier|meridian/radius/(proxy|coa)\.New|` +
 	`meridian/internal/send(/\w+)?\.(HTTP|Send|Dial|Bot))$`)
 
 // mayConnect lists the files that have such a name, and how each keeps a sandbox from sending.
@@ -100,7 +100,7 @@ func parsed(t *testing.T, source string) *ast.File {
 
 func TestConnectionsAreFound(t *testing.T) {
 	f := parsed(t, `package p
-		import (web "net/http"; "net"; "meridian/internal/send/mail"; "meridian/internal/webhook")
+		import (web "net/http"; "net"; "meridian/internal/send/mail"; "meridian/internal/send/webhook")
 		type s struct{ client *web.Client }
 		func f(g webhook.Guard) {
 			web.Get(""); new(net.Dialer); mail.Send(); _ = webhook.Guard{}; _ = web.StatusOK; g.Client()

@@ -16,8 +16,8 @@ type importRule struct {
 var sharedCore = []string{
 	"internal/invariant", "internal/canon", "internal/money", "internal/tariff", "internal/numbers",
 	"internal/zones", "internal/rating", "internal/charging", "internal/contract", "internal/journal", "internal/feed", "internal/verify", "internal/mschap",
-	"internal/setting", "internal/pool", "internal/loginrule", "internal/local", "internal/addon",
-	"internal/uptime", "internal/addrlist",
+	"internal/setting", "internal/pool", "internal/loginrule", "internal/local", "internal/contract/addon",
+	"internal/noc/uptime", "internal/setting/addrlist",
 }
 
 // The pure part of the edge.
@@ -34,7 +34,7 @@ func importTable() []importRule {
 		{"internal/money", []string{"internal/invariant", "internal/canon"}, "amounts know nothing of tariffs or books"},
 		{"internal/tariff", []string{"internal/money", "internal/invariant", "internal/canon"}, "the catalog's vocabulary is rated by others"},
 		{"internal/mschap", []string{"internal/invariant"}, "it is a protocol's arithmetic; the centre makes its hashes, the edge checks with them"},
-		{"internal/passhash", []string{"internal/mschap"}, "the centre reads other systems' password hashes, and the edge checks with them"},
+		{"internal/format/passhash", []string{"internal/mschap"}, "the centre reads other systems' password hashes, and the edge checks with them"},
 		{"internal/zones", nil, "the zones' data stands for itself"},
 		{"internal/numbers", nil, "replicas must read a called number alike in every build"},
 		{"internal/rating", []string{"internal/numbers", "internal/zones", "internal/tariff", "internal/money", "internal/invariant", "internal/canon"}, "a price depends on tariff and usage alone"},
@@ -43,53 +43,53 @@ func importTable() []importRule {
 		{"internal/journal", []string{"internal/rating", "internal/money", "internal/invariant", "internal/canon"}, "a ledger stands for itself: beside amounts it holds the slices that priced a usage"},
 		{"internal/replay", sharedCore, "a record is priced again by the rules that priced it, from what stands in it"},
 		{"internal/tabular", []string{"internal/bounded", "internal/money", "internal/zones"}, "it reads users' tables and does not know what the columns mean"},
-		{"internal/importer", []string{"central/imports", "internal/money", "internal/tabular", "internal/tariff"}, "a subscriber file is read at a shell as well as in the console"},
-		{"internal/repairs", with(sharedCore, "central/accounts", "central/fault", "central/store"), "the office and the simulator decide on a region's repairs by the same code"},
-		{"internal/bankfile", []string{"internal/bounded", "internal/money", "internal/tabular"}, "it reads what a bank booked, and knows no customers"},
+		{"internal/format/importer", []string{"central/imports", "internal/money", "internal/tabular", "internal/tariff"}, "a subscriber file is read at a shell as well as in the console"},
+		{"internal/noc/repairs", with(sharedCore, "central/accounts", "central/fault", "central/store"), "the office and the simulator decide on a region's repairs by the same code"},
+		{"internal/format/bankfile", []string{"internal/bounded", "internal/money", "internal/tabular"}, "it reads what a bank booked, and knows no customers"},
 		{"internal/branch/mariadbtest", []string{"internal/loopback"}, "it starts a server for tests"},
-		{"internal/branch/...", with(sharedCore, "internal/branch/...", "internal/bounded", "internal/pdf", "internal/tabular"), "a branch's data is read and checked at a shell as well as at the centre"},
+		{"internal/branch/shadow", []string{"internal/branch/oldreply", "radius/attr", "radius/dictionary", "radius/vendor"}, "nodes note what a home server answers, and the centre collects it"},
+		{"internal/branch/...", with(sharedCore, "internal/branch/...", "internal/bounded", "internal/format/pdf", "internal/tabular"), "a branch's data is read and checked at a shell as well as at the centre"},
 		{"internal/expiry", nil, "every alarm about an expiry uses it, and it knows none of them"},
 		{"internal/requests", nil, "every HTTP server uses it, and it knows no route"},
 		{"internal/lang/...", []string{"internal/lang/builtin", "internal/invariant"}, "it holds texts, and knows no page"},
 		{"internal/web/...", []string{"internal/lang", "internal/bounded", "internal/requests", "internal/web/...", "internal/invariant", "internal/money", "internal/zones"}, "the page kit shows amounts, and knows no billing"},
-		{"internal/pdf/...", []string{"internal/bounded", "internal/invariant"}, "it lays out text and knows no billing"},
-		{"internal/taxdoc", []string{"internal/money"}, "it knows the countries' rules, and no stored document"},
-		{"internal/taxdoc/layout", []string{"internal/taxdoc", "internal/money", "internal/pdf", "internal/web"}, "it is given a document's amounts and texts"},
+		{"internal/format/pdf/...", []string{"internal/bounded", "internal/invariant"}, "it lays out text and knows no billing"},
+		{"internal/format/taxdoc", []string{"internal/money"}, "it knows the countries' rules, and no stored document"},
+		{"internal/format/taxdoc/layout", []string{"internal/format/taxdoc", "internal/money", "internal/format/pdf", "internal/web"}, "it is given a document's amounts and texts"},
 		{"internal/clockfile", nil, "it tells the time of a sandbox to the centre and the nodes"},
 		{"internal/simtraffic", nil, "the centre of a sandbox invents sessions, and its nodes run them"},
-		{"internal/shadow", []string{"internal/branch/oldreply", "radius/attr", "radius/dictionary", "radius/vendor"}, "nodes note what a home server answers, and the centre collects it"},
-		{"internal/parquetfile", nil, "it writes typed columns and does not know what they mean"},
+		{"internal/format/parquetfile", nil, "it writes typed columns and does not know what they mean"},
 		{"internal/logit", nil, "it fits numbers to outcomes, and knows no customers"},
 		{"internal/logit/dataset", []string{"internal/logit", "internal/tabular"}, "it turns any table into training data"},
-		{"internal/webhook", []string{"internal/send"}, "it signs and posts bytes, and knows no billing"},
-		{"internal/mailin/...", nil, "it reads e-mail and knows no billing"},
+		{"internal/send/webhook", []string{"internal/send"}, "it signs and posts bytes, and knows no billing"},
+		{"internal/format/mailin/...", nil, "it reads e-mail and knows no billing"},
 		{"internal/send/...", []string{"internal/bounded", "internal/send/..."}, "senders deliver text and know no billing"},
-		{"internal/nocwords", []string{"internal/alerting", "internal/cdr", "internal/web"}, "both consoles show its words"},
+		{"internal/noc/nocwords", []string{"internal/setting/alerting", "internal/format/cdr", "internal/web"}, "both consoles show its words"},
 		{"internal/bounded/...", nil, "every reader of outside input stands on it"},
 		{"internal/jsonkeys", []string{"internal/bounded"}, "both APIs check request bodies with it; it knows no route"},
 		{"internal/sheet", with(sharedCore, "internal/tabular"), "a sheet is read at the centre and at a shell; what it may say is the vocabulary's"},
 		{"internal/why", with(sharedCore, "internal/replay"), "an answer says what was charged, and holds it against the core's own arithmetic"},
 		{"internal/trial", with(sharedCore, "internal/tabular", "internal/sheet", "internal/why"), "a trial prices and pays by the core alone, so that it comes to what a region comes to"},
 		{"internal/feed", sharedCore, "both sides read the feed's vocabulary"},
-		{"internal/addon", []string{"internal/tariff", "internal/feed"}, "the regions act on it, and the centre previews it"},
-		{"internal/entitlement", []string{"internal/setting"}, "the centre and the edges decide by it who may use a partner's platform"},
-		{"internal/realm", []string{"internal/setting"}, "the centre writes these settings and the edges read them"},
-		{"internal/reply", []string{"internal/setting", "internal/loginrule", "radius/dictionary", "radius/nasprofile"}, "the centre writes these settings and the edges read them"},
-		{"internal/radiusview", []string{"internal/reply", "internal/loginrule", "internal/nocwords", "internal/web", "radius/nasprofile"}, "both consoles show these pages"},
+		{"internal/contract/addon", []string{"internal/tariff", "internal/feed"}, "the regions act on it, and the centre previews it"},
+		{"internal/setting/entitlement", []string{"internal/setting"}, "the centre and the edges decide by it who may use a partner's platform"},
+		{"internal/setting/realm", []string{"internal/setting"}, "the centre writes these settings and the edges read them"},
+		{"internal/setting/reply", []string{"internal/setting", "internal/loginrule", "radius/dictionary", "radius/nasprofile"}, "the centre writes these settings and the edges read them"},
+		{"internal/noc/radiusview", []string{"internal/setting/reply", "internal/loginrule", "internal/noc/nocwords", "internal/web", "radius/nasprofile"}, "both consoles show these pages"},
 		{"internal/setting", []string{"internal/feed"}, "the centre writes settings and the edges read them"},
-		{"internal/uptime", []string{"internal/local", "internal/setting", "internal/journal"},
+		{"internal/noc/uptime", []string{"internal/local", "internal/setting", "internal/journal"},
 			"regions and the centre read accounting alike"},
 		{"internal/fleet", []string{"internal/setting"}, "servers and nodes write these reports, and the centre reads them"},
-		{"internal/addrlist", []string{"internal/setting"}, "the centre writes the settings, and the regions the lists"},
+		{"internal/setting/addrlist", []string{"internal/setting"}, "the centre writes the settings, and the regions the lists"},
 		{"internal/local", []string{"internal/setting", "internal/journal", "internal/money", "internal/canon", "internal/invariant"}, "the regions write actions and the centre books them"},
 		{"internal/pool", []string{"internal/setting"}, "the centre validates pools and the edges give them out"},
 		{"internal/loginrule", []string{"internal/setting"}, "the centre writes these settings and the edges read them"},
-		{"internal/cdr", []string{"internal/setting", "internal/tabular", "internal/numbers", "internal/zones"}, "the centre validates sources and the edges read their files"},
-		{"internal/flowrule", []string{"internal/setting", "internal/tabular"}, "the centre writes these settings and the edges read them"},
-		{"internal/flowtest", nil, "it makes datagrams and captures for tests and benchmarks"},
-		{"internal/alerting", []string{"internal/setting", "internal/cdr"}, "the centre writes these settings and the edges read them"},
-		{"internal/alerting/notifier", []string{"internal/alerting", "internal/send/...", "internal/webhook", "ops/alarm", "replication/seal"}, "nodes and the centre give it their alarms and receivers"},
-		{"internal/grant", []string{"internal/feed", "internal/money"}, "the centre writes grants and the edges read them"},
+		{"internal/format/cdr", []string{"internal/setting", "internal/tabular", "internal/numbers", "internal/zones"}, "the centre validates sources and the edges read their files"},
+		{"internal/setting/flowrule", []string{"internal/setting", "internal/tabular"}, "the centre writes these settings and the edges read them"},
+		{"internal/tests/flowtest", nil, "it makes datagrams and captures for tests and benchmarks"},
+		{"internal/setting/alerting", []string{"internal/setting", "internal/format/cdr"}, "the centre writes these settings and the edges read them"},
+		{"internal/setting/alerting/notifier", []string{"internal/setting/alerting", "internal/send/...", "internal/send/webhook", "ops/alarm", "replication/seal"}, "nodes and the centre give it their alarms and receivers"},
+		{"internal/setting/grant", []string{"internal/feed", "internal/money"}, "the centre writes grants and the edges read them"},
 		{"internal/verify", sharedCore, "an auditor that shares the code it audits proves nothing"},
 		{"edge/session", []string{"internal/invariant", "internal/canon"}, "counters know no money"},
 		{"edge/internal/counter", []string{"edge/session"}, "counters know no money"},
@@ -104,19 +104,19 @@ func importTable() []importRule {
 
 		// The edge's shell.
 		{"edge/store", with(core, "proto/...", "replication/..."), "it owns raft; rules are in edge/fsm"},
-		{"edge/aaa", with(core, "internal/realm", "internal/passhash", "internal/reply", "internal/shadow", "radius/...", "edge/store", "edge/settings"), "it turns packets into commands"},
-		{"internal/diameter/...", []string{"internal/setting"}, "Diameter is a protocol; the centre writes its peers' settings and the edges read them"},
-		{"edge/internal/creditcontrol", with(core, "internal/bounded", "internal/diameter/...", "edge/aaa", "edge/settings"), "it turns Diameter requests into commands"},
+		{"edge/aaa", with(core, "internal/setting/realm", "internal/format/passhash", "internal/setting/reply", "internal/branch/shadow", "radius/...", "edge/store", "edge/settings"), "it turns packets into commands"},
+		{"internal/format/diameter/...", []string{"internal/setting"}, "Diameter is a protocol; the centre writes its peers' settings and the edges read them"},
+		{"edge/internal/creditcontrol", with(core, "internal/bounded", "internal/format/diameter/...", "edge/aaa", "edge/settings"), "it turns Diameter requests into commands"},
 		{"edge/uplink", with(core, "proto/...", "replication/link", "edge/store"), "it turns the feed into commands and the outbox into batches"},
-		{"edge/console", []string{"internal/alerting", "internal/cdr", "edge/activity", "internal/grant", "internal/local", "radius/nasprofile", "internal/pool", "internal/reply", "internal/radiusview", "internal/nocwords", "internal/web", "ops/alarm"}, "the NOC's pages call the node's API, and never see its state"},
-		{"edge/internal/addresses", []string{"edge/fsm", "internal/addrlist"}, "it only reads the replica"},
+		{"edge/console", []string{"internal/setting/alerting", "internal/format/cdr", "edge/activity", "internal/setting/grant", "internal/local", "radius/nasprofile", "internal/pool", "internal/setting/reply", "internal/noc/radiusview", "internal/noc/nocwords", "internal/web", "ops/alarm"}, "the NOC's pages call the node's API, and never see its state"},
+		{"edge/internal/addresses", []string{"edge/fsm", "internal/setting/addrlist"}, "it only reads the replica"},
 		{"edge/internal/selfcare", []string{"internal/local", "internal/feed", "internal/money", "internal/web"}, "subscribers' pages get only what the node hands them"},
-		{"edge/mediation", with(core, "internal/cdr", "edge/settings", "replication/seal"), "it turns CDR files into commands"},
-		{"edge/internal/collector", with(core, "internal/flowrule", "edge/settings"), "it turns flows into commands"},
-		{"edge/activity", []string{"internal/flowrule"}, "it holds counters, and never sees the state"},
-		{"edge/watch", []string{"edge/activity", "internal/alerting/..."}, "it is given figures and alarms, and never sees the state"},
+		{"edge/mediation", with(core, "internal/format/cdr", "edge/settings", "replication/seal"), "it turns CDR files into commands"},
+		{"edge/internal/collector", with(core, "internal/setting/flowrule", "edge/settings"), "it turns flows into commands"},
+		{"edge/activity", []string{"internal/setting/flowrule"}, "it holds counters, and never sees the state"},
+		{"edge/watch", []string{"edge/activity", "internal/setting/alerting/..."}, "it is given figures and alarms, and never sees the state"},
 		{"edge/*", with(core, "edge/store", "edge/settings"), "local services speak to the state machine by commands"},
-		{"edge", with(core, "internal/expiry", "internal/fleet", "internal/flowrule", "internal/diameter/peer", "internal/entitlement", "internal/bounded", "internal/requests", "internal/clockfile", "internal/web", "internal/simtraffic", "internal/alerting", "internal/cdr", "internal/grant", "internal/reply", "internal/shadow", "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
+		{"edge", with(core, "internal/expiry", "internal/fleet", "internal/setting/flowrule", "internal/format/diameter/peer", "internal/setting/entitlement", "internal/bounded", "internal/requests", "internal/clockfile", "internal/web", "internal/simtraffic", "internal/setting/alerting", "internal/format/cdr", "internal/setting/grant", "internal/setting/reply", "internal/branch/shadow", "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
 
 		// The centre.
 		{"central/cockroach/testdb", []string{"central/embedded", "central/cockroach"}, "tests of every part of the centre use it"},
@@ -127,9 +127,9 @@ func importTable() []importRule {
 		{"central/store/storetest", with(sharedCore, "internal/centrecore", "internal/replay", "internal/why", "central/...", "replication/..."), "the contract that every backend passes, through the services"},
 		{"central/feed", with(sharedCore, "central/store", "central/fault", "central/internal/isolation"), "changes of every domain pass through it"},
 		{"central/regions", with(domains(), "replication/...", "proto/..."), "it ends the link"},
-		{"central/recovery", with(domains(), "replication/link", "internal/grant"), "it stands between the link and central/regions"},
+		{"central/recovery", with(domains(), "replication/link", "internal/setting/grant"), "it stands between the link and central/regions"},
 		{"central/enrolment", with(domains(), "replication/identity", "replication/seal", "replication/gossip"), "it issues the certificates and keys that nodes use"},
-		{"central/api", with(domains(), "central/internal/author", "internal/taxdoc", "internal/requests", "central/regions", "radius/vendor", "radius/nasprofile", "replication/identity", "proto/..."), "it speaks to services, not to SQL"},
+		{"central/api", with(domains(), "central/internal/author", "internal/format/taxdoc", "internal/requests", "central/regions", "radius/vendor", "radius/nasprofile", "replication/identity", "proto/..."), "it speaks to services, not to SQL"},
 		{"central/office/officetest", with(sharedCore, "central/...", "internal/requests", "internal/web/...", "replication/...", "ops/..."), "it starts a whole centre for tests"},
 		{"central/office/internal/fixture", with(sharedCore, "central/...", "internal/clockfile", "internal/web/..."), "it starts a whole centre for tests"},
 		{"central/internal/help/...", []string{"central/access", "central/office/console", "internal/lang", "internal/web"}, "it is given the manual, so that editing a page does not compile the centre again"},
@@ -151,12 +151,12 @@ func importTable() []importRule {
 		{"ops/apicert", []string{"internal/expiry"}, "it watches two files, and knows no domain"},
 		{"ops/...", []string{"ops/..."}, "metrics, logs and health are given values; they know no domain"},
 		{"internal/archtest", nil, "it reads source text"},
-		{"internal/compat", nil, "it reads source text, and is copied into a release to record it"},
-		{"internal/doctest", nil, "it reads the documents"},
+		{"internal/tests/compat", nil, "it reads source text, and is copied into a release to record it"},
+		{"internal/tests/doctest", nil, "it reads the documents"},
 		{"internal/testrun", []string{"internal/archtest"}, "it runs go test, also for one area of the office, and has the executed SQL checked"},
 		{"internal/loopback", nil, "tests of every part use it"},
-		{"internal/moneytest", []string{"internal/loopback", "internal/web/webtest"}, "a model that shares the code it checks proves nothing"},
-		{"internal/sim", with(core, "internal/centrecore", "internal/repairs", "internal/sim/...", "edge/...", "central/...", "replication/...", "proto/..."), "it tests both sides together"},
+		{"internal/tests/moneytest", []string{"internal/loopback", "internal/web/webtest"}, "a model that shares the code it checks proves nothing"},
+		{"internal/sim", with(core, "internal/centrecore", "internal/noc/repairs", "internal/sim/...", "edge/...", "central/...", "replication/...", "proto/..."), "it tests both sides together"},
 		{"internal/sim/...", with(core, "internal/centrecore", "internal/sim/...", "edge/...", "central/...", "replication/...", "proto/..."), "it tests both sides together"},
 		{"internal/chaos/...", with(core, "internal/sim/history", "edge/...", "central/...", "replication/...", "radius/...", "proto/...", "ops/..."), "it breaks real processes"},
 		{"internal/acceptance/...", with(core, "internal/sim/mutation", "edge/...", "central/...", "replication/...", "radius/...", "proto/...", "ops/..."), "it tests real processes"},
@@ -169,13 +169,13 @@ func importTable() []importRule {
 // domains is what a domain package of the centre may use: its peers, but no
 // SQL, no server and no composition root.
 func domains() []string {
-	return with(sharedCore, "internal/lang", "internal/bounded", "internal/passhash", "internal/jsonkeys", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "central/*", "central/internal/cause", "central/internal/isolation", "central/internal/readahead", "!central/cockroach", "!central/embedded", "!central/api", "!central/office")
+	return with(sharedCore, "internal/lang", "internal/bounded", "internal/format/passhash", "internal/jsonkeys", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "central/*", "central/internal/cause", "central/internal/isolation", "central/internal/readahead", "!central/cockroach", "!central/embedded", "!central/api", "!central/office")
 }
 
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
-	return with(sharedCore, "internal/bounded", "internal/requests", "internal/lang", "internal/clockfile", "internal/simtraffic", "internal/realm", "internal/alerting/...", "internal/cdr", "internal/branch/...", "internal/shadow", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/importer", "deploy/catalog", "internal/nocwords", "internal/webhook", "internal/parquetfile", "internal/pdf", "internal/taxdoc/...", "internal/mailin", "internal/send/...", "internal/web/...", "!internal/web/webtest",
-		"central/*", "central/office/...", "!central/office/officetest", "!central/office/internal/fixture", "central/internal/author", "central/internal/cause", "central/internal/corerows", "central/internal/isolation", "central/internal/readahead", "internal/repairs", "internal/fleet", "internal/flowrule", "internal/diameter/peer", "internal/logit", "!central/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/passhash", "internal/reply", "internal/entitlement", "internal/expiry", "internal/fleet", "internal/radiusview", "replication/seal", "internal/grant", "ops/...")
+	return with(sharedCore, "internal/bounded", "internal/requests", "internal/lang", "internal/clockfile", "internal/simtraffic", "internal/setting/realm", "internal/setting/alerting/...", "internal/format/cdr", "internal/branch/...", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/format/bankfile", "internal/format/importer", "deploy/catalog", "internal/noc/nocwords", "internal/send/webhook", "internal/format/parquetfile", "internal/format/pdf", "internal/format/taxdoc/...", "internal/format/mailin", "internal/send/...", "internal/web/...", "!internal/web/webtest",
+		"central/*", "central/office/...", "!central/office/officetest", "!central/office/internal/fixture", "central/internal/author", "central/internal/cause", "central/internal/corerows", "central/internal/isolation", "central/internal/readahead", "internal/noc/repairs", "internal/fleet", "internal/setting/flowrule", "internal/format/diameter/peer", "internal/logit", "!central/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/format/passhash", "internal/setting/reply", "internal/setting/entitlement", "internal/expiry", "internal/fleet", "internal/noc/radiusview", "replication/seal", "internal/setting/grant", "ops/...")
 }
 
 // walls hold for tests too: no test may make two sides depend on each other.
@@ -211,10 +211,10 @@ func foreignTable() []foreignRule {
 		{"github.com/goccy/go-yaml", []string{"internal/sheet", "cmd/..."}, "tariff sheets are read in one place; settings are cmd's"},
 		{"github.com/santhosh-tekuri/jsonschema", nil, "the schema is checked in tests; the reader judges"},
 		{"github.com/xuri/excelize", []string{"internal/tabular"}, "users' tables are read in one place"},
-		{"github.com/go-text", []string{"internal/pdf"}, "text is shaped in one place"},
-		{"github.com/carlos7ags/folio", []string{"internal/pdf"}, "only its font subsetter is used: its layout misplaces Arabic"},
+		{"github.com/go-text", []string{"internal/format/pdf"}, "text is shaped in one place"},
+		{"github.com/carlos7ags/folio", []string{"internal/format/pdf"}, "only its font subsetter is used: its layout misplaces Arabic"},
 		{"github.com/wneessen/go-mail", []string{"internal/send/mail"}, "e-mail is composed in one place"},
-		{"github.com/emersion", []string{"internal/mailin/..."}, "e-mail is read in one place"},
+		{"github.com/emersion", []string{"internal/format/mailin/..."}, "e-mail is read in one place"},
 		{"github.com/leonelquinteros/gotext", []string{"internal/lang"}, "only its plural rules are used"},
 		{"github.com/yuin/goldmark", []string{"central/internal/help"}, "Markdown is rendered in one place, with raw HTML off"},
 		{"github.com/netsampler/goflow2", []string{"edge/internal/collector"}, "flows are decoded in one place, with bounds"},
@@ -233,11 +233,11 @@ func pure() []string { return with(sharedCore, edgeCore...) }
 // world may name what the interface's implementations need, and no more.
 func portImports() map[string][]string {
 	return map[string][]string{
-		"internal/verify":   {"context"},       // readers of a live system can be cancelled
-		"internal/zones":    {"embed", "sync"}, // what is in the binary is no input, and is read once
-		"internal/pool":     {"net/netip"},
-		"internal/addrlist": {"net/netip"},
-		"edge/fsm":          {"net/netip"}, // parses address text; it never touches the network
+		"internal/verify":           {"context"},       // readers of a live system can be cancelled
+		"internal/zones":            {"embed", "sync"}, // what is in the binary is no input, and is read once
+		"internal/pool":             {"net/netip"},
+		"internal/setting/addrlist": {"net/netip"},
+		"edge/fsm":                  {"net/netip"}, // parses address text; it never touches the network
 	}
 }
 

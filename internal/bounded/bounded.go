@@ -1,7 +1,7 @@
 // Package bounded reads outside input within limits, so that a small input cannot take much memory or time.
 //
 // It owns the limits of JSON, XML, ZIP and images, and the memory of large request bodies. Tables (internal/tabular),
-// YAML (internal/sheet), mail (internal/mailin) and forms (internal/web) each have one reader elsewhere.
+// YAML (internal/sheet), mail (internal/format/mailin) and forms (internal/web) each have one reader elsewhere.
 // internal/archtest refuses a decoder in any other place.
 package bounded
 

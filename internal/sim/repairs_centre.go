@@ -14,7 +14,7 @@ import (
 	"meridian/internal/journal"
 	"meridian/internal/local"
 	"meridian/internal/loginrule"
-	"meridian/internal/repairs"
+	"meridian/internal/noc/repairs"
 	"meridian/internal/setting"
 	"meridian/internal/verify"
 )

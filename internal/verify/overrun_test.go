@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/cdr"
+	"meridian/internal/format/cdr"
 	"meridian/internal/journal"
 )
 

@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/alerting"
+	"meridian/internal/setting/alerting"
 )
 
 // Path is where the API has these settings.

@@ -16,8 +16,8 @@ import (
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/alerting"
-	"meridian/internal/alerting/notifier"
+	"meridian/internal/setting/alerting"
+	"meridian/internal/setting/alerting/notifier"
 	"meridian/ops/alarm"
 )
 

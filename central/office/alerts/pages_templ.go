@@ -12,8 +12,8 @@ import templruntime "github.com/a-h/templ/runtime"
 import (
 	"time"
 
-	"meridian/internal/alerting"
-	"meridian/internal/nocwords"
+	"meridian/internal/noc/nocwords"
+	"meridian/internal/setting/alerting"
 	"meridian/internal/web"
 )
 

@@ -13,11 +13,11 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/alerting"
 	"meridian/internal/send"
 	"meridian/internal/send/mail"
 	"meridian/internal/send/telegram"
-	"meridian/internal/webhook"
+	"meridian/internal/send/webhook"
+	"meridian/internal/setting/alerting"
 )
 
 const maxReceivers = 20 // of one region

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"meridian/central/office/db"
-	"meridian/internal/parquetfile"
+	"meridian/internal/format/parquetfile"
 )
 
 const (

@@ -15,7 +15,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/loop"
-	"meridian/internal/parquetfile"
+	"meridian/internal/format/parquetfile"
 )
 
 const (

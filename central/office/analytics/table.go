@@ -9,7 +9,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/parquetfile"
+	"meridian/internal/format/parquetfile"
 )
 
 // table is a view with the columns that the database gives it.

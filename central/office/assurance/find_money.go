@@ -13,8 +13,8 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/bankfile"
 	"meridian/internal/branch/check"
+	"meridian/internal/format/bankfile"
 	"meridian/internal/money"
 )
 

@@ -17,7 +17,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
 	"meridian/central/office/intake"
-	"meridian/internal/bankfile"
+	"meridian/internal/format/bankfile"
 	"meridian/internal/money"
 )
 

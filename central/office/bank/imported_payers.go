@@ -8,7 +8,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/customers/payref"
 	"meridian/central/store"
-	"meridian/internal/bankfile"
+	"meridian/internal/format/bankfile"
 )
 
 // An old system knows a payer's bank account, but not how the bank writes the name. So the id of an imported payer is

@@ -18,7 +18,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/bankfile"
+	"meridian/internal/format/bankfile"
 	"meridian/internal/money"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/bankfile"
+	"meridian/internal/format/bankfile"
 )
 
 // This file compares two lines. A bank words one transaction differently in each format, so their ids say nothing.

@@ -10,7 +10,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/bankfile"
+	"meridian/internal/format/bankfile"
 )
 
 // Mapping is a saved description of a bank's CSV or XLSX export.

@@ -11,7 +11,7 @@ import (
 
 	"meridian/central/office/entities"
 	"meridian/central/office/invoices"
-	"meridian/internal/bankfile"
+	"meridian/internal/format/bankfile"
 	"meridian/internal/tabular"
 )
 

@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/internal/customers/customers/payref"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/bankfile"
+	"meridian/internal/format/bankfile"
 )
 
 // The payers of an acquired branch continue to quote their old invoice and contract numbers. Such a number has no check

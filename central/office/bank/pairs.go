@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"meridian/central/office/db"
-	"meridian/internal/bankfile"
+	"meridian/internal/format/bankfile"
 )
 
 // This file pairs the lines of an intraday report with those of the statement, in whichever order they come.

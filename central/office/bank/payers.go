@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/customers/payref"
 	"meridian/central/store"
-	"meridian/internal/bankfile"
+	"meridian/internal/format/bankfile"
 )
 
 // Payer is a known payer of an account, or an agent.

@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/intake"
 	"meridian/central/payments"
-	"meridian/internal/bankfile"
+	"meridian/internal/format/bankfile"
 )
 
 // original is a credit that a debit may take back.

@@ -4,7 +4,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/internal/platform/readtx"
-	"meridian/internal/bankfile"
+	"meridian/internal/format/bankfile"
 )
 
 type byID struct {

@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/internal/billing/valuedate"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/bankfile"
+	"meridian/internal/format/bankfile"
 	"meridian/internal/money"
 )
 

@@ -16,9 +16,9 @@ import (
 	"meridian/central/office/projection"
 	"meridian/central/store"
 	"meridian/internal/contract"
+	"meridian/internal/format/taxdoc"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
-	"meridian/internal/taxdoc"
 )
 
 // errRebuilding is wrapped by the refusal to bill while the projections are rebuilt.

@@ -8,7 +8,7 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/money"
-	"meridian/internal/uptime"
+	"meridian/internal/noc/uptime"
 )
 
 // lineCredit is an amount to give back of an invoice's line, with the dates that it is for.

@@ -14,8 +14,8 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/money"
+	"meridian/internal/noc/uptime"
 	"meridian/internal/tariff"
-	"meridian/internal/uptime"
 )
 
 // lostFee is the part of an invoice line that pays for time in which its service was down.

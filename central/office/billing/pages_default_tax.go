@@ -9,7 +9,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/console"
 	"meridian/central/office/entities"
-	"meridian/internal/taxdoc"
+	"meridian/internal/format/taxdoc"
 	"meridian/internal/web"
 )
 

@@ -19,10 +19,10 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/contract"
+	"meridian/internal/format/taxdoc"
 	"meridian/internal/lang"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
-	"meridian/internal/taxdoc"
 	"meridian/internal/web"
 )
 

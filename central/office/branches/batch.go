@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/loginrules"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/reply"
+	"meridian/internal/setting/reply"
 )
 
 // batch handles some accounts in one transaction with the run's position, so that a kill repeats and loses nothing.

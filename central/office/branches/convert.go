@@ -16,9 +16,9 @@ import (
 	"meridian/central/office/branches/internal/parity"
 	"meridian/central/office/customers"
 	"meridian/internal/branch/pack"
+	"meridian/internal/format/passhash"
 	"meridian/internal/loginrule"
 	"meridian/internal/money"
-	"meridian/internal/passhash"
 	"meridian/internal/tariff"
 )
 

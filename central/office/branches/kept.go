@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
 	"meridian/internal/feed"
-	"meridian/internal/realm"
+	"meridian/internal/setting/realm"
 )
 
 // A login that has moved to Meridian stays Meridian's until it is rolled back. See realm.KindKept.

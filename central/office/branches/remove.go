@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/jobs"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/reply"
+	"meridian/internal/setting/reply"
 )
 
 // Kinds of rows of branch_decisions.

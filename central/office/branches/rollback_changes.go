@@ -14,7 +14,7 @@ import (
 	"meridian/central/orders"
 	"meridian/central/store"
 	"meridian/internal/feed"
-	"meridian/internal/passhash"
+	"meridian/internal/format/passhash"
 )
 
 // changeList has what staff and customers changed in a wave's accounts. It is stored by the roll-back, which then frees

@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/sales"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/addon"
+	"meridian/internal/contract/addon"
 	"meridian/internal/feed"
 )
 

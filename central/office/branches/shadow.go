@@ -12,8 +12,8 @@ import (
 	"meridian/central/office/realms"
 	"meridian/central/office/regionsettings"
 	"meridian/central/regions"
-	"meridian/internal/realm"
-	"meridian/internal/shadow"
+	"meridian/internal/branch/shadow"
+	"meridian/internal/setting/realm"
 )
 
 // routeOf names the proxy route to a branch's old server.

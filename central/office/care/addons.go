@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/internal/customers/addons"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/store"
-	"meridian/internal/addon"
+	"meridian/internal/contract/addon"
 	"meridian/internal/feed"
 	"meridian/internal/money"
 	"meridian/internal/tariff"

@@ -10,7 +10,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/store"
-	"meridian/internal/pdf"
+	"meridian/internal/format/pdf"
 	"meridian/internal/web"
 )
 

@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/cdr"
+	"meridian/internal/format/cdr"
 )
 
 // Path is where the API has the sources.

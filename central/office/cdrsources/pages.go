@@ -9,7 +9,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/console"
-	"meridian/internal/cdr"
+	"meridian/internal/format/cdr"
 	"meridian/internal/web"
 )
 

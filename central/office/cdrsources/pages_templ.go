@@ -10,8 +10,8 @@ import "github.com/a-h/templ"
 import templruntime "github.com/a-h/templ/runtime"
 
 import (
-	"meridian/internal/cdr"
-	"meridian/internal/nocwords"
+	"meridian/internal/format/cdr"
+	"meridian/internal/noc/nocwords"
 	"meridian/internal/web"
 )
 

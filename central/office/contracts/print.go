@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/store"
-	"meridian/internal/pdf"
+	"meridian/internal/format/pdf"
 	"meridian/internal/web"
 )
 

@@ -15,7 +15,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/customers/normal"
-	"meridian/internal/taxdoc"
+	"meridian/internal/format/taxdoc"
 )
 
 // Limits of a profile.

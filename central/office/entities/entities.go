@@ -10,7 +10,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/taxdoc"
+	"meridian/internal/format/taxdoc"
 )
 
 // DefaultID is the entity that every installation has. It serves the regions that no other entity serves.

@@ -14,7 +14,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/console"
-	"meridian/internal/taxdoc"
+	"meridian/internal/format/taxdoc"
 	"meridian/internal/web"
 )
 

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/text/language"
 
 	"meridian/central/fault"
-	"meridian/internal/taxdoc"
+	"meridian/internal/format/taxdoc"
 )
 
 var (

@@ -26,7 +26,7 @@ import (
 	"meridian/central/office/internal/platform/outbox"
 	"meridian/central/store"
 	"meridian/internal/money"
-	"meridian/internal/webhook"
+	"meridian/internal/send/webhook"
 )
 
 // Events. The data of each has gateway.

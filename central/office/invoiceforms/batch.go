@@ -17,8 +17,8 @@ import (
 	"meridian/central/office/internal/platform/clause"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/pdf"
-	"meridian/internal/taxdoc"
+	"meridian/internal/format/pdf"
+	"meridian/internal/format/taxdoc"
 )
 
 const (

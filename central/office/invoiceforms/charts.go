@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/internal/billing/burst"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/pdf"
+	"meridian/internal/format/pdf"
 	"meridian/internal/web"
 )
 

@@ -9,9 +9,9 @@ import (
 
 	"meridian/central/office/invoices"
 	"meridian/central/office/projection"
+	"meridian/internal/format/pdf"
+	"meridian/internal/format/taxdoc"
 	"meridian/internal/money"
-	"meridian/internal/pdf"
-	"meridian/internal/taxdoc"
 	"meridian/internal/web"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/internal/pdf"
+	"meridian/internal/format/pdf"
 )
 
 // HTML writes a document as one page that needs no other file and runs no script.

@@ -7,11 +7,11 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/projection"
 	"meridian/central/store"
+	"meridian/internal/format/pdf"
+	"meridian/internal/format/taxdoc"
+	"meridian/internal/format/taxdoc/layout"
 	"meridian/internal/money"
-	"meridian/internal/pdf"
 	"meridian/internal/tariff"
-	"meridian/internal/taxdoc"
-	"meridian/internal/taxdoc/layout"
 	"meridian/internal/web"
 )
 

@@ -7,8 +7,8 @@ import (
 	"unicode/utf8"
 
 	"meridian/central/office/invoices"
+	"meridian/internal/format/pdf"
 	"meridian/internal/money"
-	"meridian/internal/pdf"
 	"meridian/internal/web"
 )
 

@@ -5,8 +5,8 @@ import (
 	"io"
 	"strings"
 
-	"meridian/internal/pdf"
-	"meridian/internal/taxdoc"
+	"meridian/internal/format/pdf"
+	"meridian/internal/format/taxdoc"
 	"meridian/internal/web"
 )
 

@@ -13,9 +13,9 @@ import (
 	"meridian/central/office/entities"
 	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"
+	"meridian/internal/format/pdf"
+	"meridian/internal/format/pdf/pdftest"
 	"meridian/internal/money"
-	"meridian/internal/pdf"
-	"meridian/internal/pdf/pdftest"
 	"meridian/internal/web"
 )
 

@@ -18,7 +18,7 @@ import (
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/taxdoc"
+	"meridian/internal/format/taxdoc"
 )
 
 // Service serves the forms of stored documents.

@@ -12,8 +12,8 @@ import (
 	"meridian/central/office/entities"
 	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"
+	"meridian/internal/format/pdf/pdftest"
 	"meridian/internal/money"
-	"meridian/internal/pdf/pdftest"
 	"meridian/internal/tariff"
 )
 

@@ -11,9 +11,9 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/invoices"
+	"meridian/internal/format/taxdoc"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
-	"meridian/internal/taxdoc"
 	"meridian/internal/web"
 )
 

@@ -13,8 +13,8 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/store"
+	"meridian/internal/format/taxdoc"
 	"meridian/internal/money"
-	"meridian/internal/taxdoc"
 )
 
 // buyerPurpose seals a buyer with the installation's key. The customer's own key will not do, because erasure destroys

@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/store"
-	"meridian/internal/taxdoc"
+	"meridian/internal/format/taxdoc"
 )
 
 // nationalEdition is the Edition from which the seller's country decides how a document's PDF looks.

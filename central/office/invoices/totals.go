@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"meridian/central/fault"
+	"meridian/internal/format/taxdoc"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
-	"meridian/internal/taxdoc"
 )
 
 // MaxAmount bounds the sum of a document's lines, taken without their signs. With 100 % tax it still fits 63 bits.

@@ -22,9 +22,9 @@ import (
 	"meridian/central/office/tickets"
 	ticketpages "meridian/central/office/tickets/pages"
 	"meridian/central/store"
-	"meridian/internal/mailin"
+	"meridian/internal/format/mailin"
 	"meridian/internal/send/oauth"
-	"meridian/internal/webhook"
+	"meridian/internal/send/webhook"
 )
 
 const apiPath = "/v1/mailbox"

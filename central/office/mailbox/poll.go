@@ -13,9 +13,9 @@ import (
 	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/notify"
 	"meridian/central/store"
-	"meridian/internal/mailin"
+	"meridian/internal/format/mailin"
 	"meridian/internal/send"
-	"meridian/internal/webhook"
+	"meridian/internal/send/webhook"
 )
 
 const (

@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/mailbox/token"
 	"meridian/central/office/tickets"
 	"meridian/central/store"
-	"meridian/internal/mailin"
+	"meridian/internal/format/mailin"
 )
 
 // Limits that end a mail loop or a flood. A message above one fails with the problem TooMany.

@@ -17,7 +17,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/notify"
 	"meridian/central/store"
-	"meridian/internal/webhook"
+	"meridian/internal/send/webhook"
 )
 
 const (

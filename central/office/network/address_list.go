@@ -13,9 +13,9 @@ import (
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/addrlist"
-	"meridian/internal/flowrule"
 	"meridian/internal/setting"
+	"meridian/internal/setting/addrlist"
+	"meridian/internal/setting/flowrule"
 )
 
 // addressListChange replaces the settings of a router's list.

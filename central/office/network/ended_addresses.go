@@ -14,12 +14,12 @@ import (
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/addrlist"
 	"meridian/internal/feed"
-	"meridian/internal/flowrule"
 	"meridian/internal/pool"
-	"meridian/internal/reply"
 	"meridian/internal/setting"
+	"meridian/internal/setting/addrlist"
+	"meridian/internal/setting/flowrule"
+	"meridian/internal/setting/reply"
 )
 
 // The addresses of a line that ends stay blocked on the routers' lists. Their settings go to the region with the order,

@@ -13,8 +13,8 @@ import (
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/addrlist"
-	"meridian/internal/uptime"
+	"meridian/internal/noc/uptime"
+	"meridian/internal/setting/addrlist"
 )
 
 // routerHealth is how a NAS is doing.

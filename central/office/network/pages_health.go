@@ -10,8 +10,8 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/console"
-	"meridian/internal/addrlist"
-	"meridian/internal/uptime"
+	"meridian/internal/noc/uptime"
+	"meridian/internal/setting/addrlist"
 	"meridian/internal/web"
 )
 

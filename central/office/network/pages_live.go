@@ -11,7 +11,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/console"
-	"meridian/internal/nocwords"
+	"meridian/internal/noc/nocwords"
 	"meridian/internal/web"
 )
 

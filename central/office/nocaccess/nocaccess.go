@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/internal/feed"
-	"meridian/internal/grant"
+	"meridian/internal/setting/grant"
 )
 
 // Permission is what a user needs to hold a regional credential.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"meridian/central/store"
-	"meridian/internal/grant"
+	"meridian/internal/setting/grant"
 )
 
 // replaceLost overrides a grant that a region holds and the restored centre does not know. A regional credential is

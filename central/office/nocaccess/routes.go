@@ -17,7 +17,7 @@ import (
 	"meridian/central/enrolment"
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/grant"
+	"meridian/internal/setting/grant"
 )
 
 // Path is where the API has the regional credentials.

@@ -12,7 +12,7 @@ import (
 	"meridian/central/regions"
 	"meridian/central/store"
 	feedrow "meridian/internal/feed"
-	"meridian/internal/grant"
+	"meridian/internal/setting/grant"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"meridian/central/store"
-	"meridian/internal/mailin"
+	"meridian/internal/format/mailin"
 	"meridian/internal/send/mail"
 )
 

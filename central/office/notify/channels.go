@@ -18,7 +18,7 @@ import (
 	"meridian/central/store"
 	"meridian/internal/send"
 	"meridian/internal/send/mail"
-	"meridian/internal/webhook"
+	"meridian/internal/send/webhook"
 )
 
 const secretPurpose = "notification channel"

@@ -5,7 +5,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/internal/send/oauth"
-	"meridian/internal/webhook"
+	"meridian/internal/send/webhook"
 )
 
 // OAuth signs in to a mail server as an application, by XOAUTH2. The password is then the client secret.

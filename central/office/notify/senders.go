@@ -14,7 +14,7 @@ import (
 	"meridian/internal/send/mail"
 	"meridian/internal/send/smpp"
 	"meridian/internal/send/telegram"
-	"meridian/internal/webhook"
+	"meridian/internal/send/webhook"
 )
 
 // letter is a message that is ready to go.

@@ -12,7 +12,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/internal/support/outages/impact"
 	"meridian/central/store"
-	"meridian/internal/uptime"
+	"meridian/internal/noc/uptime"
 )
 
 // Announcement describes an outage.

@@ -17,8 +17,8 @@ import (
 	"meridian/central/office/regionactions"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
+	"meridian/internal/noc/uptime"
 	"meridian/internal/setting"
-	"meridian/internal/uptime"
 	"meridian/internal/web"
 )
 

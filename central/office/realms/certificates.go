@@ -16,7 +16,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/realm"
+	"meridian/internal/setting/realm"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/realm"
+	"meridian/internal/setting/realm"
 )
 
 // ClientCA describes the CAs whose certificates may log in by EAP-TLS.

@@ -12,8 +12,8 @@ import (
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
 	"meridian/internal/expiry"
-	"meridian/internal/realm"
 	"meridian/internal/setting"
+	"meridian/internal/setting/realm"
 	"meridian/ops/alarm"
 )
 

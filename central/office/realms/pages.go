@@ -10,7 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/console"
-	"meridian/internal/realm"
+	"meridian/internal/setting/realm"
 	"meridian/internal/web"
 )
 

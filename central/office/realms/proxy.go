@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/realm"
+	"meridian/internal/setting/realm"
 )
 
 const (

@@ -1,4 +1,4 @@
-// Package realms configures a region's EAP, RadSec and RADIUS proxying. It stores the settings of internal/realm
+// Package realms configures a region's EAP, RadSec and RADIUS proxying. It stores the settings of internal/setting/realm
 // through regionsettings, with private keys and shared secrets sealed by the region's key.
 package realms
 
@@ -15,8 +15,8 @@ import (
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/realm"
 	"meridian/internal/setting"
+	"meridian/internal/setting/realm"
 )
 
 // Path is where the API has these settings.

@@ -12,8 +12,8 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/console"
-	"meridian/internal/repairs"
-	"meridian/internal/uptime"
+	"meridian/internal/noc/repairs"
+	"meridian/internal/noc/uptime"
 	"meridian/internal/web"
 )
 

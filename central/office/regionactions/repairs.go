@@ -7,7 +7,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/repairs"
+	"meridian/internal/noc/repairs"
 	"meridian/internal/setting"
 )
 

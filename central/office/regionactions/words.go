@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"meridian/internal/repairs"
+	"meridian/internal/noc/repairs"
 	"meridian/internal/web"
 )
 

@@ -13,8 +13,8 @@ import (
 	"meridian/central/office/internal/platform/clause"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/reply"
 	"meridian/internal/setting"
+	"meridian/internal/setting/reply"
 	"meridian/radius/nasprofile"
 )
 

@@ -10,8 +10,8 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/reply"
 	"meridian/internal/setting"
+	"meridian/internal/setting/reply"
 	"meridian/radius/dictionary"
 	"meridian/radius/nasprofile"
 )

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/reply"
+	"meridian/internal/setting/reply"
 )
 
 // GardenRegion names a walled garden.

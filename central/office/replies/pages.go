@@ -8,8 +8,8 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/console"
-	"meridian/internal/radiusview"
-	"meridian/internal/reply"
+	"meridian/internal/noc/radiusview"
+	"meridian/internal/setting/reply"
 	"meridian/internal/web"
 )
 

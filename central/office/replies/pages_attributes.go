@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/office/console"
-	"meridian/internal/radiusview"
+	"meridian/internal/noc/radiusview"
 	"meridian/internal/web"
 )
 

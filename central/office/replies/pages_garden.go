@@ -5,8 +5,8 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/office/console"
-	"meridian/internal/nocwords"
-	"meridian/internal/reply"
+	"meridian/internal/noc/nocwords"
+	"meridian/internal/setting/reply"
 	"meridian/internal/web"
 )
 

@@ -13,8 +13,8 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/console"
-	"meridian/internal/radiusview"
-	"meridian/internal/reply"
+	"meridian/internal/noc/radiusview"
+	"meridian/internal/setting/reply"
 	"meridian/internal/web"
 	"meridian/radius/nasprofile"
 )

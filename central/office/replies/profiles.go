@@ -10,7 +10,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/reply"
+	"meridian/internal/setting/reply"
 	"meridian/radius/nasprofile"
 )
 

@@ -1,5 +1,5 @@
 // Package replies has the routes and pages for what an accepted login gets: vendor profiles, dictionaries, extra
-// attributes and the walled garden. It also asks a region what a login would get. See internal/reply.
+// attributes and the walled garden. It also asks a region what a login would get. See internal/setting/reply.
 package replies
 
 import (
@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/reply"
+	"meridian/internal/setting/reply"
 	"meridian/radius/dictionary"
 	"meridian/radius/nasprofile"
 )

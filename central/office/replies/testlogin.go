@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/regions"
 	"meridian/central/store"
-	"meridian/internal/reply"
+	"meridian/internal/setting/reply"
 )
 
 func (s service) testLogin(ctx context.Context, _ *api.Call, in reply.TestLogin) (out reply.LoginOutcome, err error) {

@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/store"
-	"meridian/internal/parquetfile"
+	"meridian/internal/format/parquetfile"
 	"meridian/internal/tabular"
 )
 

@@ -29,7 +29,7 @@ import (
 	"meridian/internal/feed"
 	"meridian/internal/loginrule"
 	"meridian/internal/money"
-	"meridian/internal/reply"
+	"meridian/internal/setting/reply"
 	"meridian/internal/web"
 )
 

@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/postpaid"
 	"meridian/central/store"
 	"meridian/internal/bounded"
-	"meridian/internal/webhook"
+	"meridian/internal/send/webhook"
 )
 
 const (

@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/postpaid"
 	"meridian/central/store"
 	"meridian/internal/money"
-	"meridian/internal/webhook"
+	"meridian/internal/send/webhook"
 )
 
 // Conditions of rules.

@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/internal/billing/losttime"
 	"meridian/central/store"
 	"meridian/internal/money"
-	"meridian/internal/uptime"
+	"meridian/internal/noc/uptime"
 )
 
 // Of a ticket's penalties and the credits for outages while it was open, a customer gets the larger sum, in whichever

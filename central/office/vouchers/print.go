@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"meridian/internal/pdf"
+	"meridian/internal/format/pdf"
 	"meridian/internal/tabular"
 	"meridian/internal/web"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"meridian/central/office/console"
-	"meridian/internal/pdf"
+	"meridian/internal/format/pdf"
 	"meridian/internal/web"
 )
 

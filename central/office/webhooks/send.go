@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/internal/platform/hold"
 	"meridian/central/store"
 	"meridian/internal/send"
-	"meridian/internal/webhook"
+	"meridian/internal/send/webhook"
 )
 
 const (

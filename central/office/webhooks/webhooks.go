@@ -21,7 +21,7 @@ import (
 	"meridian/central/office/internal/platform/outbox"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/webhook"
+	"meridian/internal/send/webhook"
 )
 
 // retention is how long a delivery is kept after it was last due.

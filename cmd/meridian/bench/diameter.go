@@ -12,8 +12,8 @@ import (
 	"github.com/fiorix/go-diameter/v4/diam/avp"
 
 	"meridian/cmd/meridian/plant"
-	"meridian/internal/diameter"
-	"meridian/internal/diameter/peer"
+	"meridian/internal/format/diameter"
+	"meridian/internal/format/diameter/peer"
 )
 
 // diameterSubscribers is enough for a RADIUS session and a Diameter session of each worker.

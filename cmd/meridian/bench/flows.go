@@ -16,7 +16,7 @@ import (
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/plant"
-	"meridian/internal/flowrule"
+	"meridian/internal/setting/flowrule"
 	"meridian/radius/radtest"
 )
 

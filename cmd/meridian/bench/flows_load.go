@@ -18,8 +18,8 @@ import (
 	"syscall"
 	"time"
 
-	"meridian/internal/flowrule"
-	"meridian/internal/flowtest"
+	"meridian/internal/setting/flowrule"
+	"meridian/internal/tests/flowtest"
 )
 
 const flowsInDatagram = 28 // fill an Ethernet frame

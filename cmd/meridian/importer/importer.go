@@ -1,5 +1,5 @@
 // Package importer runs an import of subscribers from the command line. It adds retries and exit statuses to
-// internal/importer, which reads the file.
+// internal/format/importer, which reads the file.
 package importer
 
 import (
@@ -11,7 +11,7 @@ import (
 	"meridian/central/imports"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/importer"
+	"meridian/internal/format/importer"
 	"meridian/internal/tabular"
 )
 

@@ -5,7 +5,7 @@ import (
 	"regexp"
 
 	"meridian/edge"
-	"meridian/internal/diameter/peer"
+	"meridian/internal/format/diameter/peer"
 )
 
 // Diameter says how Diameter peers reach a node.

@@ -11,10 +11,10 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/addrlist"
 	"meridian/internal/feed"
 	"meridian/internal/money"
 	"meridian/internal/setting"
+	"meridian/internal/setting/addrlist"
 	"meridian/internal/tariff"
 )
 

@@ -10,10 +10,10 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/flowrule"
-	"meridian/internal/flowtest"
 	"meridian/internal/journal"
+	"meridian/internal/setting/flowrule"
 	"meridian/internal/tariff"
+	"meridian/internal/tests/flowtest"
 )
 
 func TestTheKnownFlowsCostTheSameInEveryVersion(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"meridian/edge/fsm"
-	"meridian/internal/flowrule"
 	"meridian/internal/setting"
+	"meridian/internal/setting/flowrule"
 )
 
 // classes are the region's tables, the latest first.

@@ -20,7 +20,7 @@ import (
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/edge/settings"
-	"meridian/internal/flowrule"
+	"meridian/internal/setting/flowrule"
 )
 
 // Log is the region's log. *store.Store is one.

@@ -1,8 +1,8 @@
 package collector
 
 import (
-	"meridian/internal/flowrule"
 	"meridian/internal/journal"
+	"meridian/internal/setting/flowrule"
 )
 
 // Values in IANA's IPFIX registry.

@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 
 	"meridian/edge/fsm"
-	"meridian/internal/flowrule"
 	"meridian/internal/journal"
+	"meridian/internal/setting/flowrule"
 )
 
 // exporter is a NAS that exports flows.

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/internal/flowrule"
-	"meridian/internal/flowtest"
 	"meridian/internal/loopback"
+	"meridian/internal/setting/flowrule"
+	"meridian/internal/tests/flowtest"
 )
 
 func await(t *testing.T, what string, done func() bool) {

@@ -11,8 +11,8 @@ import (
 
 	"github.com/netsampler/goflow2/v2/decoders/netflow"
 
-	"meridian/internal/flowrule"
-	"meridian/internal/flowtest"
+	"meridian/internal/setting/flowrule"
+	"meridian/internal/tests/flowtest"
 )
 
 // unusual has a field of variable length, a vendor's field with the number of octetDeltaCount, a biflow's reverse

@@ -14,12 +14,12 @@ import (
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/feed"
-	"meridian/internal/flowrule"
-	"meridian/internal/flowtest"
 	"meridian/internal/journal"
 	"meridian/internal/money"
 	"meridian/internal/setting"
+	"meridian/internal/setting/flowrule"
 	"meridian/internal/tariff"
+	"meridian/internal/tests/flowtest"
 )
 
 const (

@@ -1,8 +1,8 @@
 package collector
 
 import (
-	"meridian/internal/flowrule"
 	"meridian/internal/journal"
+	"meridian/internal/setting/flowrule"
 )
 
 // Status is what the collector has counted since its start. Its reader must not change it.

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/internal/flowrule"
-	"meridian/internal/flowtest"
 	"meridian/internal/journal"
+	"meridian/internal/setting/flowrule"
+	"meridian/internal/tests/flowtest"
 )
 
 // network makes traffic, writes it as different vendors do, and knows what has to be charged and counted.

@@ -9,8 +9,8 @@ import (
 	"meridian/edge/aaa"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/diameter"
-	"meridian/internal/diameter/peer"
+	"meridian/internal/format/diameter"
+	"meridian/internal/format/diameter/peer"
 )
 
 // answer writes the answer to a request, and counts it.

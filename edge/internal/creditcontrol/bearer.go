@@ -7,8 +7,8 @@ import (
 	"github.com/fiorix/go-diameter/v4/diam/avp"
 
 	"meridian/edge/command"
-	"meridian/internal/diameter"
-	"meridian/internal/diameter/peer"
+	"meridian/internal/format/diameter"
+	"meridian/internal/format/diameter/peer"
 )
 
 // AVPs of TS 32.299 and TS 29.061.

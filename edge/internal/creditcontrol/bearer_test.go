@@ -11,8 +11,8 @@ import (
 	"github.com/fiorix/go-diameter/v4/diam/avp"
 
 	"meridian/edge/command"
-	"meridian/internal/diameter"
-	"meridian/internal/diameter/peer"
+	"meridian/internal/format/diameter"
+	"meridian/internal/format/diameter/peer"
 )
 
 func onAPN(name string) *diam.AVP {

@@ -15,8 +15,8 @@ import (
 
 	"meridian/edge/aaa"
 	"meridian/edge/command"
-	"meridian/internal/diameter"
-	"meridian/internal/diameter/peer"
+	"meridian/internal/format/diameter"
+	"meridian/internal/format/diameter/peer"
 )
 
 const (

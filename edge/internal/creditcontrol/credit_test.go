@@ -13,9 +13,9 @@ import (
 	"meridian/edge/aaa"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/diameter"
-	"meridian/internal/diameter/peer"
 	"meridian/internal/feed"
+	"meridian/internal/format/diameter"
+	"meridian/internal/format/diameter/peer"
 	"meridian/internal/loginrule"
 	"meridian/internal/money"
 )

@@ -9,7 +9,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/diameter"
+	"meridian/internal/format/diameter"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"github.com/fiorix/go-diameter/v4/diam/avp"
 
 	"meridian/edge/command"
-	"meridian/internal/diameter"
+	"meridian/internal/format/diameter"
 )
 
 // request is what the answer to a request needs. It shares no memory with the message.

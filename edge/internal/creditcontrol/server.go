@@ -23,9 +23,9 @@ import (
 	"meridian/edge/fsm"
 	"meridian/edge/settings"
 	"meridian/internal/bounded"
-	"meridian/internal/diameter"
-	"meridian/internal/diameter/peer"
 	"meridian/internal/feed"
+	"meridian/internal/format/diameter"
+	"meridian/internal/format/diameter/peer"
 )
 
 // Limits of a node. A connection beyond them is closed at once.

@@ -14,9 +14,9 @@ import (
 	"github.com/fiorix/go-diameter/v4/diam"
 	"github.com/fiorix/go-diameter/v4/diam/avp"
 
-	"meridian/internal/diameter"
-	"meridian/internal/diameter/peer"
-	"meridian/internal/realm"
+	"meridian/internal/format/diameter"
+	"meridian/internal/format/diameter/peer"
+	"meridian/internal/setting/realm"
 )
 
 func eventually(t *testing.T, done func() bool) {

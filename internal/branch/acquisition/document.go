@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"meridian/internal/branch/check"
-	"meridian/internal/pdf"
+	"meridian/internal/format/pdf"
 	"meridian/internal/tabular"
 )
 

@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/bank"
 	"meridian/central/office/console"
 	"meridian/central/office/jobs"
-	"meridian/internal/bankfile"
+	"meridian/internal/format/bankfile"
 	"meridian/internal/web"
 )
 

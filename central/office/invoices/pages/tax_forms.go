@@ -9,7 +9,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/console"
 	"meridian/central/office/invoices"
-	"meridian/internal/taxdoc"
+	"meridian/internal/format/taxdoc"
 	"meridian/internal/web"
 )
 

@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/invoices"
 	"meridian/central/office/portal"
-	"meridian/internal/taxdoc"
+	"meridian/internal/format/taxdoc"
 	"meridian/internal/web"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"meridian/central/office/branches"
 	"meridian/internal/branch/pack"
-	"meridian/internal/passhash"
-	"meridian/internal/shadow"
+	"meridian/internal/branch/shadow"
+	"meridian/internal/format/passhash"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/dictionary"

@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/store"
 	"meridian/internal/money"
-	"meridian/internal/uptime"
+	"meridian/internal/noc/uptime"
 )
 
 // Credit is what one service gets for one outage. Amounts include tax.

@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/internal/customers/bundles"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/addon"
+	"meridian/internal/contract/addon"
 	"meridian/internal/tariff"
 )
 

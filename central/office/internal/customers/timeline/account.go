@@ -3,7 +3,7 @@ package timeline
 import (
 	"slices"
 
-	"meridian/internal/addon"
+	"meridian/internal/contract/addon"
 )
 
 // AccountAt returns the services that the account will have at an instant, with their plans.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"meridian/central/regions"
-	"meridian/internal/addon"
 	"meridian/internal/contract"
+	"meridian/internal/contract/addon"
 	"meridian/internal/feed"
 	"meridian/internal/journal"
 	"meridian/internal/money"

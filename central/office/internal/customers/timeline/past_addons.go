@@ -6,7 +6,7 @@ import (
 
 	"meridian/internal/contract"
 	"meridian/internal/feed"
-	"meridian/internal/uptime"
+	"meridian/internal/noc/uptime"
 )
 
 // SpentRefunds returns the fees that an add-on's end has charged again, although their refund had paid for its plan.

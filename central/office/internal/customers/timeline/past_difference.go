@@ -12,8 +12,8 @@ import (
 	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/money"
+	"meridian/internal/noc/uptime"
 	"meridian/internal/tariff"
-	"meridian/internal/uptime"
 )
 
 // Overcharge is an amount to credit of a period, at the ledger's prices.

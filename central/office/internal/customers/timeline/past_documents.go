@@ -8,8 +8,8 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/store"
 	"meridian/internal/money"
+	"meridian/internal/noc/uptime"
 	"meridian/internal/tariff"
-	"meridian/internal/uptime"
 )
 
 // pastLine is the line of a fee on an invoice, or the line of a credit note that reduces one.

@@ -6,8 +6,8 @@ import (
 	"meridian/internal/contract"
 	"meridian/internal/feed"
 	"meridian/internal/money"
+	"meridian/internal/noc/uptime"
 	"meridian/internal/tariff"
-	"meridian/internal/uptime"
 )
 
 // Origin says who has charged a period.

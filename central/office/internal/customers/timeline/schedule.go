@@ -6,8 +6,8 @@ import (
 
 	"meridian/central/accounts"
 	coreorders "meridian/central/orders"
-	"meridian/internal/addon"
 	"meridian/internal/contract"
+	"meridian/internal/contract/addon"
 	"meridian/internal/feed"
 	"meridian/internal/tariff"
 )

@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/internal/customers/ownfields"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/network"
-	"meridian/internal/importer"
+	"meridian/internal/format/importer"
 	"meridian/internal/tabular"
 	"meridian/internal/web"
 )

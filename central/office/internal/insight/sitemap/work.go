@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/alerts"
 	"meridian/central/office/console"
 	"meridian/central/office/network"
-	"meridian/internal/alerting"
+	"meridian/internal/setting/alerting"
 	"meridian/internal/web"
 )
 

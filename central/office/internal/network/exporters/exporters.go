@@ -18,7 +18,7 @@ import (
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
 	"meridian/internal/feed"
-	"meridian/internal/flowrule"
+	"meridian/internal/setting/flowrule"
 	"meridian/internal/web"
 )
 

@@ -12,7 +12,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/console"
 	"meridian/central/office/network"
-	"meridian/internal/flowrule"
+	"meridian/internal/setting/flowrule"
 	"meridian/internal/web"
 )
 

@@ -13,7 +13,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/console"
-	"meridian/internal/flowrule"
+	"meridian/internal/setting/flowrule"
 	"meridian/internal/web"
 )
 

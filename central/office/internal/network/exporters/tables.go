@@ -16,7 +16,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/flowrule"
+	"meridian/internal/setting/flowrule"
 	"meridian/internal/tabular"
 )
 

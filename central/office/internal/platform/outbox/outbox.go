@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/webhook"
+	"meridian/internal/send/webhook"
 )
 
 // Kinds of items, besides the channels of package notify.

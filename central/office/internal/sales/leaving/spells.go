@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"meridian/internal/addon"
+	"meridian/internal/contract/addon"
 	"meridian/internal/tariff"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"meridian/central/office/internal/sales/moves/speeds"
-	"meridian/internal/addon"
+	"meridian/internal/contract/addon"
 	"meridian/internal/tariff"
 )
 

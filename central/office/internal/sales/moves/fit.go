@@ -7,7 +7,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/billing"
 	"meridian/central/store"
-	"meridian/internal/addon"
+	"meridian/internal/contract/addon"
 )
 
 // AddOnsEnd is the refusal of a move that would end an add-on, and the warning where staff can accept that.

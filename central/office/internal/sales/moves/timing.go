@@ -8,8 +8,8 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/store"
-	"meridian/internal/addon"
 	"meridian/internal/contract"
+	"meridian/internal/contract/addon"
 	"meridian/internal/tariff"
 	"meridian/internal/zones"
 )

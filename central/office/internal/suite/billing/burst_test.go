@@ -15,8 +15,8 @@ import (
 	"meridian/central/office/jobs"
 	"meridian/central/office/officetest"
 	"meridian/central/office/portal/portaltest"
+	"meridian/internal/format/pdf/pdftest"
 	"meridian/internal/journal"
-	"meridian/internal/pdf/pdftest"
 )
 
 func burstManual(t *testing.T) string {

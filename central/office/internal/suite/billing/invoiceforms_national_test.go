@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
 	"meridian/central/office/portal/portaltest"
-	"meridian/internal/pdf/pdftest"
+	"meridian/internal/format/pdf/pdftest"
 )
 
 // taxWorld has a company for each seller's country.

@@ -21,8 +21,8 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
 	"meridian/central/store"
+	"meridian/internal/format/pdf/pdftest"
 	"meridian/internal/money"
-	"meridian/internal/pdf/pdftest"
 	"meridian/internal/tariff"
 )
 

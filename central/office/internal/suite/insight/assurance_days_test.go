@@ -8,7 +8,7 @@ import (
 	"meridian/central/office/assurance"
 	"meridian/central/office/internal/fixture"
 	"meridian/internal/lang"
-	"meridian/internal/uptime"
+	"meridian/internal/noc/uptime"
 )
 
 // wantDays checks that a finding of VerifyDays fails with a text, or passes if that is empty.

@@ -15,8 +15,8 @@ import (
 	"meridian/central/office/officetest"
 	"meridian/central/office/reports"
 	"meridian/internal/journal"
+	"meridian/internal/noc/uptime"
 	"meridian/internal/send/mail/mailtest"
-	"meridian/internal/uptime"
 )
 
 // figures were worked out from the events in reports_world_test.go.

@@ -17,9 +17,9 @@ import (
 	"meridian/central/office/alerts"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/fixture"
-	"meridian/internal/alerting/notifier"
 	"meridian/internal/send/mail/mailtest"
 	"meridian/internal/send/telegram/telegramtest"
+	"meridian/internal/setting/alerting/notifier"
 )
 
 // The alarm that matters most is the loss of the database, where the receivers are stored.

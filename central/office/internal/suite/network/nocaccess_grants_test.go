@@ -17,7 +17,7 @@ import (
 	"meridian/central/office/officetest"
 	"meridian/central/store"
 	"meridian/internal/feed"
-	"meridian/internal/grant"
+	"meridian/internal/setting/grant"
 )
 
 // sees reads a region's whole feed and returns the grant that a node would find for a secret. It fails the test if a

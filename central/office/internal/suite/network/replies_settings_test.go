@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 	"meridian/central/office/replies"
-	"meridian/internal/reply"
+	"meridian/internal/setting/reply"
 	"meridian/radius/nasprofile"
 )
 

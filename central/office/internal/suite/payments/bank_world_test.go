@@ -21,7 +21,7 @@ func startBank(t *testing.T, changes ...func(*central.Config)) bankWorld {
 
 func sample(t *testing.T, name string) string {
 	t.Helper()
-	data, err := os.ReadFile("../../../../../internal/bankfile/testdata/" + name)
+	data, err := os.ReadFile("../../../../../internal/format/bankfile/testdata/" + name)
 	fixture.Must(t, err)
 	return string(data)
 }

@@ -11,7 +11,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/vouchers"
-	"meridian/internal/pdf/pdftest"
+	"meridian/internal/format/pdf/pdftest"
 )
 
 //meridian:deep

@@ -21,7 +21,7 @@ import (
 	"meridian/central/office/regionsettings"
 	"meridian/central/office/sales"
 	"meridian/central/store"
-	"meridian/internal/entitlement"
+	"meridian/internal/setting/entitlement"
 )
 
 //meridian:deep

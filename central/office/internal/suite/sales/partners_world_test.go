@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/officetest"
 	"meridian/internal/journal"
 	"meridian/internal/money"
-	"meridian/internal/webhook"
+	"meridian/internal/send/webhook"
 )
 
 const platformsRoute = "/v1/partner-platforms"

@@ -27,9 +27,9 @@ import (
 	"meridian/central/office/screening"
 	"meridian/central/office/termination"
 	"meridian/central/store"
+	"meridian/internal/format/pdf/pdftest"
 	"meridian/internal/money"
-	"meridian/internal/pdf/pdftest"
-	"meridian/internal/webhook"
+	"meridian/internal/send/webhook"
 )
 
 const post = http.MethodPost

@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/mailbox"
 	"meridian/central/office/officetest"
 	"meridian/central/office/tickets"
-	"meridian/internal/mailin/imaptest"
+	"meridian/internal/format/mailin/imaptest"
 )
 
 func (w helpWorld) deliver(raw string) (out mailbox.Received) {

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"meridian/central/office/portal/portaltest"
-	"meridian/internal/pdf/pdftest"
+	"meridian/internal/format/pdf/pdftest"
 )
 
 func (w walletWorld) maskedInvoice() {

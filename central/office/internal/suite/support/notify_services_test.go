@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/mailbox"
 	"meridian/central/office/notify"
 	"meridian/central/store"
-	"meridian/internal/mailin/imaptest"
+	"meridian/internal/format/mailin/imaptest"
 	"meridian/internal/send/oauth/oauthtest"
 	"meridian/internal/send/smpp/smpptest"
 	"meridian/internal/send/telegram/telegramtest"

@@ -16,7 +16,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/officetest"
 	"meridian/central/office/webhooks"
-	"meridian/internal/webhook"
+	"meridian/internal/send/webhook"
 )
 
 func allowLoopback(cfg *central.Config) {

@@ -16,8 +16,8 @@ import (
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/realms"
 	"meridian/internal/branch/pack"
+	"meridian/internal/branch/shadow"
 	"meridian/internal/money"
-	"meridian/internal/shadow"
 	"meridian/replication/link"
 )
 

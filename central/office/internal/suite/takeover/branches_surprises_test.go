@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/internal/fixture"
 	"meridian/internal/branch/pack"
-	"meridian/internal/shadow"
+	"meridian/internal/branch/shadow"
 )
 
 func withService(id string, change func(*pack.Subscription)) []any {

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"meridian/internal/bounded"
-	"meridian/internal/webhook"
+	"meridian/internal/send/webhook"
 )
 
 const (

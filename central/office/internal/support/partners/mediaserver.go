@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/entitlement"
+	"meridian/internal/setting/entitlement"
 )
 
 // maxStreamsText bounds the lines of a platform's streams, which every region holds.

@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/jobs"
 	"meridian/central/office/offerings"
 	"meridian/central/store"
-	"meridian/internal/entitlement"
+	"meridian/internal/setting/entitlement"
 	"meridian/internal/tariff"
 )
 

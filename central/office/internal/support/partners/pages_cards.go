@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
-	"meridian/internal/entitlement"
+	"meridian/internal/setting/entitlement"
 	"meridian/internal/web"
 )
 

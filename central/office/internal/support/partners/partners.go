@@ -22,7 +22,7 @@ import (
 	"meridian/central/office/jobs"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/webhook"
+	"meridian/internal/send/webhook"
 )
 
 const (

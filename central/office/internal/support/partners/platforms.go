@@ -16,8 +16,8 @@ import (
 	"meridian/central/office/jobs"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/entitlement"
-	"meridian/internal/webhook"
+	"meridian/internal/send/webhook"
+	"meridian/internal/setting/entitlement"
 )
 
 // Drivers say how a platform learns the viewers' states.

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/internal/customers/addons"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/entitlement"
+	"meridian/internal/setting/entitlement"
 )
 
 // survey is what the centre knows of some accounts.

@@ -14,8 +14,8 @@ import (
 	"meridian/internal/contract"
 	"meridian/internal/lang"
 	"meridian/internal/money"
+	"meridian/internal/noc/uptime"
 	"meridian/internal/tariff"
-	"meridian/internal/uptime"
 	"meridian/internal/verify"
 )
 

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/billing/monthend"
 	"meridian/central/store"
-	"meridian/internal/bankfile"
+	"meridian/internal/format/bankfile"
 	"meridian/internal/money"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/internal/bankfile"
+	"meridian/internal/format/bankfile"
 )
 
 // filesOf reads statements of the form "format account from to opening closing", where - stands for nothing.

@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/store"
 	"meridian/internal/journal"
-	"meridian/internal/uptime"
+	"meridian/internal/noc/uptime"
 )
 
 // Sighting is a session of a line.

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/internal/platform/projection/evidence"
 	"meridian/central/store"
 	"meridian/internal/feed"
-	"meridian/internal/uptime"
+	"meridian/internal/noc/uptime"
 )
 
 // measureBatch is how many lines' usage records are read at once.

@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/internal/platform/clause"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/uptime"
+	"meridian/internal/noc/uptime"
 )
 
 const (
