@@ -11,11 +11,12 @@ import (
 
 	"meridian/cmd/meridian/exitcode"
 	"meridian/internal/branch/sample"
+	"meridian/internal/zones"
 )
 
 func branchSampleCommand() *cobra.Command {
 	var o sample.Options
-	var system, out string
+	var system, out, at string
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use: "sample", Short: "Invent a branch with planted defects, to rehearse a migration", Args: cobra.NoArgs,
@@ -34,12 +35,19 @@ func branchSampleCommand() *cobra.Command {
 	f.StringVar(&o.Zone, "zone", "UTC", "the time `zone`")
 	f.StringVar(&o.LoginPrefix, "login-prefix", "u", "the `text` before each login's number")
 	f.StringVar(&o.NAS, "nas", "192.0.2.1", "the `address` of the branch's NAS")
+	f.StringVar(&at, "at", "", "the `time` of the extract, such as '2027-01-28 09:00'; give a sandbox's time (default: now)")
 	f.StringVar(&out, "out", "", "the `file` to write (default: sample-SYSTEM with .zip, .sql or .rsc)")
 	f.BoolVar(&asJSON, "json", false, "print JSON")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		o.At, o.Currency = time.Now(), strings.ToUpper(o.Currency)
 		if err := o.Validate(system); err != nil {
 			return exitcode.Misuse("--%w", err)
+		}
+		if at != "" {
+			var err error
+			if o.At, err = sampleTime(at, o.Zone); err != nil {
+				return err
+			}
 		}
 		out = cmp.Or(out, "sample-"+system+cmp.Or(map[string]string{"package": ".zip", "mikrotik": ".rsc"}[system], ".sql"))
 		var defects []sample.Defect
@@ -63,4 +71,18 @@ func branchSampleCommand() *cobra.Command {
 		return printBranchResult(cmd, asJSON, map[string]any{"file": out, "defects": defects}, text)
 	}
 	return cmd
+}
+
+// sampleTime reads --at in the branch's time zone.
+func sampleTime(text, zoneName string) (time.Time, error) {
+	zone, err := zones.Load(zones.Latest, cmp.Or(zoneName, "UTC"))
+	if err != nil {
+		return time.Time{}, exitcode.Misuse("--zone: %w", err)
+	}
+	for _, layout := range []string{time.DateOnly, "2006-01-02 15:04", time.RFC3339} {
+		if at, err := time.ParseInLocation(layout, text, zone); err == nil {
+			return at, nil
+		}
+	}
+	return time.Time{}, exitcode.Misuse("--at is %q: write a time such as 2027-01-28 or '2027-01-28 09:00'", text)
 }
