@@ -2,8 +2,10 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/url"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -16,14 +18,50 @@ const massPath = "/v1/mass-changes"
 const onlyUsage = "only a branch's rows in this `list` of kinds, accounts or services, separated by commas"
 
 func (c *ctl) massChange() *cobra.Command {
-
-	rows := &cobra.Command{Use: "rows ID", Short: "List the preview or the result of each row", Args: cobra.ExactArgs(1),
+	rows := &cobra.Command{Use: "rows CHANGE_ID", Short: "List the preview or the result of each row", Args: cobra.ExactArgs(1),
 		Example: examples("ctl mass-change rows CHANGE_ID --dir .demo --state skipped --all")}
 	state := rows.Flags().String("state", "", "only rows in this `state`, such as skipped, failed or done")
 	c.list(rows, massPath+"/%s/rows", func() url.Values { return given(url.Values{"state": {*state}}) })
 
-	return group("mass-change", "Change many customers at once", c.previewMassChange(),
-		withColumns(rows, "state line name account_number login amount currency at note"))
+	cmd := group("mass-change", "Change many customers at once", c.previewMassChange(), c.forecastRetirement(),
+		c.previewWave(), withColumns(rows, "state line name account_number login amount currency at note"))
+	cmd.Long = "A change is previewed first, and then started. Its number, as in the list, serves as CHANGE_ID."
+	cmd.PersistentPreRunE = func(sub *cobra.Command, args []string) (err error) {
+		if strings.HasSuffix(sub.Use, " CHANGE_ID") {
+			args[0], err = c.massChangeID(sub, args[0]) // the action gets the same slice
+		}
+		return err
+	}
+	return cmd
+}
+
+// massChangeID returns the id of the change with a number. Any other text is an id already.
+func (c *ctl) massChangeID(cmd *cobra.Command, text string) (string, error) {
+	if strings.Trim(text, "0123456789") != "" {
+		return text, nil
+	}
+	query := url.Values{"limit": {fmt.Sprint(maxPage)}}
+	for {
+		var page struct {
+			Items []struct {
+				ID     string
+				Number json.Number
+			}
+			Next string
+		}
+		if err := c.fetch(cmd, massPath+"?"+query.Encode(), &page); err != nil {
+			return "", err
+		}
+		for _, change := range page.Items {
+			if change.Number.String() == text {
+				return change.ID, nil
+			}
+		}
+		if page.Next == "" {
+			return "", exitcode.Check("no mass change has the number %q: see meridian ctl mass-change list", text)
+		}
+		query.Set("after", page.Next)
+	}
 }
 
 func (c *ctl) previewMassChange() *cobra.Command {
@@ -76,17 +114,17 @@ func (c *ctl) previewMassChange() *cobra.Command {
 			}
 			request["file"] = data
 		}
-		return c.awaitPreview(cmd, *key, request)
+		return c.awaitPreview(cmd, massPath, *key, request)
 	}
 	return cmd
 }
 
-func (c *ctl) awaitPreview(cmd *cobra.Command, key string, request map[string]any) error {
+func (c *ctl) awaitPreview(cmd *cobra.Command, path, key string, request map[string]any) error {
 	client, err := c.client()
 	if err != nil {
 		return err
 	}
-	answer, err := client.Send(cmd.Context(), massPath, newKey(key), request)
+	answer, err := client.Send(cmd.Context(), path, newKey(key), request)
 	if err != nil {
 		return c.print(cmd, answer, err)
 	}

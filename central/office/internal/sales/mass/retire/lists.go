@@ -73,7 +73,8 @@ var onlyConditions = map[string]string{
 func (s *service) listRows(
 	ctx context.Context, tx store.Tx, _ *api.Call, in rowsRequest,
 ) (out api.List[ForecastRow], _ error) {
-	if _, err := readForecast(ctx, tx, in.ID, unlocked); err != nil {
+	f, err := readForecast(ctx, tx, in.ID, unlocked)
+	if err != nil {
 		return out, err
 	}
 	if number, err := strconv.ParseInt(strings.ReplaceAll(in.Account, " ", ""), 10, 64); err == nil {
@@ -87,7 +88,7 @@ func (s *service) listRows(
 		AND $4::TEXT IN ('', offering) AND $5::TEXT IN ('', target) AND $6::TEXT IN ('', reason) AND $7::TEXT IN ('', mass_change)
 		AND $8::TEXT IN ('', subscription) AND $9::TEXT IN ('', account) AND $11::TEXT IN ('', note)
 		ORDER BY subscription LIMIT $10`,
-		in.ID, in.After, in.State, in.Offering, in.Target, in.Reason, in.Wave, in.Subscription, in.Account, in.Limit+1, in.Note)
+		f.ID, in.After, in.State, in.Offering, in.Target, in.Reason, in.Wave, in.Subscription, in.Account, in.Limit+1, in.Note)
 	if err != nil {
 		return out, err
 	}

@@ -86,12 +86,12 @@ func (s *service) report(ctx context.Context, tx store.Tx, _ *api.Call, in byID)
 			count(*) FILTER (WHERE invoiced = expected) AS equal, sum(old_revenue)::INT8 AS old_revenue,
 			sum(new_revenue)::INT8 AS new_revenue, sum(discount)::INT8 AS discount, coalesce(sum(invoiced), 0)::INT8 AS invoiced,
 			coalesce(sum(expected) FILTER (WHERE invoiced IS NOT NULL), 0)::INT8 AS expected
-		FROM `+rowsWithState+` GROUP BY offering, target, reason, note, mass_change, state, band`, in.ID)
+		FROM `+rowsWithState+` GROUP BY offering, target, reason, note, mass_change, state, band`, out.ID)
 	if err != nil {
 		return out, err
 	}
 	out.add(groups)
-	if out.Relaxed, err = readRelaxed(ctx, tx, in.ID); err != nil {
+	if out.Relaxed, err = readRelaxed(ctx, tx, out.ID); err != nil {
 		return out, err
 	}
 	if _, out.Scored, err = s.AtRisk(ctx, tx, nil); err != nil {

@@ -20,8 +20,13 @@ const selectForecasts = `SELECT id, number, kind, terms::JSONB AS terms, currenc
 // Whether readForecast keeps others from changing the forecast and its rows.
 const unlocked, locked = "", " FOR UPDATE"
 
+// readForecast finds a forecast by its id, or by its number.
 func readForecast(ctx context.Context, tx store.Tx, id, lock string) (PlanForecast, error) {
-	f, err := db.Row[PlanForecast](ctx, tx, "read a forecast", selectForecasts+`WHERE id = $1`+lock, id)
+	where, key := `WHERE id = $1`, any(id)
+	if number, err := strconv.ParseInt(id, 10, 64); err == nil {
+		where, key = `WHERE number = $1`, number
+	}
+	f, err := db.Row[PlanForecast](ctx, tx, "read a forecast", selectForecasts+where+lock, key)
 	if errors.Is(err, store.ErrNotFound) {
 		err = fault.Missing("id", id, "the forecast", "find it in the list of forecasts")
 	}
