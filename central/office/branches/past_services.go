@@ -3,7 +3,6 @@ package branches
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"meridian/internal/branch/check"
@@ -206,14 +205,8 @@ func (l *loader) cover(sub *oldSubscription, charged []*oldEntry) {
 
 // monthly returns a former service's last price for an average month, after its discount and with tax.
 func (s *pastService) monthly(currency string) money.Amount {
-	const day = 24 * 60 * 60
-	length, readable := check.PeriodLength(s.Period)
-	month := int64(365 * day / 12)
-	period := strings.ToLower(cmp.Or(s.Period, "month"))
-	if !readable || strings.Contains(period, "month") || strings.Contains(period, "year") {
-		month = 30 * day // as PeriodLength counts it
-	}
+	length, _ := check.PeriodLength(s.Period) // one that cannot be read counts as a month
 	fee := s.OldFee(s.Terms, s.ended.Add(-time.Second), currency)
-	monthly, _ := money.MulDiv(int64(max(fee, 0)), month, length, money.HalfUp) // an overflow gives 0, which is unknown
+	monthly, _ := money.MulDiv(int64(max(fee, 0)), check.Month, length, money.HalfUp) // an overflow gives 0: unknown
 	return min(money.Amount(monthly), tariff.MaxPrice)
 }

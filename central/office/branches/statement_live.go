@@ -189,8 +189,11 @@ func (r *liveReader) termsOf(ctx context.Context, tx store.Tx, id string) (liveT
 	if err != nil {
 		return s, err
 	}
-	days := map[tariff.PeriodUnit]int64{tariff.Day: 1, tariff.Week: 7, tariff.HalfMonth: 15, tariff.Month: 30, tariff.Year: 360}
-	length := func(p tariff.Period) int64 { return max(days[p.Unit]*int64(p.Count), 1) * acquisition.Day }
+	const day, month = acquisition.Day, acquisition.Month
+	seconds := map[tariff.PeriodUnit]int64{
+		tariff.Day: day, tariff.Week: 7 * day, tariff.HalfMonth: month / 2, tariff.Month: month, tariff.Year: 12 * month,
+	}
+	length := func(p tariff.Period) int64 { return max(seconds[p.Unit]*int64(p.Count), day) }
 	for _, fee := range o.Recurring {
 		s.Period = max(s.Period, length(fee.Every))
 	}

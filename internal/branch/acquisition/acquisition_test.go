@@ -140,3 +140,12 @@ func TestDebtChurnAndTax(t *testing.T) {
 		t.Errorf("got\n%s, want\n%s", got, want)
 	}
 }
+
+func TestAMonthIsThatOfRecurringRevenue(t *testing.T) {
+	b := acquisition.NewBook(acquisition.Figures{Currency: "EUR", At: at}, time.UTC)
+	const fee = 12 * money.Micro
+	b.Add(&acquisition.Account{Services: []acquisition.Service{{List: fee, Price: fee, Period: acquisition.Day}}})
+	if got := changes(nil, b.Close().Values); !strings.Contains(got, "listed 365,") {
+		t.Errorf("12.00 a day is 365.00 a month, but the figures are %s", got)
+	}
+}

@@ -7,13 +7,14 @@ import (
 	"strconv"
 	"time"
 
+	"meridian/internal/branch/check"
 	"meridian/internal/money"
 )
 
-// Lengths in seconds. A month counts as 30 days, as in the reports.
+// Lengths in seconds.
 const (
 	Day   = 24 * 3600
-	Month = 30 * Day
+	Month = check.Month
 	year  = 366 * Day
 )
 
@@ -86,7 +87,7 @@ func (b *Book) daysAgo(days int) int64 { return b.now - int64(days)*Day }
 // Charge counts a charge, or with a negative amount a refund.
 func (b *Book) Charge(a *Account, at int64, amount money.Amount, fee bool) {
 	b.firstCharge = min(b.firstCharge, at)
-	a.aged[min(max(b.now-at-Day, 0)/Month, 3)] += amount
+	a.aged[min(max(b.now-at-Day, 0)/(30*Day), 3)] += amount
 	if at > b.daysAgo(b.head.Rule.OverdueDays+1) { // an age is in whole days
 		a.recent += amount
 	}
@@ -204,7 +205,7 @@ func (b *Book) isFree(s *Service) bool {
 // classOf returns the first reason for which a service does not qualify.
 func (b *Book) classOf(a *Account, s *Service) string {
 	rule := &b.head.Rule
-	since := min(b.daysAgo(rule.PaidDays), b.now-s.Period-s.Period/60-5*Day) // a year is longer than 12 times 30 days
+	since := min(b.daysAgo(rule.PaidDays), b.now-s.Period-s.Period/60-5*Day) // months differ in length
 	paidAhead := a.lastPaid != 0 && a.lastFee >= since && a.Balance >= max(a.gifts, 0)
 	switch {
 	case s.Test:
@@ -249,8 +250,16 @@ func (b *Book) addService(a *Account, s *Service) {
 	}
 	if days := (s.PaidUntil - b.now) / Day; days > 0 {
 		b.counts["unserved_days"] += days
-		b.amounts["unserved"] += scale(s.Price, days*Day, s.Period)
+		b.amounts["unserved"] += s.priceOfDays(days)
 	}
+}
+
+// priceOfDays prices days of a service. A day of a plan by months costs a thirtieth of a month.
+func (s *Service) priceOfDays(days int64) money.Amount {
+	if s.Period%Month == 0 {
+		return scale(s.Price, days, 30*(s.Period/Month))
+	}
+	return scale(s.Price, days*Day, s.Period)
 }
 
 // scale returns a × n / d, and 0 if that cannot be computed.

@@ -41,11 +41,11 @@ type plan struct {
 
 // monthly converts a price per period. The result is an estimate, so it has two decimals.
 func (p *plan) monthly(price money.Amount) money.Amount {
-	if p.length == seconds(month) {
+	if p.length == Month {
 		return price
 	}
 	const cent = 10_000
-	return scale(scale(price, seconds(month), p.length*cent), cent, 1)
+	return scale(scale(price, Month, p.length*cent), cent, 1)
 }
 
 // lastCharge is the latest charge for service.
@@ -79,14 +79,17 @@ type subscription struct {
 	arrears                     bool
 }
 
-// PeriodLength reads a period such as 3 months, in seconds. A month counts as 30 days.
+// Month is the length of an average month in seconds: a twelfth of 365 days, as in contract.PerMonth.
+const Month = 365 * 24 * 3600 / 12
+
+// PeriodLength reads a period such as 3 months, in seconds.
 func PeriodLength(period string) (int64, bool) {
 	count, unit, _ := strings.Cut(strings.ToLower(cmp.Or(period, "1 month")), " ")
 	n, err := strconv.ParseUint(count, 10, 16)
 	length := map[string]time.Duration{"minute": time.Minute, "hour": time.Hour, "day": day, "week": 7 * day,
-		"month": month, "year": 12 * month}[strings.TrimSuffix(unit, "s")]
+		"month": Month * time.Second, "year": 365 * day}[strings.TrimSuffix(unit, "s")]
 	if err != nil || n == 0 || length == 0 {
-		return seconds(month), false
+		return Month, false
 	}
 	return int64(n) * seconds(length), true
 }
@@ -154,7 +157,7 @@ func (c *checker) fold(login string) string {
 func (c *checker) readSubscriptions(ctx context.Context) error {
 	c.byID, c.byLogin = make(map[string]*subscription, len(c.accounts)), make(map[string]*subscription, len(c.accounts))
 	c.byDevice = map[device]*subscription{}
-	noPlan := &plan{length: seconds(month)}
+	noPlan := &plan{length: Month}
 	return each(ctx, c, func(row pack.Subscription) {
 		bad := func(format string, args ...any) {
 			c.bad(one(row.Account, row.Origin, 0), "Subscription %q %s.", row.ID, fmt.Sprintf(format, args...))

@@ -108,7 +108,7 @@ func (c *checker) withLogin(e evidence, s *subscription, amount money.Amount) ev
 // billedUntil returns the end of the service that was charged for, or 0 if the package cannot tell.
 // Charges count for more than the paid-until date, which an employee can move.
 func (c *checker) billedUntil(s *subscription) int64 {
-	period := s.plan.length + s.plan.length/60 // a year is longer than 12 times 30 days
+	period := s.plan.length + s.plan.length/60 // some months are longer than the average
 	nextFee := s.paidUntil
 	if s.arrears && nextFee != 0 {
 		nextFee += period
