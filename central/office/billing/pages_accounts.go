@@ -161,8 +161,8 @@ func profilePage(r *console.Request, p *AccountBilling) error {
 			Hint: web.T(r, "The customer accounts for the VAT. Both VAT numbers are needed."),
 		}),
 		f.Checkbox(web.Field{
-			Name: "consolidated", Label: web.T(r, "One invoice for the company and all its branches"),
-			Hint: web.T(r, "Each branch gets a subtotal."),
+			Name: "consolidated", Label: web.T(r, "One invoice for the company and all its subsidiaries"),
+			Hint: web.T(r, "Each subsidiary gets a subtotal."),
 		}),
 		web.Submit(web.T(r, "Save"), tabPath(p))))
 }

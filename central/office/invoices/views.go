@@ -107,7 +107,7 @@ type InvoiceShare struct {
 
 // InvoiceAllocation is money that settles a document.
 type InvoiceAllocation struct {
-	Kind      string    `doc:"other is bonuses, returned deposits and cash taken in a region." enum:"payment,credit,write_off,other" json:"kind"`
+	Kind      string    `doc:"other is bonuses, transfers and returned deposits." enum:"payment,credit,write_off,other" json:"kind"`
 	Source    string    `doc:"The id of the payment, credit note or write-off." json:"source,omitempty"`
 	Reference string    `doc:"The payment's reference, the note's number or the write-off's reason." json:"reference,omitempty" needs:"personal:read"`
 	At        time.Time `json:"at"`

@@ -203,7 +203,7 @@ func payersPage(r *console.Request) error {
 	}
 	back := frame.Link(d.ID, "details")
 	if d.Parent == "" {
-		return r.RedirectWith(back, web.Info, web.T(r, "Only a branch or department can have another payer."))
+		return r.RedirectWith(back, web.Info, web.T(r, "Only a subsidiary or department can have another payer."))
 	}
 	for i := range d.Accounts {
 		a := &d.Accounts[i]

@@ -197,7 +197,7 @@ func detailsTab(d *details) templ.Component {
 						}
 						return nil
 					})
-					templ_7745c5c3_Err = web.Card(web.T(ctx, "Company structure"), web.Action{Label: web.T(ctx, "Add branch or department"),
+					templ_7745c5c3_Err = web.Card(web.T(ctx, "Company structure"), web.Action{Label: web.T(ctx, "Add subsidiary or department"),
 						Href: web.URL(newPath, "parent", d.ID), Hide: edit.Hide}).Render(templ.WithChildren(ctx, templ_7745c5c3_Var8), templ_7745c5c3_Buffer)
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err

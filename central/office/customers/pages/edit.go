@@ -162,7 +162,7 @@ func newPage(r *console.Request) error {
 		}
 		f.Company, f.Parents, f.Cancel = true, []web.Option{{Value: id, Label: nameOf(r, parent.Name)}}, frame.Link(id, "details")
 		f.Set("kind", "company")
-		head = web.Head{Title: web.T(r, "New branch or department"), Back: web.Action{Label: nameOf(r, parent.Name), Href: f.Cancel}}
+		head = web.Head{Title: web.T(r, "New subsidiary or department"), Back: web.Action{Label: nameOf(r, parent.Name), Href: f.Cancel}}
 	}
 	if !r.Submitted() {
 		var installation api.Installation

@@ -68,7 +68,8 @@ func numberCell(r *console.Request, customer, account, number string) web.Cell {
 // label translates a code of the API.
 func label(ctx context.Context, code string) string {
 	return web.T(ctx, cmp.Or(map[string]string{
-		"individual": web.Mark("Individual"), "company": web.Mark("Company"), "branch": web.Mark("Branch"), "department": web.Mark("Department"),
+		"individual": web.Mark("Individual"), "company": web.Mark("Company"), "branch": web.Mark("Subsidiary"),
+		"department":     web.Mark("Department"),
 		customers.Active: web.Mark("Active"), customers.Unpaid: web.Mark("Unpaid"),
 		customers.Barred: web.Mark("Barred"), customers.Terminated: web.Mark("Terminated"),
 		feed.BlockedSuspended: web.Mark("Suspended for debt"), feed.BlockedPaused: web.Mark("Paused"),

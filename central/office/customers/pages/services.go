@@ -55,7 +55,7 @@ func unitsCard(ctx context.Context, r *console.Request, o *status.Overview) temp
 	}
 	type row = customers.Summary
 	all := web.Action{Label: web.T(ctx, "Show all"), Href: web.URL(listPath, "parent", o.ID), Hide: units.Next == ""}
-	return unitsView(web.T(ctx, "Branches and departments"), all, web.Table([]web.Column[row]{
+	return unitsView(web.T(ctx, "Subsidiaries and departments"), all, web.Table([]web.Column[row]{
 		{Title: web.T(ctx, "Name"), Cell: func(c row) web.Cell { return customerCell(r, c.ID, c.Name) }},
 		{Title: web.T(ctx, "Plan"), Cell: func(c row) web.Cell { return planCell(ctx, &c) }},
 		{Title: web.T(ctx, "Region"), Cell: func(c row) web.Cell { return regionCell(&c) }},

@@ -222,7 +222,7 @@ func taxTable(ctx context.Context, d *detail) templ.Component {
 func allocationTable(ctx context.Context, d *detail) templ.Component {
 	type row = invoices.InvoiceAllocation
 	names := map[string]string{"payment": web.Mark("Payment"), "credit": web.Mark("Credit note"), "write_off": web.Mark("Write-off"),
-		"other": web.Mark("Bonuses, cash taken in a region, or a returned deposit")}
+		"other": web.Mark("Bonuses, transfers or a returned deposit")}
 	return web.Table([]web.Column[row]{
 		{Title: web.T(ctx, "Date"), Cell: func(a row) web.Cell { return web.TimeCell(ctx, a.At) }},
 		{Title: web.T(ctx, "Kind"), Cell: func(a row) web.Cell {

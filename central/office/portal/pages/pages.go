@@ -42,7 +42,7 @@ func capabilityOptions(ctx context.Context) (out []web.Option) {
 		portal.Referrals: web.Mark("Get a referral link"), portal.Contacts: web.Mark("Change contacts"),
 		portal.Notifications: web.Mark("Choose notification channels"), portal.Consents: web.Mark("Manage consents"),
 		portal.DataDownload: web.Mark("Download their data"), portal.Tickets: web.Mark("Open and follow tickets"),
-		portal.Branches: web.Mark("See a company's branches"),
+		portal.Branches: web.Mark("See a company's subsidiaries"),
 	}
 	for _, c := range portal.Capabilities() {
 		out = append(out, web.Option{Value: string(c), Label: web.T(ctx, labels[c])})

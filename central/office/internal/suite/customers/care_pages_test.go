@@ -107,8 +107,8 @@ func testPageHints(t *testing.T, c careWorld) {
 	agent := c.User("hinted", access.Agent)
 	c.Post("/v1/customers", `{"id":"head","kind":"company","name":"Head Ltd"}`, nil)
 	c.Post("/v1/customers", `{"id":"depot","kind":"company","name":"Harbour Depot","parent":"head","unit":"branch"}`, nil)
-	fixture.Contains(t, c.Page(agent, "/console/customers/head").Text(), "Branches and departments", "Harbour Depot")
-	fixture.Lacks(t, c.Page(agent, "/console/customers/depot").Text(), "Branches and departments")
+	fixture.Contains(t, c.Page(agent, "/console/customers/head").Text(), "Subsidiaries and departments", "Harbour Depot")
+	fixture.Lacks(t, c.Page(agent, "/console/customers/depot").Text(), "Subsidiaries and departments")
 	fixture.Contains(t, c.Page(agent, "/console/search?q=192.0.2.99").Body, "/console/sessions?q=192.0.2.99")
 	fixture.Lacks(t, c.Page(agent, "/console/search?q=nobody").Text(), "Search open sessions")
 }

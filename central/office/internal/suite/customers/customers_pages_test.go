@@ -87,7 +87,7 @@ func TestAgentFindsCreatesAndEditsCustomers(t *testing.T) {
 	b.See("vip, pensioner", "+447•••••••56", "•••37")
 
 	b.Open("/console/customers/acme/details")
-	b.Click("Add branch or department")
+	b.Click("Add subsidiary or department")
 	b.Fill("Name", "Acme Leeds")
 	b.Click("Create customer")
 	b.Open("/console/customers/acme/details")

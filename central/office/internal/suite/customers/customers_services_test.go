@@ -22,7 +22,7 @@ func TestTheListHasPlansSessionsAndACount(t *testing.T) {
 	agent := c.User("omar", access.Agent)
 	text := func(path string) string { return c.Page(agent, "/console/"+path).Text() }
 	c.Contains(text("customers?kind=company"), "3 services north Active", "In the list: 4", "Kind: Company ×")
-	c.Contains(text("customers/firm"), "Branches and departments", "north Active")
+	c.Contains(text("customers/firm"), "Subsidiaries and departments", "north Active")
 	c.Lacks(text("customers/firm"), "No services", "no services")
 	c.Lacks(c.Page(c.User("sara", access.Agent, "south"), "/console/customers").Text(), "3 services")
 
