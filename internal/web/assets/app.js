@@ -74,6 +74,14 @@ for (const part of all("[data-later]")) {
   }, () => {});
 }
 
+// The bar of a list shows how many rows are ticked. Back restores the ticks without a change event.
+function countTicked() {
+  const count = all(".tick :checked").length;
+  for (const part of all("[data-ticked]")) part.textContent = count ? `${part.dataset.ticked} ${count}`.trim() : "";
+}
+document.addEventListener("change", ({ target }) => target.closest(".tick") && countTicked());
+addEventListener("pageshow", () => setTimeout(countTicked));
+
 // busy tells whether replacing a part would disturb the user.
 function busy(part) {
   const selection = getSelection();
