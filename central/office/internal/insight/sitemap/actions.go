@@ -52,7 +52,6 @@ var actions = []page{
 	{label: web.Mark("New hotspot cards"), path: "vouchers/new?kind=hotspot", national: true},
 	{label: web.Mark("Personal discount"), path: forCustomer + "discount"},
 	{label: web.Mark("Promotions"), path: "promotions", hint: web.Mark("Discounts and promo codes")},
-	{label: web.Mark("Mass changes"), path: "mass-changes"},
 	{label: web.Mark("Retire plans"), path: "plan-forecasts/new", national: true},
 	{label: web.Mark("New campaign"), path: "campaigns/new", national: true},
 	{label: web.Mark("New user"), path: "users/new", hint: web.Mark("Invite a colleague")},

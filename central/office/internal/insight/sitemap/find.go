@@ -79,6 +79,9 @@ func find(r *console.Request, q string, typing bool) []section {
 	for _, s := range allSettings(r) {
 		groups[2].pages = append(groups[2].pages, s.pages...)
 	}
+	groups[2].pages = slices.DeleteFunc(groups[2].pages, func(setting page) bool { // one match for a page in both places
+		return slices.ContainsFunc(groups[0].pages, func(p page) bool { return p.path == setting.path })
+	})
 	query := words(q)
 	return keep(r, groups, func(p page, r *console.Request) bool {
 		return len(query) > 0 && p.allowed(r) && p.rank(r, query, typing) > 0

@@ -9,6 +9,10 @@ import (
 	"meridian/internal/web"
 )
 
+// acquiredBranches is also in Settings, beside the other ways to bring customers in.
+var acquiredBranches = page{label: web.Mark("Acquired branches"), path: "branches", owns: "new-branch",
+	hint: web.Mark("Migration from another billing system")}
+
 // daily is the menu above Settings. It has room for no further section.
 var daily = []section{
 	{web.Mark("Home"), []page{
@@ -16,10 +20,13 @@ var daily = []section{
 		{label: web.Mark("Approvals"), path: "approvals"},
 	}},
 	{web.Mark("Customers"), []page{
-		{label: web.Mark("Customers"), path: "customers", owns: "search mass-changes"},
+		{label: web.Mark("Customers"), path: "customers", owns: "search"},
 		{label: web.Mark("Accounts"), path: "accounts"},
 		{label: web.Mark("Services"), path: "subscriptions"},
 		{label: web.Mark("Service changes"), path: "orders", among: ownersAnd(access.ServicesWrite, access.NetworkRead)},
+		{label: web.Mark("Mass changes"), path: "mass-changes", among: ownersAnd(access.CustomersWrite,
+			access.ServicesWrite, access.BalancesAdjust, access.CreditWrite)},
+		acquiredBranches,
 	}},
 	{web.Mark("Sales"), []page{
 		{label: web.Mark("Orders"), path: "sales-orders", among: ownersAnd(access.SalesWrite, access.CreditWrite)},

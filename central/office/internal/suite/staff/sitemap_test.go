@@ -111,6 +111,7 @@ func testMenus(t *testing.T, c *fixture.World, users map[access.Role]officetest.
 	for path, want := range map[string]string{
 		"/console/billing/new-run": "Billing", "/console/billing/tax": "Settings", "/console/bank/upload": "Payments",
 		"/console/collections/dry-run": "Billing", "/console/collections/policies": "Settings", "/console/approvals/mine": "Home",
+		"/console/branches": "Customers", "/console/new-branch": "Customers", "/console/mass-changes": "Customers",
 	} {
 		_, current, _ := strings.Cut(c.Page(users[access.Admin], path).Body, `aria-current="page">`)
 		if !strings.HasPrefix(current, want) {
@@ -151,6 +152,7 @@ func testFinding(t *testing.T, c *fixture.World, users map[access.Role]officetes
 		{admin, "discount", "/console/settings?q=discount"},
 		{admin, "smtp", "/console/notifications/channels"},
 		{admin, "webhook", "/console/webhooks"},
+		{admin, "acquired branches", "/console/branches"}, // one match, although it is in the menu and in Settings
 		{admin, "change the plan", "/console/customers?do=change-plan"},
 		{admin, "Ann", "/console/customers/" + ann}, // not "Announce an outage"
 		{admin, "reminders", "/console/settings?q=reminders"},
