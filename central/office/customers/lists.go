@@ -87,12 +87,13 @@ type customerFilter struct {
 	Q       string `doc:"A name in any script, postal address, phone number, e-mail address, document number, login, account number, IP address or MAC address." query:"q"`
 	Search  string `doc:"Text that the name contains. It reads all names; prefer q." query:"search"`
 	Kind    string `enum:"individual,company" query:"kind"`
-	Branch  string `doc:"The id of the acquired branch that the account came from." query:"branch"`
+	Branch  string `doc:"The id of the acquired branch that the account came from, or - for none." query:"branch"`
 	Segment string `query:"segment"`
 	Tag     string `query:"tag"`
 	Sort    string `doc:"The default is id, and with q the best match first." enum:"id,-id,name,-name,created,-created" query:"sort"`
 
 	Parent   string `doc:"Only the units directly below this company." query:"parent"`
+	Current  bool   `doc:"Only customers with a service that has not left, as the report customer-base counts them." query:"current"`
 	Services bool   `doc:"Add each customer's plans, and ask the regions who is online." query:"services"`
 	Count    bool   `doc:"Return total instead of items. It does not apply with q." query:"count"`
 }
@@ -119,7 +120,14 @@ func (f *customerFilter) query(user access.Principal) *query {
 	q.tagged(f.Tag)
 	f.OwnFilter.apply(q, false)
 	f.Listing.apply(q, "c.created_at")
-	q.exists(ofCustomer, func() { f.ServiceFilter.apply(q) })
+	q.exists(ofCustomer, func() {
+		f.ServiceFilter.apply(q)
+		if f.Current { // a customer counts in the branch and the region of the service
+			q.And(currentSQL)
+			q.fromBranch(f.Branch)
+			q.inRegions("s.home")
+		}
+	})
 	q.exists(` FROM published.accounts AS a WHERE a.customer = c.id`, func() {
 		q.fromBranch(f.Branch)
 		if f.BalanceFilter.apply(q); q.narrows() {
@@ -232,7 +240,7 @@ type accountFilter struct {
 	ServiceFilter
 	BalanceFilter
 	Customer string `query:"customer"`
-	Branch   string `doc:"The id of the acquired branch that the account came from." query:"branch"`
+	Branch   string `doc:"The id of the acquired branch that the account came from, or - for none." query:"branch"`
 	Currency string `query:"currency"`
 	Tag      string `doc:"A tag of the customer." query:"tag"`
 	Balances string `doc:"false leaves the balances out." query:"balances"`
@@ -290,7 +298,7 @@ type subscriptionFilter struct {
 	ServiceFilter
 	BalanceFilter
 	OwnFilter
-	Branch   string `doc:"The id of the acquired branch that the account came from." query:"branch"`
+	Branch   string `doc:"The id of the acquired branch that the account came from, or - for none." query:"branch"`
 	Login    string `query:"login"`
 	Account  string `query:"account"`
 	Customer string `query:"customer"`

@@ -32,6 +32,12 @@ const (
 	stateSQL = `CASE WHEN s.terminated THEN 'terminated' WHEN s.barred THEN 'barred' ELSE coalesce(
 		(SELECT max(CASE p.cause WHEN 'debt' THEN 'suspended' ELSE 'paused' END) FROM running_pauses AS p WHERE p.subscription = s.id),
 		(SELECT 'unpaid' FROM published.subscription_status AS u WHERE u.subscription = s.id AND u.unpaid), 'active') END`
+	// currentSQL is true for a service that has not left: it is neither terminated, nor prepaid and long unpaid. The
+	// reports apply the same rule to any time, in serviceRows. TestHomeAgreesWithTheCustomerList holds the two equal.
+	currentSQL = `NOT s.terminated AND s.closed_at = 0
+		AND NOT EXISTS (SELECT 1 FROM published.unpaid_spells AS u
+			WHERE u.account = s.account AND u.subscription = s.id AND u.left_at IS NOT NULL AND u.ended IS NULL)
+		AND NOT EXISTS (SELECT 1 FROM published.branch_accounts AS m WHERE m.account = s.account AND m.rolled_back)`
 
 	ofAccount  = ` FROM published.subscriptions AS s WHERE s.account = a.id`
 	ofCustomer = ` FROM published.accounts AS a JOIN published.subscriptions AS s ON s.account = a.id WHERE a.customer = c.id`
@@ -194,9 +200,14 @@ func (q *query) tagged(tag string) {
 	}
 }
 
+// noBranch selects the accounts that came from no acquired branch, as it does in a report.
+const noBranch = "-"
+
 // fromBranch keeps the accounts that came from an acquired branch.
 func (q *query) fromBranch(branch string) {
-	if branch != "" {
+	if branch == noBranch {
+		q.And("NOT EXISTS (SELECT 1 FROM published.branch_accounts AS m WHERE m.account = a.id AND NOT m.rolled_back)")
+	} else if branch != "" {
 		q.And("EXISTS (SELECT 1 FROM published.branch_accounts AS m WHERE m.account = a.id AND m.branch = ? AND NOT m.rolled_back)", branch)
 		q.suggest(accountID, `SELECT account FROM published.branch_accounts WHERE branch = $1`, branch)
 	}

@@ -54,14 +54,20 @@ func toAPI(r *console.Request, query url.Values) error {
 	return nil
 }
 
-// serveSelectable is serve for a list whose rows can be changed together. of returns a row's id and name.
-func serveSelectable[T any](r *console.Request, of func(*T) (id, name string), l console.List[T]) error {
+// setFilters returns the values that the page's address gives to some filters.
+func setFilters(r *console.Request, fields []web.Field) url.Values {
 	filter := url.Values{}
-	for _, f := range l.Filters {
+	for _, f := range fields {
 		if value := r.Query(f.Name); value != "" {
 			filter.Set(f.Name, value)
 		}
 	}
+	return filter
+}
+
+// serveSelectable is serve for a list whose rows can be changed together. of returns a row's id and name.
+func serveSelectable[T any](r *console.Request, of func(*T) (id, name string), l console.List[T]) error {
+	filter := setFilters(r, l.Filters)
 	if filter.Has("do") || toAPI(r, filter) != nil {
 		return serve(r, l)
 	}
@@ -148,6 +154,15 @@ func (c *choices) region() web.Field {
 	return web.Field{Name: "region", Label: web.T(c.r, "Region"), Options: c.regions}
 }
 
+// branch also offers the accounts of no branch, which Home calls own customers.
+func (c *choices) branch() web.Field {
+	field := branchfilter.Field(c.r, web.T(c.r, "Acquired branch"))
+	if field.Options != nil {
+		field.Options = append(field.Options, web.Option{Value: "-", Label: web.T(c.r, "No branch")})
+	}
+	return field
+}
+
 // filters are those that customers, accounts and subscriptions share.
 func (c *choices) filters() []web.Field {
 	r := c.r
@@ -157,7 +172,7 @@ func (c *choices) filters() []web.Field {
 			Options: options(r, customers.Active, customers.Unpaid, feed.BlockedSuspended,
 				feed.BlockedPaused, customers.Barred, customers.Terminated)},
 		{Name: "status", Type: "hidden"}, // of older bookmarks
-		branchfilter.Field(r, web.T(r, "Acquired branch")),
+		c.branch(),
 	}
 	if r.Can(access.MoneyRead) {
 		fields = append(fields, web.Field{Name: "balance", Label: web.T(r, "Balance"), Options: options(r, "negative", "zero", "positive")})

@@ -112,10 +112,11 @@ func listCustomers(r *console.Request, others []web.Cell) error {
 	if err != nil {
 		return err
 	}
-	incomplete, none := false, false
+	var incomplete, none, explain bool
 	list := console.List[customers.Summary]{
 		Title: web.T(r, "Customers"), Path: apiPath, Columns: customerColumns(r, false), ExportColumns: customerColumns(r, true),
 		Filters: slices.Concat([]web.Field{{Name: "q", Label: web.T(r, "Find"), Type: "search"},
+			{Name: currentFilter, Label: web.T(r, "Current customers"), Type: "checkbox"},
 			{Name: "kind", Label: web.T(r, "Kind"), Options: options(r, "individual", "company")}}, choices.filters()),
 		Actions: []web.Action{
 			{Label: web.T(r, "New customer"), Href: newPath, Primary: true, Hide: !r.Can(access.CustomersWrite)},
@@ -142,18 +143,14 @@ func listCustomers(r *console.Request, others []web.Cell) error {
 			case none && isAddress(r.Query("q")) && r.CanOpen("/console/sessions"):
 				return web.Notice(web.Info, "", web.T(ctx, "The address of a session that has just begun is not in the search yet."),
 					web.Action{Label: web.T(ctx, "Search open sessions"), Href: web.URL("/console/sessions", "q", r.Query("q"))}).Render(ctx, w)
+			case explain && !none:
+				return currentNote(r).Render(ctx, w)
 			}
 			return nil
 		}),
 	}
 	if r.Query("q") == "" {
-		list.Count = func(query url.Values) (int, bool, error) {
-			query.Del("do")
-			query.Set("count", "true")
-			var page customers.Page
-			err := fetch(r, apiPath, query, &page)
-			return page.Total, page.Incomplete, err
-		}
+		list.Count = func(query url.Values) (int, bool, error) { return countCustomers(r, query) }
 	}
 	if chosenAction(r) != "" {
 		list.Title, list.Filters = web.T(r, "Choose the customer"), append(list.Filters, web.Field{Name: "do", Type: "hidden"})
@@ -169,6 +166,11 @@ func listCustomers(r *console.Request, others []web.Cell) error {
 	values := func(c *customers.Summary) ownfields.Values { return ofRecord(&c.Record) }
 	if err := withOwnFields(r, &list, ownfields.Customer, values); err != nil {
 		return err
+	}
+	filter := setFilters(r, list.Filters)
+	explain = resemblesHome(filter) && r.Can(access.ReportsRead) // other users have no such figure on Home
+	if explain && r.Query("only") == currentFilter {
+		return serveCurrentNote(r, filter)
 	}
 	list = idfile.WithIDs(func(c customers.Summary) []string { return []string{c.ID} }, list)
 	return serveSelectable(r, func(c *customers.Summary) (string, string) { return c.ID, c.Name }, list)
