@@ -16,17 +16,18 @@ import (
 	"meridian/internal/web"
 )
 
-// board is the home page's figures, for one currency and for one branch or all.
+// board is the home page's figures, for one period, one currency, and one branch or all.
 type board struct {
 	homeFigures
 	r          *console.Request
+	period     homePeriod
 	branch     string // as a report's filter
 	currencies []string
 }
 
 func homeSection(r *console.Request) templ.Component {
-	b := &board{r: r}
-	if err := r.Get(homeRoute, &b.homeFigures); err != nil {
+	b := &board{r: r, period: homePeriodNamed(r.Query("period"))}
+	if err := r.Get(web.URL(homeRoute, "period", b.period.name), &b.homeFigures); err != nil {
 		return web.Notice(web.Bad, "", r.Explain(err))
 	}
 	if slices.Contains(b.branchIDs(), r.Query("branch")) {
@@ -89,6 +90,18 @@ func (b *board) oldest() *ReportResult {
 	return oldest
 }
 
+// asOf is the time that the figures describe, or "" while there are none.
+func (b *board) asOf() string {
+	switch oldest := b.oldest(); {
+	case oldest.ComputedAt.IsZero():
+		return ""
+	case b.period.ended:
+		return web.Day(b.r, oldest.Through)
+	default:
+		return web.DateTime(b.r, oldest.ComputedAt)
+	}
+}
+
 // slice is a part of a panel. An empty branch or month stands for all.
 type slice struct{ title, branch, month string }
 
@@ -107,6 +120,43 @@ func base(branch, month string) slice {
 		return slice{basePanel, "", month}
 	}
 	return slice{branchBasePanel, branch, month}
+}
+
+// recurringInPeriod leads from the start of the chosen period to its end.
+func (b *board) recurringInPeriod(branch string) slice {
+	if b.period.long {
+		return slice{periodRecurringPanel, branch, ""}
+	}
+	return b.recurring(branch, b.month(0))
+}
+
+// baseInPeriod does the same for the customers.
+func (b *board) baseInPeriod(branch string) slice {
+	switch {
+	case !b.period.long:
+		return base(branch, b.month(0))
+	case branch == "":
+		return slice{title: periodBasePanel}
+	}
+	return slice{periodBranchBasePanel, branch, ""}
+}
+
+// churnBase takes the last whole month for this month, because the rate of one that is under way only grows.
+func (b *board) churnBase(branch string) slice {
+	if b.period.long {
+		return b.baseInPeriod(branch)
+	}
+	return base(branch, b.wholeMonth())
+}
+
+func (b *board) wholeMonth() string { return b.month(b.period.lastWhole()) }
+
+// churnSpan names the time that churnBase covers.
+func (b *board) churnSpan() string {
+	if b.period.long {
+		return b.periodName()
+	}
+	return b.monthName(b.wholeMonth())
 }
 
 func (b *board) inCurrency(x row) bool { return x["currency"] == "" || x["currency"] == b.Currency }
@@ -152,6 +202,16 @@ func (b *board) link(s slice, measure string) string {
 	return v.link(row{"month": s.month}, more...)
 }
 
+// customersLink leads to the customers at the end of a slice. Today's are in the customer list, where staff can act on
+// them. Only the report knows those of an earlier day.
+func (b *board) customersLink(s slice) string {
+	const list = "/console/customers"
+	if b.period.ended || !b.r.CanOpen(list) {
+		return b.link(s, "closing")
+	}
+	return web.URL(list, "current", "true", "branch", s.branch)
+}
+
 // branchIDs begins with the operator's own customers.
 func (b *board) branchIDs() []string {
 	ids := append([]string{emptyValue}, db.Column(b.Branches, func(x homeBranch) string { return x.ID })...)
@@ -179,6 +239,22 @@ func (b *board) branchName(id string) string {
 func (b *board) branchChoices() []web.Action {
 	return db.Column(append([]string{""}, b.branchIDs()...), func(id string) web.Action {
 		return web.Action{Label: b.branchName(id), Href: web.Here(b.r, "branch", id)}
+	})
+}
+
+func (b *board) periodName() string { return web.T(b.r, periodTitle(b.period.name)) }
+
+// during says over which time a figure has changed.
+func (b *board) during() string {
+	if b.period.name == "" {
+		return web.T(b.r, "this month")
+	}
+	return web.T(b.r, "in the period")
+}
+
+func (b *board) periodChoices() []web.Action {
+	return db.Column(homePeriods(), func(p homePeriod) web.Action {
+		return web.Action{Label: web.T(b.r, periodTitle(p.name)), Href: web.Here(b.r, "period", p.name)}
 	})
 }
 

@@ -11,6 +11,8 @@ import (
 	"meridian/internal/web"
 )
 
+const branchesPath = "/console/branches"
+
 // series is the recurring revenue at the end of each month.
 func (b *board) series(branch string) web.Series {
 	s := web.Series{Name: b.branchName(branch)}
@@ -42,15 +44,29 @@ func (b *board) chart() web.Chart {
 	return c
 }
 
-// movement is a line from the month's first figure to today's.
+// movement is a line from the period's first figure to its last.
 type movement struct{ name, amount web.Cell }
+
+func (b *board) movementsTitle() string {
+	if b.period.name == "" {
+		return web.T(b.r, "What changed this month")
+	}
+	return web.Join(b.r, web.T(b.r, "What changed"), b.periodName())
+}
 
 // movements rounds the running total instead of each line, so that the lines add up as they are shown.
 func (b *board) movements() (out []movement) {
-	now := b.recurring(b.branch, b.month(0))
+	now := b.recurringInPeriod(b.branch)
+	start, end := web.Mark("Start of the month"), web.Mark("Today")
+	if b.period.long {
+		start = web.Mark("At the start")
+	}
+	if b.period.ended {
+		end = web.Mark("At the end")
+	}
 	running, shown := new(big.Rat), new(big.Rat)
 	for i, m := range [][2]string{
-		{"opening", web.Mark("Start of the month")}, {"new", web.Mark("New customers")},
+		{"opening", start}, {"new", web.Mark("New customers")},
 		{"expansion", web.Mark("Dearer plans, ended discounts")}, {"contraction", web.Mark("Cheaper plans, new discounts")},
 		{"churn", web.Mark("Customers who left")}, {"imported", web.Mark("Imported from a file")},
 	} {
@@ -65,11 +81,11 @@ func (b *board) movements() (out []movement) {
 		}
 		out, shown = append(out, movement{web.Link(web.T(b.r, m[1]), b.link(now, m[0])), amount}), rounded
 	}
-	today := web.Text(b.number(b.sum(now, "closing"), b.places()))
-	return append(out, movement{web.Link(web.T(b.r, "Today"), b.link(now, "closing")), today})
+	closing := web.Text(b.number(b.sum(now, "closing"), b.places()))
+	return append(out, movement{web.Link(web.T(b.r, end), b.link(now, "closing")), closing})
 }
 
-// unpaid is the part of today's recurring revenue that is not being paid. It is empty if there is none.
+// unpaid is the part of the closing recurring revenue that is not being paid. It is empty if there is none.
 func (b *board) unpaid() web.Cell {
 	now := b.recurring(b.branch, b.month(0))
 	amount := b.sum(now, "unpaid")
@@ -80,13 +96,16 @@ func (b *board) unpaid() web.Cell {
 }
 
 func (b *board) branchColumns() []web.Column[string] {
-	column := func(title string, of func(id string) slice, rows string, text func(slice) string) web.Column[string] {
+	column := func(title string, of func(id string) slice, link, text func(slice) string) web.Column[string] {
 		return web.Column[string]{Title: title, Numeric: true, Hide: !b.has(of("").title), Cell: func(id string) web.Cell {
 			if b.missing(of(id).title) != "" || b.isWaiting(id) {
 				return web.Text(web.None)
 			}
-			return web.Cell{Text: text(of(id)), Href: b.link(of(id), rows), NoWrap: true}
+			return web.Cell{Text: text(of(id)), Href: link(of(id)), NoWrap: true}
 		}}
+	}
+	rows := func(measure string) func(slice) string {
+		return func(s slice) string { return b.link(s, measure) }
 	}
 	whole := func(measure string) func(slice) string {
 		return func(s slice) string { return b.number(b.sum(s, measure), 0) }
@@ -94,13 +113,13 @@ func (b *board) branchColumns() []web.Column[string] {
 	churn := func(s slice) string { return web.LTR(b.r, web.Plain(b.number(b.sum(s, "churn_rate"), 1))+"%") }
 	return []web.Column[string]{
 		{Title: web.T(b.r, "Branch"), Cell: b.branchCell},
-		column(web.T(b.r, "Customers"), func(id string) slice { return base(id, b.month(0)) }, "closing", whole("closing")),
-		column("MRR", func(id string) slice { return b.recurring(id, b.month(0)) }, "closing", whole("closing")),
-		column(web.T(b.r, "ARPU"), func(id string) slice { return slice{arpuPanel, id, ""} }, "", b.arpu),
-		column(web.T(b.r, "Churn"), func(id string) slice { return base(id, b.month(1)) }, "churn", churn),
+		column(web.T(b.r, "Customers"), func(id string) slice { return base(id, b.month(0)) }, b.customersLink, whole("closing")),
+		column("MRR", func(id string) slice { return b.recurring(id, b.month(0)) }, rows("closing"), whole("closing")),
+		column(web.T(b.r, "ARPU"), func(id string) slice { return slice{arpuPanel, id, ""} }, rows(""), b.arpu),
+		column(web.T(b.r, "Churn"), b.churnBase, rows("churn"), churn),
 		column(web.T(b.r, "Overdue"), func(id string) slice {
 			return slice{debtPanel(0), id, ""}
-		}, "overdue", whole("overdue")),
+		}, rows("overdue"), whole("overdue")),
 	}
 }
 
@@ -123,7 +142,7 @@ func (b *board) branchCell(id string) web.Cell {
 	}
 	c := web.Text(b.branchName(id)).WithNote(web.T(b.r, "Being taken over"))
 	if b.r.Can(access.BranchesRead) && !b.r.User.Limited() {
-		c.Href = web.Path("/console/branches", id)
+		c.Href = web.Path(branchesPath, id)
 	}
 	return c
 }

@@ -4,6 +4,7 @@ import (
 	"math/big"
 	"slices"
 	"strings"
+	"time"
 
 	"meridian/central/access"
 	"meridian/central/office/db"
@@ -46,11 +47,11 @@ func (b *board) ifReady(title string, t web.Tile) web.Tile {
 }
 
 func (b *board) recurringTile() web.Tile {
-	now := b.recurring(b.branch, b.month(0))
+	now := b.recurringInPeriod(b.branch)
 	t := web.Tile{Label: web.T(b.r, "Monthly recurring revenue"), Value: b.number(b.sum(now, "closing"), 0),
 		Unit: b.Currency, Href: b.link(now, "closing"), Change: b.growth(b.sum(now, "opening"), b.sum(now, "closing"), 1)}
 	if t.Change.Text != "" {
-		t.Note = web.T(b.r, "this month")
+		t.Note = b.during()
 	}
 	if b.missing(pastRecurringPanel) == "" {
 		t.Trend = web.TrendOf(b.series(b.branch).Values)
@@ -59,27 +60,31 @@ func (b *board) recurringTile() web.Tile {
 }
 
 func (b *board) customersTile() web.Tile {
-	now := base(b.branch, b.month(0))
+	now := b.baseInPeriod(b.branch)
 	count := func(measure string) string { return b.number(b.sum(now, measure), 0) }
 	return b.ifReady(now.title, web.Tile{
-		Label: web.T(b.r, "Customers"), Value: count("closing"), Href: b.link(now, "closing"),
+		Label: web.T(b.r, "Customers"), Value: count("closing"), Href: b.customersLink(now),
 		Change: b.change(b.sum(now, "net_change"), 0, "", 1),
 		Note:   web.T(b.r, "({joined} joined, {left} left)", count("additions"), count("churn")),
 		Trend:  trendOf(b.Months, func(m string) float64 { return height(b.sum(base(b.branch, m), "closing")) }),
 	})
 }
 
-// churnTile has the last whole month, because the rate of one that is under way only grows.
 func (b *board) churnTile() web.Tile {
 	rate := func(month string) *big.Rat { return b.sum(base(b.branch, month), "churn_rate") }
-	last := base(b.branch, b.month(1))
-	return b.ifReady(last.title, web.Tile{
-		Label: web.Join(b.r, web.T(b.r, "Churn"), b.monthName(last.month)),
-		Value: b.number(rate(last.month), 1), Unit: "%", Href: b.link(last, "churn"),
-		Change: b.change(difference(rate(last.month), rate(b.month(2))), 1, "", -1),
-		Note:   web.T(b.r, "points in a month"),
-		Trend:  trendOf(b.Months[:len(b.Months)-1], func(m string) float64 { return height(rate(m)) }),
-	})
+	shown, ago := b.churnBase(b.branch), b.period.lastWhole()
+	t := web.Tile{
+		Label: web.Join(b.r, web.T(b.r, "Churn"), b.churnSpan()),
+		Value: b.number(b.sum(shown, "churn_rate"), 1), Unit: "%", Href: b.link(shown, "churn"),
+		Trend: trendOf(b.Months[:len(b.Months)-ago], func(m string) float64 { return height(rate(m)) }),
+	}
+	if b.period.long {
+		t.Note = web.T(b.r, "of the customers at its start")
+	} else {
+		t.Change = b.change(difference(rate(b.month(ago)), rate(b.month(ago+1))), 1, "", -1)
+		t.Note = web.T(b.r, "points in a month")
+	}
+	return b.ifReady(shown.title, t)
 }
 
 func (b *board) overdueTile() web.Tile {
@@ -87,12 +92,14 @@ func (b *board) overdueTile() web.Tile {
 	t := web.Tile{Label: web.T(b.r, "Overdue"), Value: b.number(debt(0), 0), Unit: b.Currency,
 		Href: b.link(slice{title: debtPanel(0), branch: b.branch}, "overdue")}
 	var trend []float64
-	for ago := 0; ago <= debtMonths && b.missing(debtPanel(ago)) == ""; ago++ {
+	for ago := 0; b.has(debtPanel(ago)) && b.missing(debtPanel(ago)) == ""; ago++ {
 		trend = slices.Insert(trend, 0, height(debt(ago)))
 	}
 	if len(trend) > 1 {
 		t.Trend = web.TrendOf(trend)
-		t.Change, t.Note = b.change(difference(debt(0), debt(1)), 0, "", -1), web.T(b.r, "this month")
+	}
+	if len(trend) > 1 && !b.period.long { // see debtMonths
+		t.Change, t.Note = b.change(difference(debt(0), debt(1)), 0, "", -1), b.during()
 	}
 	return b.ifReady(debtPanel(0), t)
 }
@@ -120,9 +127,20 @@ func (b *board) sessionsLink(region string) string {
 	return web.URL("/console/sessions", "region", region)
 }
 
-// panelTile shows this month, with any imported history in the same figure.
+// panelSpan names the time that the figure of ownQuery covers.
+func (b *board) panelSpan(x panel) string {
+	switch {
+	case b.period.long && !x.readsSessions():
+		return b.periodName()
+	case b.period.ended:
+		return b.monthName(b.month(0))
+	}
+	return web.T(b.r, "this month")
+}
+
+// panelTile has any imported history in the same figure.
 func (b *board) panelTile(x panel) web.Tile {
-	t, p := web.Tile{Label: web.Join(b.r, web.T(b.r, x.title), web.T(b.r, "this month"))}, b.Panels[x.title]
+	t, p := web.Tile{Label: web.Join(b.r, web.T(b.r, x.title), b.panelSpan(x))}, b.Panels[x.title]
 	if p.Result == nil {
 		return t
 	}
@@ -132,14 +150,21 @@ func (b *board) panelTile(x panel) web.Tile {
 	if c := v.column(x.measure); c.Type != moneyKind {
 		t.Value, t.Unit = figure(b.r, c, row{c.Name: now.FloatString(0)}, ""), ""
 	}
-	t.Href = v.link(nil, "by", strings.TrimSuffix(x.by, "none"))
-	if t.Change = b.growth(sumRows(v.Totals, previousPrefix+x.measure, b.inCurrency), now, 0); t.Change.Text != "" {
+	by := p.Query.By
+	t.Href = v.link(nil, "by", strings.TrimSuffix(by, "none"))
+	t.Change = b.growth(sumRows(v.Totals, previousPrefix+x.measure, b.inCurrency), now, 0)
+	switch {
+	case t.Change.Text == "":
+	case p.Query.Period == "this_month":
 		t.Note = web.T(b.r, "on the same days of last month")
+	default:
+		t.Note = web.T(b.r, "on the previous period")
 	}
-	if x.by == "day" {
-		days := v.axis("day", "")
-		t.Trend = trendOf(days[:min(len(days), v.ComputedAt.Day())], func(day row) float64 {
-			return height(sumRows(v.Items, x.measure, func(r row) bool { return b.inCurrency(r) && r["day"] == day["day"] }))
+	if isTime(by) {
+		today := v.ComputedAt.Format(time.DateOnly)
+		begun := slices.DeleteFunc(v.axis(by, ""), func(point row) bool { return point[by] > today })
+		t.Trend = trendOf(begun, func(point row) float64 {
+			return height(sumRows(v.Items, x.measure, func(r row) bool { return b.inCurrency(r) && r[by] == point[by] }))
 		})
 	}
 	return t

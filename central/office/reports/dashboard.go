@@ -28,6 +28,11 @@ type panel struct {
 	audience                   access.Permission // whose work it concerns
 }
 
+// readsSessions reports whether the panel's report is too slow for more than a month.
+func (x panel) readsSessions() bool {
+	return x.report == "top-users" || x.report == "connection-quality"
+}
+
 func panels() []panel {
 	return []panel{
 		{web.Mark("Revenue"), "revenue", "revenue", "day", access.MoneyRead},
@@ -196,6 +201,7 @@ func (s *Service) readPanels(
 	out := make([]DashboardPanel, len(entries))
 	for i, e := range entries {
 		out[i] = e.DashboardPanel
+		out[i].Title = wanted[i].Title // the home page's periods share figures under different titles
 	}
 	return out, nil
 }

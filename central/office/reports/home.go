@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"meridian/central/access"
@@ -23,7 +24,7 @@ const (
 
 // homeFigures is what the home page shows.
 type homeFigures struct {
-	Months   []string                  `doc:"The last is under way." json:"months"`
+	Months   []string                  `doc:"They end with the period, or with this month." json:"months"`
 	Currency string                    `doc:"The installation's." json:"currency"`
 	Panels   map[string]DashboardPanel `doc:"Those that the user may see, by title." json:"panels"`
 	Branches []homeBranch              `json:"branches,omitempty"`
@@ -47,9 +48,14 @@ const (
 	basePanel          = "customers"
 	branchBasePanel    = "customers_by_branch"
 	arpuPanel          = "arpu"
+
+	// Only a period of several months has these.
+	periodRecurringPanel  = "recurring_in_period"
+	periodBasePanel       = "customers_in_period"
+	periodBranchBasePanel = "customers_by_branch_in_period"
 )
 
-// debtPanel is the title of the debt now, or at the end of an earlier month.
+// debtPanel is the title of the debt at the end of the period, or of an earlier month.
 func debtPanel(monthsAgo int) string { return fmt.Sprint("overdue_", monthsAgo) }
 
 // ownPanels are the figures of a user's job. An admin or an auditor has every job, and so gets none.
@@ -65,34 +71,60 @@ func ownPanels(user access.Principal) []panel {
 	})
 }
 
+// ownQuery asks for a figure of a user's job, compared with the period before.
+func (x panel) ownQuery(chosen homePeriod, today time.Time) ReportQuery {
+	q := ReportQuery{Period: "this_month", By: x.by} // 30 days can have the fees of two months, or of none
+	switch {
+	case chosen.long && !x.readsSessions():
+		q = namedPeriod(chosen.name, today).query(strings.Replace(x.by, "day", "month", 1))
+	case chosen.ended:
+		q = namedPeriod("last_month", today).query(x.by)
+	}
+	q.Compare = "previous"
+	return q
+}
+
 // homePanels lists a user's panels, the slow ones last.
-func homePanels(user access.Principal, month time.Time) (out []wantedPanel) {
-	add := func(title, report, by string, first, last int) {
-		query := ReportQuery{By: by, From: month.AddDate(0, first, 0).Format(time.DateOnly),
-			Through: month.AddDate(0, last+1, -1).Format(time.DateOnly)}
+func homePanels(user access.Principal, chosen homePeriod, today time.Time) (out []wantedPanel) {
+	add := func(title, report, by string, p period) {
 		if d, _ := find(report); d.lacks(user, false) == "" {
-			out = append(out, wantedPanel{report, DashboardPanel{Title: title, Query: query}})
+			out = append(out, wantedPanel{report, DashboardPanel{Title: title, Query: p.query(by)}})
 		}
 	}
-	add(basePanel, "customer-base", "month", 1-homeMonths, 0)
-	add(branchBasePanel, "customer-base", "month,branch", 1-homeMonths, 0)
-	add(recurringPanel, recurringName, "month,branch", 0, 0)
-	add(debtPanel(0), "receivables", "branch", 0, 0)
-	add(arpuPanel, "arpu", "branch", -1, -1)
+	latest := chosen.latestMonth(today)
+	months := func(firstAgo, lastAgo int) period {
+		return period{latest.AddDate(0, -firstAgo, 0), latest.AddDate(0, 1-lastAgo, 0)}
+	}
+	add(basePanel, "customer-base", "month", months(homeMonths-1, 0))
+	add(branchBasePanel, "customer-base", "month,branch", months(homeMonths-1, 0))
+	add(recurringPanel, recurringName, "month,branch", months(0, 0))
+	add(debtPanel(0), "receivables", "branch", months(0, 0))
+	add(arpuPanel, "arpu", "branch", months(chosen.lastWhole(), chosen.lastWhole()))
 	for _, x := range ownPanels(user) {
 		asked := x.asked()
-		asked.Query.Period = "this_month" // 30 days can have the fees of two months, or of none
+		asked.Query = x.ownQuery(chosen, today)
 		out = append(out, wantedPanel{x.report, asked})
 	}
-	add(pastRecurringPanel, recurringName, "month,branch", 1-homeMonths, -1)
-	for ago := 1; ago <= debtMonths; ago++ {
-		add(debtPanel(ago), "receivables", "branch", -ago, -ago)
+	add(pastRecurringPanel, recurringName, "month,branch", months(homeMonths-1, 1))
+	for ago := 1; ago <= debtMonths-chosen.monthsAgo(); ago++ {
+		add(debtPanel(ago), "receivables", "branch", months(ago, ago))
+	}
+	if chosen.long { // the months do not add up to these, because a customer counts once in a period
+		whole := namedPeriod(chosen.name, today)
+		add(periodBasePanel, "customer-base", "none", whole)
+		add(periodBranchBasePanel, "customer-base", "branch", whole)
+		add(periodRecurringPanel, recurringName, "branch", whole)
 	}
 	return out
 }
 
-func (s *Service) home(ctx context.Context, c *api.Call, _ struct{}) (out homeFigures, err error) {
-	month := monthOf(s.today())
+type homeQuery struct {
+	Period string `doc:"As in a report. Default: this_month." enum:"this_month,last_month,this_year,last_12_months" query:"period"`
+}
+
+func (s *Service) home(ctx context.Context, c *api.Call, in homeQuery) (out homeFigures, err error) {
+	chosen, today := homePeriodNamed(in.Period), s.today()
+	month := chosen.latestMonth(today)
 	out.Currency, out.Panels = string(s.env.Installation.Currency), map[string]DashboardPanel{}
 	for n := 1 - homeMonths; n <= 0; n++ {
 		out.Months = append(out.Months, month.AddDate(0, n, 0).Format("2006-01"))
@@ -108,7 +140,7 @@ func (s *Service) home(ctx context.Context, c *api.Call, _ struct{}) (out homeFi
 	if s.env.Sandbox != nil {
 		wait = sandboxWait
 	}
-	kept, err := s.readPanels(ctx, c.User, homePanels(c.User, month), wait)
+	kept, err := s.readPanels(ctx, c.User, homePanels(c.User, chosen, today), wait)
 	for i := range kept {
 		out.Panels[kept[i].Title] = kept[i]
 	}

@@ -193,11 +193,12 @@ func (v *view) filterFields(r *console.Request, info *ReportInfo) []web.Field {
 	if q.From+q.Through != "" {
 		unnamed = web.T(r, "These dates")
 	}
+	periods := []web.Option{{Label: unnamed}}
+	for _, name := range []string{"last_month", "yesterday", "last_week", "last_30_days", "this_year", "last_12_months"} {
+		periods = append(periods, web.Option{Value: name, Label: web.T(r, periodTitle(name))})
+	}
 	fields := []web.Field{
-		{Name: "period", Label: web.T(r, "Period"), Options: []web.Option{{Label: unnamed}, {Value: "last_month", Label: web.T(r, "Last month")},
-			{Value: "yesterday", Label: web.T(r, "Yesterday")}, {Value: "last_week", Label: web.T(r, "Last week")},
-			{Value: "last_30_days", Label: web.T(r, "Last 30 days")},
-			{Value: "this_year", Label: web.T(r, "This year")}, {Value: "last_12_months", Label: web.T(r, "Last 12 months")}}},
+		{Name: "period", Label: web.T(r, "Period"), Options: periods},
 		{Name: "from", Label: web.T(r, "Or from"), Type: "date"}, {Name: "through", Label: web.T(r, "Through"), Type: "date"},
 		first, second,
 		{Name: "compare", Label: web.T(r, "Compare with"),

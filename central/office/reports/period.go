@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"meridian/central/fault"
+	"meridian/internal/web"
 )
 
 // period is the days from first up to, but without, end. A day is its date at midnight UTC.
@@ -46,6 +47,15 @@ func (s *Service) today() time.Time { return dateOf(s.env.Now().In(s.zone)) }
 // midnight is the instant at which a day begins in the installation's zone.
 func (s *Service) midnight(day time.Time) time.Time {
 	return time.Date(day.Year(), day.Month(), day.Day(), 0, 0, 0, 0, s.zone)
+}
+
+// periodTitle is the English title of a named period.
+func periodTitle(name string) string {
+	return cmp.Or(map[string]string{
+		"last_month": web.Mark("Last month"), "yesterday": web.Mark("Yesterday"), "last_week": web.Mark("Last week"),
+		"last_30_days": web.Mark("Last 30 days"), "this_year": web.Mark("This year"),
+		"last_12_months": web.Mark("Last 12 months"),
+	}[name], web.Mark("This month"))
 }
 
 func namedPeriod(name string, today time.Time) period {

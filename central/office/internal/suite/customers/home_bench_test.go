@@ -52,24 +52,32 @@ func BenchmarkHome(b *testing.B) {
 	rolled := time.Since(filled)
 	c.Exec(`ANALYZE`)
 	c.Post("/v1/installation/settings", fixture.Body{"checklist_hidden": true}, nil)
-	owner, began := c.User("owner", access.Admin), time.Now()
-	for strings.Contains(c.Page(owner, "/console/").Body, "Being computed") {
-		time.Sleep(time.Second)
+	owner := c.User("owner", access.Admin)
+	complete := func(address string) time.Duration {
+		began := time.Now()
+		for strings.Contains(c.Page(owner, address).Body, "Being computed") {
+			time.Sleep(time.Second)
+		}
+		took := time.Since(began)
+		c.Lacks(c.Page(owner, address).Text(), "Not available", "Not counted")
+		return took
 	}
-	first := time.Since(began)
-	c.Lacks(c.Page(owner, "/console/").Text(), "Not available", "Not counted")
+	first := complete("/console/")
 	for b.Loop() {
 		c.Page(owner, "/console/")
 	}
 	b.ReportMetric(first.Seconds(), "s-until-first-figures")
 	b.ReportMetric(rolled.Seconds(), "s-to-roll-up")
+	b.ReportMetric(complete("/console/?period=last_12_months").Seconds(), "s-until-figures-of-a-year")
+	b.ReportMetric(complete("/console/customers?current=true").Seconds(), "s-list-current")
+	b.ReportMetric(complete("/console/customers?current=true&only=count").Seconds(), "s-count-current")
 	for name, query := range map[string]string{
 		"mrr":             "recurring-revenue?period=last_month",
 		"mrr-by-customer": "recurring-revenue?period=last_month&by=customer",
 		"mrr-of-a-year":   "recurring-revenue?period=last_12_months&by=month",
 		"arpu":            "arpu?period=last_month",
 	} {
-		began = time.Now()
+		began := time.Now()
 		owner.Get("/v1/reports/"+query, &struct{}{})
 		b.ReportMetric(time.Since(began).Seconds(), "s-"+name)
 	}

@@ -275,9 +275,11 @@ func (w *reportsWorld) testFiles(t *testing.T) {
 	}
 }
 
-func (w *reportsWorld) home(user officetest.User) (page officetest.Page) {
+func (w *reportsWorld) home(user officetest.User) officetest.Page { return w.homeAt(user, "/console/") }
+
+func (w *reportsWorld) homeAt(user officetest.User, address string) (page officetest.Page) {
 	w.Await("the dashboard is computed", func() bool {
-		page = w.Page(user, "/console/")
+		page = w.Page(user, address)
 		return !strings.Contains(page.Body, "Being computed")
 	})
 	return page

@@ -62,14 +62,12 @@ func (w *reportsWorld) verifyRollUps() error {
 // afterChange makes a change while no roll-up can be written. Reports must give the source's answers then, and after
 // the roll-ups have taken the change in.
 func (w *reportsWorld) afterChange(t *testing.T, name string, change func()) {
-	conn := must(pgx.Connect(t.Context(), w.Config.StoreURL))
-	defer conn.Close(context.Background())
-	query(t, conn, `BEGIN; UPDATE rollups SET version = version + 1`) // as another server would
-	change()
-	w.projected()
-	behind := w.answers(t)
-	query(t, conn, `COMMIT`)
-	fixture.Must(t, w.Server.Office().Reports.RollUp(t.Context()))
+	var behind map[string]string
+	w.withoutRollUps(t, func() {
+		change()
+		w.projected()
+		behind = w.answers(t)
+	})
 	w.Equal("changes left", w.Number(`SELECT count(*) FROM rollup_changes`), int64(0))
 	rolled := w.answers(t)
 	fixture.Must(t, w.verifyRollUps())
@@ -78,6 +76,16 @@ func (w *reportsWorld) afterChange(t *testing.T, name string, change func()) {
 	w.Exec(`UPDATE rollups SET ready = TRUE`)
 	sameAnswers(t, "before the roll-up of "+name, behind, source)
 	sameAnswers(t, "after the roll-up of "+name, rolled, source)
+}
+
+// withoutRollUps keeps the roll-ups from advancing during a change, and then brings them up to date.
+func (w *reportsWorld) withoutRollUps(t *testing.T, change func()) {
+	conn := must(pgx.Connect(t.Context(), w.Config.StoreURL))
+	defer conn.Close(context.Background())
+	query(t, conn, `BEGIN; UPDATE rollups SET version = version + 1`) // as another server would
+	change()
+	query(t, conn, `COMMIT`)
+	fixture.Must(t, w.Server.Office().Reports.RollUp(t.Context()))
 }
 
 //meridian:deep
