@@ -1,6 +1,7 @@
 package compat
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -20,8 +21,9 @@ func (b Baselines) CheckAdditions(tree Facts) error {
 	}
 	released := Facts{}
 	for _, release := range releases {
+		moved := compareGo(release, tree).successors
 		for section, members := range release {
-			names := released.Section(section)
+			names := released.Section(cmp.Or(moved[section], section))
 			for name := range members {
 				names[name] = ""
 			}

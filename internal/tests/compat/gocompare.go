@@ -14,8 +14,10 @@ var (
 
 // CompareGo compares two results of GoNames by the rules of golang.org/x/exp/apidiff. An exported type may move if an
 // alias stays behind. A type that a program cannot name may be renamed or moved, but keeps its members.
-func CompareGo(release, tree Facts) []Break {
-	c := goComparison{release: release, tree: tree, successors: map[string]string{}}
+func CompareGo(release, tree Facts) []Break { return compareGo(release, tree).breaks }
+
+func compareGo(release, tree Facts) *goComparison {
+	c := &goComparison{release: release, tree: tree, successors: map[string]string{}}
 	for _, pkg := range sorted(release) {
 		if _, isType := release[pkg][keyUnderlying]; isType {
 			continue
@@ -28,7 +30,7 @@ func CompareGo(release, tree Facts) []Break {
 			c.object(pkg, name)
 		}
 	}
-	return c.breaks
+	return c
 }
 
 type goComparison struct {
