@@ -55,10 +55,11 @@ func TestOfficeWalls(t *testing.T) {
 		file, text, crossReads string
 		want                   string // a part of the one violation; empty for none
 	}{
-		"an earlier area":  {file: tickets, text: `import "meridian/central/office/invoices"`},
-		"the same area":    {file: tickets, text: `import "meridian/central/office/notify/pages"`},
-		"a later area":     {file: tickets, text: `import "meridian/central/office/portal"`, want: "must not import central/office/portal (selfcare)"},
-		"from internal":    {file: "central/office/internal/platform/loop/a.go", text: `import "meridian/central/office/roles"`, want: "(platform) must not import"},
+		"an earlier area": {file: tickets, text: `import "meridian/central/office/invoices"`},
+		"the same area":   {file: tickets, text: `import "meridian/central/office/notify/pages"`},
+		"a later area":    {file: tickets, text: `import "meridian/central/office/portal"`, want: "must not import central/office/portal (selfcare)"},
+		"from internal": {file: "central/office/internal/platform/loop/a.go", text: `import "meridian/central/office/roles"`,
+			want: "(platform) must not import"},
 		"the released one": {file: "central/office/leads/form.go", text: `import "meridian/central/office/portal"`},
 		"a second one":     {file: "central/office/leads/a.go", text: `import "meridian/central/office/portal"`, want: "must not import"},
 		"in no area":       {file: "central/office/internal/loyalty/a.go", want: "loyalty is in no area"},
