@@ -126,6 +126,8 @@ type Service struct {
 	stats   Stats
 	batches *isolation.Turns
 
+	onHeartbeat []func(region string, r Report) // see WatchHeartbeats
+
 	awaited sync.Map // by queryKey, the channel on which Ask waits for its answer
 
 	mu      sync.Mutex
@@ -310,6 +312,16 @@ func (s *Service) Health(_ context.Context, region string, h link.Health) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.reports[region] = Report{Health: h, Node: s.nodes[region], At: s.Wall()}
+	for _, fn := range s.onHeartbeat {
+		fn(region, s.reports[region])
+	}
+}
+
+// WatchHeartbeats has fn called with each heartbeat, in order. fn must neither block nor call the service.
+func (s *Service) WatchHeartbeats(fn func(region string, r Report)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.onHeartbeat = append(s.onHeartbeat, fn)
 }
 
 // Report returns a region's health as last heard by this server.

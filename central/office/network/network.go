@@ -1,5 +1,6 @@
-// Package network shows the regions from the centre: their state, nodes, alarms and NAS, their open sessions and
-// their login logs. Sessions and logins are asked of the region over the link, and only their numbers are stored.
+// Package network shows the regions from the centre: their state, nodes, alarms and NAS, the times they were offline,
+// their open sessions and their login logs. Sessions and logins are asked of the region over the link, and only their
+// numbers are stored.
 package network
 
 import (
@@ -29,6 +30,7 @@ func Register(env *feature.Env) {
 	s.endedAddressRoutes()
 	s.dailyLoginRoutes()
 	s.fleetRoutes()
+	s.offlineRoutes()
 	s.guardLevels()
 	s.watchAway()
 

@@ -110,8 +110,13 @@ func regionPage(r *console.Request) error {
 	if err := r.Get(web.URL(route, "after", r.Query("after"), "limit", strconv.Itoa(console.PageSize)), &health); err != nil {
 		return err
 	}
+	var offline api.List[offlinePeriod]
+	route = web.Path("/v1/network/regions", region.Name, "offline-periods")
+	if err := r.Get(web.URL(route, "limit", strconv.Itoa(periodsShown)), &offline); err != nil {
+		return err
+	}
 	page := api.ListOf(registry.NAS, console.PageSize, func(n NAS) string { return n.ID })
-	return r.Render(region.Name, regionView(r, region, page, health.Items))
+	return r.Render(region.Name, regionView(r, region, page, health.Items, offline.Items))
 }
 
 func regionHead(r *console.Request, s RegionState) web.Head {

@@ -9,7 +9,6 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/platform/loop"
 	"meridian/central/regions"
 	"meridian/central/store"
 	"meridian/internal/feed"
@@ -78,34 +77,6 @@ func stateOf(r regions.Region, last contact, now time.Time) RegionState {
 		out.State = Online
 	}
 	return out
-}
-
-// shareContacts returns the step that stores new heartbeats, so that other servers know them, and this one after a
-// restart.
-func (s service) shareContacts() loop.Step {
-	stored := map[string]time.Time{}
-	return func(ctx context.Context) error {
-		for _, heard := range s.Core.Regions.Reports() {
-			if heard.At.Sub(stored[heard.Region]) < shareEvery {
-				continue
-			}
-			if err := s.saveContact(ctx, contactOf(heard.Region, heard.Report)); err != nil {
-				return err
-			}
-			stored[heard.Region] = heard.At
-		}
-		return nil
-	}
-}
-
-func (s service) saveContact(ctx context.Context, c contact) error {
-	return s.DB.Do(ctx, "network.contact", func(ctx context.Context, tx store.Tx) error {
-		_, err := db.Exec(ctx, tx, "store a heartbeat", `
-			INSERT INTO region_contacts (region, heard_at, node, backlog) VALUES ($1, $2, $3, $4)
-			ON CONFLICT (region) DO UPDATE SET heard_at = excluded.heard_at, node = excluded.node, backlog = excluded.backlog
-			WHERE region_contacts.heard_at < excluded.heard_at`, c.Region, c.HeardAt, c.Node, c.Backlog)
-		return err
-	})
 }
 
 // states returns the user's regions by name, or only the named one.

@@ -47,5 +47,6 @@ var exceptions = sync.OnceValue(func() []string {
 		"read the receivers of alarms", "store the regions' heartbeats", "sample the NAS", "delete expired throttles",
 		"delete old notifications", "archive.run", "archive.restore", "series.years",
 		"store the versions of servers and nodes", "refresh statistics after imports",
+		"summarise the regions' offline periods",
 	}
 })
