@@ -20,7 +20,8 @@ func demoCommand() *cobra.Command {
 		Long: "Starts a database, a centre and a region of edge nodes as separate processes, and runs a scenario (the story): normal\n" +
 			"traffic, a broken link, a killed centre, a killed leader, catching up, and verification. With --once it stops\n" +
 			"there, with exit status 0 only if every check passed. Otherwise it adds more regions, staff and invented customers\n" +
-			"with live traffic, says how to sign in to the console, and keeps running until Ctrl-C.\n\n" +
+			"with live traffic, says how to sign in to the console, and keeps running until Ctrl-C. Its output then fits on one\n" +
+			"screen, unless --verbose is given.\n\n" +
 			"A new directory that gets these customers is a sandbox: it begins a year ago and is advanced to the present, so\n" +
 			"they have a real history. Its clock can be moved further, and it sends nothing out. The console is open from the\n" +
 			"start, so the scenario then spares the centre, unless --report is given.\n\n" +
@@ -57,6 +58,7 @@ func demoCommand() *cobra.Command {
 	f.IntVar(&cfg.Nodes, "nodes", 0, "edge nodes of the region: 1, 3 or 5 (default 3, or the number stored in --dir)")
 	f.StringVar(&cfg.Network, "network", "", "first two `octets` of the loopback addresses (default "+plant.DefaultNetwork+", or the value stored in --dir)")
 	f.BoolVar(&cfg.Once, "once", false, "stop after the scenario")
+	f.BoolVar(&cfg.Verbose, "verbose", false, "print every step with its amounts and ids, and all addresses (--once always prints the steps)")
 	f.BoolVar(&cfg.NoStory, "no-story", false, "start the system without running the scenario")
 	f.BoolVar(&cfg.NoShowcase, "no-showcase", false,
 		"leave out the other regions, the staff, the invented customers and their traffic")

@@ -133,7 +133,7 @@ func TestImportedSubscribersLogIn(t *testing.T) {
 	s := &importSite{t: t, net: network(108), dir: t.TempDir(), file: filepath.Join(t.TempDir(), "subscribers.csv")}
 	demo := start(t, "demo", "--no-story", "--no-showcase", "--dir", s.dir, "--network", s.net, "--subscribers", "20", "--nodes", "1")
 	eventually(t, 2*time.Minute, func() error {
-		if !strings.Contains(demo.output(), "meridian verify --dir") {
+		if !strings.Contains(demo.output(), "goes on running") {
 			return fmt.Errorf("the demo is not ready: %s", demo.output())
 		}
 		return nil

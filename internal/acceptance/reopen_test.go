@@ -76,7 +76,7 @@ func TestReopenDemo(t *testing.T) {
 	p.stop(t, demoPatience)
 
 	p = serve(binary, story...)
-	p.prints(t, "self-care: ", patience)
+	p.prints(t, "  password ", patience)
 	_, password, _ := strings.Cut(p.output(), "  password ")
 	awaitShowcase(t, base, readFile(t, dir, "keys", "admin.token"))
 	b := webtest.New(t, base)

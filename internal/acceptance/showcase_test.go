@@ -75,7 +75,11 @@ func TestDemoConsole(t *testing.T) {
 
 	again := start(t, args...) // resumes, and creates nothing twice
 	again.prints(t, "  password ", longPatience)
-	again.prints(t, "alone: ", patience) // the scenario spares the centre
+	again.prints(t, "  alone ", patience) // the scenario spares the centre
+	again.prints(t, "Verdict: the books agree.", patience)
+	if lines := strings.Count(again.output(), "\n"); lines > 24 {
+		t.Errorf("the demo printed %d lines, which is more than a screen", lines)
+	}
 	again.stop(t, time.Minute)
 	findings(t, 0, "--dir", dir)
 }

@@ -17,6 +17,7 @@ func (d *demo) openOffice(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, showcaseTimeout)
 	defer cancel()
 	p := d.plant
+	d.brief.begin(stageOffice)
 	if err := d.startSouth(ctx); err != nil {
 		return err
 	}
@@ -32,7 +33,11 @@ func (d *demo) openOffice(ctx context.Context) error {
 			return err
 		}
 	}
-	return d.bringOnline(ctx, false)
+	if err := d.bringOnline(ctx, false); err != nil {
+		return err
+	}
+	d.brief.done("staff, plans and invented customers, with live traffic in the other regions")
+	return nil
 }
 
 // finishOffice follows the scenario, whose audit needs its region to be quiet.
@@ -45,6 +50,7 @@ func (d *demo) finishOffice(ctx context.Context) error {
 			return err
 		}
 	}
+	d.brief.begin(stageTraffic)
 	return d.bringOnline(ctx, true)
 }
 
@@ -106,19 +112,40 @@ func (d *demo) send(ctx context.Context, path, key string, body map[string]any) 
 	})
 }
 
-// tellConsole says where the console is and how to sign in.
-func (d *demo) tellConsole(ctx context.Context) {
+func staffLogins() string {
 	logins := []string{"admin"}
 	for _, m := range showcase.Staff() {
 		logins = append(logins, m.Login)
 	}
+	return strings.Join(logins, ", ")
+}
+
+// tellAddresses ends the overview. It is the short form of tellWhere and tellConsole.
+func (d *demo) tellAddresses() {
+	p, line := d.plant, d.brief.line
+	line("")
+	line("The system goes on running. Ctrl-C stops it. With --verbose, the demo prints the details.")
+	line("  console       http://%s/console/", p.CentreHTTP())
+	if p.Showcase {
+		line("  users         %s", staffLogins())
+		line("  self-care     http://%s/my/ (%s)", p.CentreHTTP(), strings.Join(showcase.PortalLogins(), " or "))
+		line("  password      %s (for all of them)", showcase.Password)
+	} else {
+		line("  sign-in       meridian ctl operator sign-in-link --dir %s --login admin", p.Dir)
+	}
+	line("  RADIUS        %s, secret %s (user000001 with pw-user000001)", p.Auth(1), plant.Secret)
+	line("  data, logs    %s", p.Dir)
+}
+
+// tellConsole says where the console is and how to sign in.
+func (d *demo) tellConsole(ctx context.Context) {
 	d.out.line("")
 	d.out.line("Open the console: http://%s/console/", d.plant.CentreHTTP())
 	if !d.plant.Showcase {
 		d.out.line("  For a password, run: meridian ctl operator sign-in-link --dir %s --login admin", d.plant.Dir)
 		return
 	}
-	d.out.line("  users        %s", strings.Join(logins, ", "))
+	d.out.line("  users        %s", staffLogins())
 	d.out.line("  password     %s", showcase.Password)
 	d.out.line("Customers' self-care: http://%s/my/ (%s, with the same password)", d.plant.CentreHTTP(), strings.Join(showcase.PortalLogins(), " or "))
 	// This fails if the user noc was changed in the console, which is no fault of the demo.

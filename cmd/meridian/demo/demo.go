@@ -30,6 +30,7 @@ type Config struct {
 	Subscribers  int
 	StoreURL     string
 	Once         bool
+	Verbose      bool // print the details that Once prints, instead of one screen
 	NoStory      bool
 	NoShowcase   bool  // leave out the second region and the console's sample data
 	Sandbox      *bool // whether a new directory is a sandbox; nil: if it gets the showcase
@@ -72,6 +73,7 @@ func (c *Config) Validate() error {
 type demo struct {
 	cfg     Config
 	out     *screen
+	brief   overview
 	plant   *plant.Plant
 	traffic *traffic.Traffic
 	witness *witness.Witness
@@ -86,13 +88,19 @@ type demo struct {
 	stopShowcase []func() error
 }
 
+func newDemo(cfg Config) *demo {
+	out := newScreen(cfg.Out)
+	out.brief, out.quiet = !cfg.Once && !cfg.Verbose, !cfg.Once
+	return &demo{cfg: cfg, out: out, brief: overview{out: out}, began: time.Now()}
+}
+
 // Run sets the system up, tells the story, and leaves it running until ctx ends
 // or, with Once, stops it.
 func Run(ctx context.Context, cfg Config) (err error) {
 	if err := cfg.Validate(); err != nil {
 		return exitcode.Misuse("%w", err)
 	}
-	d := &demo{cfg: cfg, out: newScreen(cfg.Out), began: time.Now()}
+	d := newDemo(cfg)
 	temporary := cfg.Dir == ""
 	if temporary {
 		if d.cfg.Dir, err = os.MkdirTemp("", "meridian-demo-"); err != nil {
@@ -103,13 +111,14 @@ func Run(ctx context.Context, cfg Config) (err error) {
 		d.cfg.Witness = filepath.Join(d.cfg.Dir, "witness.jsonl")
 	}
 	err = d.run(ctx)
+	d.brief.hideBar()
 	if d.plant != nil {
 		err = errors.Join(err, d.stop())
 	}
 	if temporary && err == nil && d.plant != nil {
 		err = d.plant.Remove()
 	} else if temporary && d.plant != nil {
-		d.out.line("data and logs are kept in %s", d.cfg.Dir)
+		d.out.always("data and logs are kept in %s", d.cfg.Dir)
 	}
 	return err
 }
@@ -135,13 +144,14 @@ func (d *demo) run(ctx context.Context) error {
 		d.out.line("the scenario is skipped (--no-story)")
 	} else if !realTime {
 		d.cfg.NoStory = true
-		d.out.line("the scenario is skipped: %s", advanced)
+		d.out.always("the scenario is skipped: %s", advanced)
 	} else if err := d.story(ctx); err != nil {
 		return classify(err, exitcode.Failed)
 	}
 	var broken error
 	if !d.cfg.NoStory {
 		broken = d.verdict()
+		d.tellVerdict(broken)
 		if err := d.report.write(d.cfg.Report); err != nil {
 			return exitcode.Missing("%w", err)
 		}
@@ -152,8 +162,13 @@ func (d *demo) run(ctx context.Context) error {
 	if err := d.finishOffice(ctx); err != nil {
 		return errors.Join(broken, classify(err, exitcode.Failed))
 	}
-	d.tellWhere()
-	d.tellConsole(ctx)
+	d.brief.hideBar()
+	if d.out.brief {
+		d.tellAddresses()
+	} else {
+		d.tellWhere()
+		d.tellConsole(ctx)
+	}
 	<-ctx.Done()
 	return broken
 }
@@ -182,7 +197,7 @@ func (d *demo) stop() error {
 	if d.witness != nil {
 		faults = append(faults, d.witness.Close())
 	}
-	d.out.line("stopping: nodes, centre, database")
+	d.out.always("stopping: nodes, centre, database")
 	if err := d.plant.Close(); err != nil {
 		faults = append(faults, exitcode.Check("stop: %w", err))
 	}

@@ -29,12 +29,16 @@ func (d *demo) makeHistory(ctx context.Context) error {
 	if !d.plant.History.Pending() {
 		return nil
 	}
-	ctx, progress, stopWatching := watchProgress(ctx, showcaseTimeout, d.sandboxDay)
+	d.brief.begin(stageHistory)
+	end := d.plant.History.End
+	readDay := func(ctx context.Context) (string, error) { return d.sandboxDay(ctx, end) }
+	ctx, progress, stopWatching := watchProgress(ctx, showcaseTimeout, readDay)
 	defer stopWatching()
 	if err := d.startSouth(ctx); err != nil {
 		return err
 	}
-	return d.step("history", func() (string, error) {
+	const what = "twelve months of customers, traffic, invoices and payments"
+	err := d.step("history", func() (string, error) {
 		stop := d.out.watch(func() string { return "  history      " + progress() })
 		defer stop()
 		err := showcase.MakeHistory(ctx, d.plant, func(time.Time) {})
@@ -42,13 +46,24 @@ func (d *demo) makeHistory(ctx context.Context) error {
 			err = fmt.Errorf("the clock has stayed at %s for %.0f minutes (%s): read the logs, then continue with --dir %s",
 				progress(), showcaseTimeout.Minutes(), err.Error(), d.plant.Dir)
 		}
-		return "twelve months of customers, traffic, invoices and payments", err
+		return what, err
 	})
+	if err != nil {
+		return err
+	}
+	d.brief.done(what)
+	return nil
 }
 
-func (d *demo) sandboxDay(ctx context.Context) (string, error) {
+// sandboxDay reads the sandbox's date, and moves the progress bar to it.
+func (d *demo) sandboxDay(ctx context.Context, end time.Time) (string, error) {
 	clock, err := d.plant.Centre.Clock(ctx)
-	return clock.Now.UTC().Format(time.DateOnly), err
+	if err != nil {
+		return "", err
+	}
+	day, start := clock.Now.UTC().Format(time.DateOnly), showcase.HistoryStart(end)
+	d.brief.advance(clock.Now.Sub(start).Hours()/end.Sub(start).Hours(), day)
+	return day, nil
 }
 
 func (d *demo) startSouth(ctx context.Context) error {

@@ -54,6 +54,7 @@ func (d *demo) story(ctx context.Context) error {
 			return fmt.Errorf("phase %s: %w", p.name, err)
 		}
 	}
+	d.brief.begin(stageAudit)
 	if err := d.voucherIsBooked(ctx); err != nil {
 		return err
 	}
@@ -73,6 +74,7 @@ func (d *demo) story(ctx context.Context) error {
 // takes longer.
 func (d *demo) phase(ctx context.Context, name, what string, during func(context.Context) error) error {
 	d.out.line("%s: %s", name, what)
+	d.brief.begin(name)
 	if err := d.traffic.Phase(name); err != nil {
 		return err
 	}
@@ -100,7 +102,11 @@ func (d *demo) phase(ctx context.Context, name, what string, during func(context
 	d.report.Phases = append(d.report.Phases, p)
 	d.out.line("  %.1f s: %d logins (%.0f/s, %d rejected), %d accounting requests acknowledged (%.0f/s, %d timed out), %d at their limit, %d disconnected, %d fail-overs",
 		p.Seconds, p.AuthOK, p.AuthPerS, p.AuthReject, p.AcctAcked, p.AcctPerS, p.AcctTimeouts, c.LimitStops, c.Disconnected, c.Failovers)
-	return errors.Join(err, d.traffic.Err())
+	if err := errors.Join(err, d.traffic.Err()); err != nil {
+		return err
+	}
+	d.brief.done("%s", d.phaseSummary(p))
+	return nil
 }
 
 // served returns an error until a phase has had the traffic by which it is judged.

@@ -21,6 +21,8 @@ const (
 type screen struct {
 	w        io.Writer
 	terminal bool
+	brief    bool // it leaves out the details: see overview
+	quiet    bool // in a pipe it leaves out the live line
 
 	mu    sync.Mutex
 	shown int // columns of the live line
@@ -35,8 +37,15 @@ func newScreen(w io.Writer) *screen {
 	return s
 }
 
-// line prints one line.
+// line prints one line of the details.
 func (s *screen) line(format string, args ...any) {
+	if !s.brief {
+		s.always(format, args...)
+	}
+}
+
+// always prints one line, also on a brief screen.
+func (s *screen) always(format string, args ...any) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.clear()
@@ -66,12 +75,19 @@ func (s *screen) clear() {
 // print writes; nobody is left to be told that the screen is gone.
 func (s *screen) print(text string) { _, _ = io.WriteString(s.w, text) }
 
-// watch shows what text returns until stop is called.
+// watch shows the details that text returns until stop is called.
 func (s *screen) watch(text func() string) (stop func()) {
-	every := plainEvery
-	if s.terminal {
-		every = liveEvery
+	switch {
+	case s.brief, s.quiet && !s.terminal:
+		return func() {}
+	case s.terminal:
+		return s.repeat(liveEvery, text)
 	}
+	return s.repeat(plainEvery, text)
+}
+
+// repeat keeps the live line current until stop is called.
+func (s *screen) repeat(every time.Duration, text func() string) (stop func()) {
 	done := make(chan struct{})
 	var wg sync.WaitGroup
 	wg.Go(func() {

@@ -10,6 +10,7 @@ import (
 	"meridian/central/embedded"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/showcase"
 	"meridian/cmd/meridian/traffic"
 	"meridian/cmd/meridian/witness"
 )
@@ -28,8 +29,13 @@ func (d *demo) setUp(ctx context.Context) error {
 		return exitcode.Misuse("%s was made with --sandbox=%t, which cannot be changed: omit the flag, or use a new --dir", p.Dir, p.Sandbox)
 	}
 	if d.watched() {
-		d.out.line("The console opens in a few seconds: http://%s/console/", p.CentreHTTP())
+		d.out.always("The console opens in a few seconds: http://%s/console/", p.CentreHTTP())
+		d.brief.line("Sign in as admin with the password %s, and watch.", showcase.Password)
+	} else {
+		d.brief.line("Meridian %s is starting.", d.cfg.Version)
 	}
+	d.brief.weights = stageWeights(&d.cfg, p.History.Pending())
+	d.brief.begin(stageStart)
 	d.out.line("Meridian %s in %s: database, centre and %d edge nodes, each in its own process", d.cfg.Version, p.Dir, p.State.Nodes)
 	err = d.step("database", func() (string, error) {
 		err := p.StartStore(ctx)
@@ -41,12 +47,27 @@ func (d *demo) setUp(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(
+	err = errors.Join(
 		d.step("centre", func() (string, error) { return "http://" + p.CentreHTTP(), p.StartCentre(ctx) }),
 		d.openConsole(ctx),
 		d.step("catalog", func() (string, error) { return "offerings from YAML, a region, its NAS", p.Found(ctx) }),
 		d.step("edge nodes", func() (string, error) { return d.startNodes(ctx) }),
-		d.makeHistory(ctx),
+	)
+	if err != nil {
+		return err
+	}
+	d.brief.done("the database, the centre and each edge node run in their own processes")
+	if err := d.makeHistory(ctx); err != nil {
+		return err
+	}
+	return d.addSubscribers(ctx)
+}
+
+// addSubscribers waits until the region serves the scenario's subscribers.
+func (d *demo) addSubscribers(ctx context.Context) error {
+	p := d.plant
+	d.brief.begin(stageSubscribers)
+	err := errors.Join(
 		d.provision(ctx),
 		d.step("feed", func() (string, error) {
 			if err := p.FeedApplied(ctx); err != nil {
@@ -61,6 +82,11 @@ func (d *demo) setUp(ctx context.Context) error {
 			return "the region has charged the flat-rate fees", p.PeriodsPaid(ctx)
 		}),
 	)
+	if err != nil {
+		return err
+	}
+	d.brief.done("%d for the scenario, with accounts and deposits", p.Subscribers)
+	return nil
 }
 
 // step does one thing and prints how long it took.
@@ -95,7 +121,10 @@ func (d *demo) provision(ctx context.Context) error {
 		var made atomic.Int64
 		stop := d.out.watch(func() string { return fmt.Sprintf("  subscribers  %d of %d", made.Load(), d.cfg.Subscribers) })
 		defer stop()
-		err := d.plant.Provision(ctx, d.cfg.Subscribers, made.Store)
+		err := d.plant.Provision(ctx, d.cfg.Subscribers, func(n int64) {
+			made.Store(n)
+			d.brief.advance(float64(n)/float64(d.cfg.Subscribers), fmt.Sprint(n))
+		})
 		return fmt.Sprintf("%d with accounts and deposits", d.plant.Subscribers), err
 	})
 }

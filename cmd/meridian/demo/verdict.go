@@ -45,6 +45,7 @@ func (d *demo) audit(ctx context.Context) error {
 	}
 	r.Version, r.Subscribers, r.Nodes = d.cfg.Version, d.plant.Subscribers, d.plant.State.Nodes
 	r.Seconds = round(time.Since(d.began).Seconds())
+	d.brief.done("a billing run; books, ledger and replicas are compared with what the NAS sent")
 	return nil
 }
 
@@ -88,4 +89,13 @@ func (d *demo) verdict() error {
 		return exitcode.Check("%d sessions lost acknowledged usage, %d were charged twice: compare %s with the ledger", r.AcctLost, r.ChargedTwice, d.cfg.Witness)
 	}
 	return nil
+}
+
+// tellVerdict ends the overview of the scenario. broken is what verdict has returned.
+func (d *demo) tellVerdict(broken error) {
+	if broken != nil {
+		d.brief.line("Verdict: FAILED. %v", broken)
+		return
+	}
+	d.brief.line("Verdict: the books agree. All %d checks passed; no usage was lost or charged twice.", len(d.report.Verify))
 }
