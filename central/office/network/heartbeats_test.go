@@ -12,8 +12,8 @@ func TestOnlyTheRealClockMakesASilence(t *testing.T) {
 	start := time.Date(2027, time.March, 1, 0, 0, 0, 0, time.UTC)
 	business := start
 	beats := &heartbeats{now: func() time.Time { return business }, regions: map[string]heard{}}
-	beat := func(second time.Duration, mode string) comeback {
-		beats.note("north", regions.Report{Health: link.Health{Mode: mode}, At: start.Add(second * time.Second)})
+	beat := func(second int, mode string) comeback {
+		beats.note("north", regions.Report{Health: link.Health{Mode: mode}, At: start.Add(time.Duration(second) * time.Second)})
 		return beats.all()["north"].back
 	}
 	first := beat(0, "connected")

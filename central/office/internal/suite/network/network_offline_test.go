@@ -71,19 +71,21 @@ func (a *absence) await(books string, entries int64) (p offlinePeriod) {
 	return p
 }
 
+func (a *absence) minute(n int) time.Time { return a.lost.Add(time.Duration(n) * time.Minute) }
+
 // money is an entry that the region wrote some minutes after its last heartbeat.
-func (a *absence) money(minute time.Duration, kind journal.Kind, amount, detail string) journal.Entry {
+func (a *absence) money(minute int, kind journal.Kind, amount, detail string) journal.Entry {
 	return journal.Entry{
-		Kind: kind, At: a.lost.Add(minute * time.Minute).UnixMicro(), Unit: "EUR", Amount: fixture.Micro(amount),
+		Kind: kind, At: a.minute(minute).UnixMicro(), Unit: "EUR", Amount: fixture.Micro(amount),
 		Account: a.line.Account, Subscription: a.line.Subscription, Bucket: a.line.Account + "/cash", Detail: detail,
 	}
 }
 
 // usage is a record of 1000 bytes of a session that began in the minute start.
-func (a *absence) usage(minute, start time.Duration, number uint32) journal.Entry {
-	began := a.lost.Add(start * time.Minute).Unix()
+func (a *absence) usage(minute, start int, number uint32) journal.Entry {
+	began := a.minute(start).Unix()
 	return journal.Entry{
-		Kind: journal.KindUsage, At: a.lost.Add(minute * time.Minute).UnixMicro(), Cut: number,
+		Kind: journal.KindUsage, At: a.minute(minute).UnixMicro(), Cut: number,
 		Account: a.line.Account, Subscription: a.line.Subscription,
 		Session: journal.SessionKey{NAS: "nas", ID: fmt.Sprint(began), Start: began},
 		Usage:   &journal.UsageRecord{Number: number, From: began, To: began, InOctets: 200, OutOctets: 800},
