@@ -7,6 +7,8 @@
 // and shares no code with the product. Its outages end with a restore of the centre, a crash of the node, or nothing.
 // TestLostRegion is a worked example, because the model has no epochs.
 //
+// TestWorkedExamples plays the examples of the manual, and compares the results with the text of its pages.
+//
 // TestPairs and the tests in twins_test.go need no model. They compare a line with a twin that must cost the same.
 // TestEachActionSurvivesARestoreOfTheCentre runs their actions on an ordinary installation, because a sandbox holds nothing.
 package moneytest
