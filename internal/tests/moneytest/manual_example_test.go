@@ -242,8 +242,8 @@ type printedInvoice struct {
 	Due                   string `json:"due_date"`
 	Net, Tax, Total, Open amount
 	Lines                 []struct {
-		Description      string
-		Amount, Discount amount
+		Description           string
+		Amount, Discount, Tax amount
 	}
 }
 

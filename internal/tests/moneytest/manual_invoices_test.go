@@ -155,7 +155,8 @@ func disputeIsCredited(e *example) {
 	e.on("2027-03-01")
 	c := e.owing("50.00")
 	var ticket struct{ ID, State string }
-	e.post("/v1/tickets/disputes", object{"invoice": c.invoice.ID, "line": 1, "amount": "20.00", "text": "too much"}, &ticket)
+	e.post("/v1/tickets/disputes",
+		object{"invoice": c.invoice.ID, "line": 1, "amount": "20.00", "text": "too much"}, &ticket)
 	e.on("2027-03-20")
 	var debtor struct{ Overdue, Disputed amount }
 	e.get("/v1/accounts/"+c.id+"/collections", &debtor)

@@ -45,8 +45,9 @@ func recurringRevenueMoves(e *example) {
 	e.on("2027-04-11")
 	c.terminate()
 	imported := e.newID()
-	e.post("/v1/imports/subscribers", object{"rows": []object{{"customer_id": imported, "name": imported, "login": imported,
-		"password": "secret", "offering": e.untaxedPlan("40.00"+refunded, ""), "balance": "100", "region": mainRegion}}}, nil)
+	row := object{"customer_id": imported, "name": imported, "login": imported, "password": "secret",
+		"offering": e.untaxedPlan("40.00"+refunded, ""), "balance": "100", "region": mainRegion}
+	e.post("/v1/imports/subscribers", object{"rows": []object{row}}, nil)
 	e.on("2027-05-01")
 	moved := func(customer, month, movement string) amount {
 		return e.figure("recurring-revenue"+e.inMonth(month)+"&customer="+customer, movement)
@@ -62,7 +63,8 @@ func dailyFeeAsRecurringRevenue(e *example) {
 	e.on("2027-01-10")
 	c := e.postpaid(e.untaxedPlan("1.00, every: day", ""))
 	e.on("2027-01-11")
-	e.says("so 1.00 a day counts as %s.", inCents(e.figure("recurring-revenue?period=this_month&customer="+c.id, "closing")))
+	e.says("so 1.00 a day counts as %s.",
+		inCents(e.figure("recurring-revenue?period=this_month&customer="+c.id, "closing")))
 	c.terminate()
 }
 
@@ -97,12 +99,14 @@ func listPriceInMay(e *example) {
 		e.post("/v1/customers", object{"id": c.id, "kind": "company", "name": c.id}, nil)
 		e.post("/v1/accounts", object{"id": c.id, "customer": c.id, "currency": "CHF"}, nil)
 		c.deposit("40.00", "CHF")
-		c.subscribe(c.id, publish("20.00", "price_of: "+plan+"\ncompany: "+c.id+"\neligibility: {customer_types: [company]}"))
+		own := fmt.Sprintf("price_of: %s\ncompany: %s\neligibility: {customer_types: [company]}", plan, c.id)
+		c.subscribe(c.id, publish("20.00", own))
 	}
 	others := e.crowd(39, "CHF", plan, "50.00")
 	e.site.settle()
 	for i, percent := range strings.Fields(strings.Repeat("100 ", 10) + "70") {
-		e.post("/v1/subscriptions/"+others[i].id+"/discounts", object{"percent": percent, "until": "2027-05-31", "reason": "loyal"}, nil)
+		e.post("/v1/subscriptions/"+others[i].id+"/discounts",
+			object{"percent": percent, "until": "2027-05-31", "reason": "loyal"}, nil)
 	}
 	e.on("2027-06-01")
 	bar := func(name string) amount {
@@ -124,7 +128,8 @@ func yearlyFeeInTheBooks(e *example) {
 		"January closes with %s of customer debts, %s of accrued tax and %s of revenue. Of the fee's 366 days, "+
 		"350 are still to come, so a month-end entry defers %s of that revenue.",
 		c.newest("invoice").Total, books["GBP asset/receivable"], -books["GBP liability/tax-accrued"],
-		-books["GBP income/recurring"]-books["GBP income/tax-included"], inCents(-books["GBP liability/deferred-revenue"]))
+		-books["GBP income/recurring"]-books["GBP income/tax-included"],
+		inCents(-books["GBP liability/deferred-revenue"]))
 
 	e.post("/v1/books/periods/2028-01/close", object{"reason": "the examples have no bank statements"}, nil)
 	row := e.deferredInWorkbook("2028-01", "GBP")

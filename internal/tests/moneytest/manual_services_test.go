@@ -93,7 +93,8 @@ type shownCost struct {
 }
 
 func (c *customer) previewOfChange(plan string) (shown shownCost) {
-	c.post("/v1/service-changes/preview", object{"process": "plan_change", "subscription": c.id, "offering": plan}, &shown)
+	request := object{"process": "plan_change", "subscription": c.id, "offering": plan}
+	c.post("/v1/service-changes/preview", request, &shown)
 	return shown
 }
 
@@ -272,7 +273,8 @@ func tenPercentUntilJune(e *example) {
 	c := e.postpaid(e.plan("30.00"+refunded, ""))
 	e.on("2027-03-10")
 	var given struct{ Worth amount }
-	c.do("/v1/subscriptions/"+c.id+"/discounts", object{"percent": "10", "until": "2027-06-30", "reason": "loyal"}, &given)
+	c.do("/v1/subscriptions/"+c.id+"/discounts",
+		object{"percent": "10", "until": "2027-06-30", "reason": "loyal"}, &given)
 	march := -e.balance(c.id)
 	fees := e.costs(c.id, "2027-04-01", "2027-05-01", "2027-06-01")
 	line := one(e, e.printed(c.newest("invoice").ID).Lines)
@@ -301,6 +303,14 @@ func threeMonthsOff(e *example) {
 		"beginning of a period pays %s three times, and then %s. Each such sale promises %s of discount, "+
 		"so a budget of 9,000.00 is enough for %d customers.",
 		each(first, fees[0], fees[1]), fees[2], offer.Promised, int64(budget/max(offer.Promised, 1)))
+}
+
+func adviceForAYear(e *example) {
+	e.on("2027-01-01")
+	e.plan("18.00, every: 30 days", "", "EUR", "NZD")
+	var advice struct{ Options []struct{ Total amount } }
+	e.post("/v1/plan-advice", object{"currency": "NZD", "months": 12}, &advice)
+	e.says("So 18.00 every 30 days is %s for 365 days.", one(e, advice.Options).Total)
 }
 
 func partsOfABundle(e *example) {
