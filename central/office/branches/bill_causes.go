@@ -13,12 +13,12 @@ import (
 // lastBill returns the invoices of the last day that has any or, without invoices, the last month of charges. It is
 // zero if the account has neither.
 func (l *loader) lastBill(u *unit) (last bill) {
-	side := charge
-	if u.lastInvoice() != nil {
+	side, entries := charge, withoutCancelled(u.entries)
+	if slices.ContainsFunc(entries, func(e oldEntry) bool { return e.Side == invoice }) {
 		side = invoice
 	}
 	var from time.Time
-	for _, e := range u.entries {
+	for _, e := range entries {
 		if e.Side != side {
 			continue
 		}
@@ -33,6 +33,23 @@ func (l *loader) lastBill(u *unit) (last bill) {
 		}
 	}
 	return last
+}
+
+// withoutCancelled leaves out each invoice that a later credit note of the same amount has cancelled. The newest
+// entry comes first.
+func withoutCancelled(entries []oldEntry) (kept []oldEntry) {
+	notes := map[money.Amount]int{}
+	for _, e := range entries {
+		switch {
+		case e.Side == creditNote:
+			notes[e.Amount]++
+		case e.Side == invoice && notes[e.Amount] > 0:
+			notes[e.Amount]--
+		default:
+			kept = append(kept, e)
+		}
+	}
+	return kept
 }
 
 // monthUpTo returns the first day of the month that ends with a day.

@@ -122,12 +122,16 @@ func TestADryRunForecastsBillsOrRefuses(t *testing.T) {
 		billedRows("two", func(*billed) {}, "net", "tv"),
 		billedRows("dormant", func(b *billed) { b.inArrears("paused", 1) }),
 		billedRows("settled", func(b *billed) { b.inArrears("paused", 4) }),
+		append(billedRows("cancelled", func(*billed) {}),
+			pack.Invoice{ID: "wrong", Account: "cancelled", Date: nextYear(3, 5), Total: 300 * eur},
+			pack.Invoice{ID: "note", Account: "cancelled", Date: nextYear(3, 6), Total: -300 * eur}),
 	}
 	for i, c := range cases {
 		rows = append(rows, billedRows(fmt.Sprint("case", i), c.change))
 	}
 	f := billedBranch(t, rows...)
 	got := f.dryRunOutcomes()
+	f.Equal("after a cancelled invoice", got["cancelled"], "equal"+usual)
 	for i, c := range cases {
 		if text := got[fmt.Sprint("case", i)]; !strings.Contains(text, c.want) {
 			t.Errorf("case %d: got %q, want %q", i, text, c.want)
