@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/internal/contract"
 	"meridian/internal/journal"
 	"meridian/internal/money"
 )
@@ -236,6 +237,9 @@ func (l *statementLine) fee() string {
 		parts = append(parts, days)
 	}
 	for _, off := range journal.ReadOff(m[2]) {
+		if rule := contract.DiscountRule(off); rule != nil && rule.Percent == 0 {
+			off.Name = rule.Name // its name would repeat the amount
+		}
 		parts = append(parts, "less "+off.Name+" "+off.Amount.String())
 	}
 	if least, ok := journal.ReadLeast(m[2]); ok {
