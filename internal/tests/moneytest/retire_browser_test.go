@@ -9,7 +9,7 @@ import (
 	"meridian/internal/web/webtest"
 )
 
-// takeOverSample follows "Try it" in docs/admin/migration.md.
+// takeOverSample takes over an invented branch, by the steps of docs/admin/migration.md.
 func (s *sandbox) takeOverSample() {
 	file := s.t.TempDir() + "/lake.zip"
 	run := func(line string) {
