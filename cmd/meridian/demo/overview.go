@@ -23,17 +23,17 @@ const barWidth = 30
 
 // stageWeights gives each stage of a run its share of the progress bar: about the seconds that it takes.
 func stageWeights(c *Config, history bool) map[string]float64 {
-	weights := map[string]float64{stageStart: 8, stageSubscribers: 4}
+	weights := map[string]float64{stageStart: 3, stageSubscribers: 2}
 	if history {
-		weights[stageHistory] = 150
+		weights[stageHistory] = 90
 	}
 	if !c.NoShowcase {
-		weights[stageOffice], weights[stageTraffic] = 20, 2
+		weights[stageOffice], weights[stageTraffic] = 4, 1
 	}
 	if !c.NoStory {
 		phase := float64(c.PhaseSeconds)
-		weights[phaseOnline], weights[verify.PhaseLeaderKilled], weights[phaseDrained] = phase, phase, phase+4
-		weights[verify.PhaseLinkCut], weights[phaseAlone], weights[stageAudit] = phase+6, 4*phase, 15
+		weights[phaseOnline], weights[verify.PhaseLeaderKilled], weights[phaseDrained] = phase, phase, phase
+		weights[verify.PhaseLinkCut], weights[phaseAlone], weights[stageAudit] = max(phase, 10), 4*phase+8, 3
 	}
 	return weights
 }
