@@ -77,11 +77,34 @@ func TestDemoConsole(t *testing.T) {
 	again.prints(t, "  password ", longPatience)
 	again.prints(t, "  alone ", patience) // the scenario spares the centre
 	again.prints(t, "Verdict: the books agree.", patience)
-	if lines := strings.Count(again.output(), "\n"); lines > 24 {
-		t.Errorf("the demo printed %d lines, which is more than a screen", lines)
+	if strings.Contains(again.output(), "statement of") {
+		t.Error("the demo prints its details without --verbose")
 	}
+	awaitOfflinePeriod(t, base, readFile(t, dir, "keys", "admin.token"))
 	again.stop(t, time.Minute)
 	findings(t, 0, "--dir", dir)
+}
+
+// awaitOfflinePeriod waits until the centre has checked what the region served during the scenario's outage.
+func awaitOfflinePeriod(t *testing.T, base, token string) {
+	t.Helper()
+	eventually(t, 3*time.Minute, func() error {
+		var list struct {
+			Items []struct {
+				Sessions int
+				Books    string
+			}
+		}
+		if _, err := ask(t, http.MethodGet, base+"/v1/network/regions/north/offline-periods", token, "", &list); err != nil {
+			return err
+		}
+		for _, p := range list.Items {
+			if p.Sessions > 0 && p.Books == "agreed" {
+				return nil
+			}
+		}
+		return fmt.Errorf("the offline periods are %+v", list.Items)
+	})
 }
 
 // requireHistory expects a sandbox at the present, with monthly invoices that reach back about a year.
