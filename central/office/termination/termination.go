@@ -106,8 +106,9 @@ func Register(env *feature.Env, people *customers.Service, bills *billing.Servic
 		When: feature.Probe{Due: []string{`SELECT 1 FROM exit_fees WHERE ended_at IS NOT NULL`}}})
 	loop.Start(env, loop.Loop{Name: "advance terminations", Every: pollEvery, Step: s.follow,
 		When: feature.Probe{Due: []string{`SELECT 1 FROM terminations WHERE next_at IS NOT NULL AND next_at <= $1`}, Args: env.AtNow},
-		// After its first hours, a termination waits for people, and the clock's daily stop is enough.
-		Next: agenda.Earliest(`SELECT min(next_at) FROM terminations WHERE next_at < requested_at + INTERVAL '3 hours'`)})
+		// Once it is invoiced, or after its first hours, a termination waits for people. The clock's daily stop is enough.
+		Next: agenda.Earliest(`SELECT min(next_at) FROM terminations WHERE next_at < requested_at + INTERVAL '3 hours'
+			AND state IN ('ending', 'invoicing')`)})
 
 	op := func(path, id, summary string, refs api.Refs, need access.Permission, and ...access.Permission) api.Op {
 		return api.Op{Path: route + path, ID: id, Summary: summary, Tag: "Terminations", Permission: need, And: and, Scope: api.Filtered, Refs: refs}
