@@ -328,7 +328,7 @@ func (s *Sequencer) run(ctx context.Context) {
 // rest lets changes collect after a step that found a few for each of many regions. Each region costs several
 // transactions, however few its rows, and payments all over the country would otherwise get a step each.
 func (s *Sequencer) rest(ctx context.Context, numbered int) {
-	const fewRegions, perRegion, longest = 2, 25 * time.Millisecond, 500 * time.Millisecond
+	const fewRegions, perRegion, longest = 3, 25 * time.Millisecond, 500 * time.Millisecond
 	if regions := s.visited.Load(); regions > fewRegions && numbered < s.cfg.Batch {
 		select {
 		case <-ctx.Done():
