@@ -15,6 +15,7 @@ import (
 
 const (
 	causeUserRequest = 1 // RFC 2866 section 5.10
+	causeLostCarrier = 2
 	uploadShare      = 8 // one in so many invented bytes is uploaded
 )
 
@@ -65,7 +66,7 @@ func (n *Node) admitSessions(sessions []simtraffic.Session) (logins []command.Co
 	n.store.View(func(s *fsm.State) {
 		for i := range sessions {
 			x := &sessions[i]
-			login := s.FindLogin(x.Login, simtraffic.NAS, "")
+			login := s.FindLogin(x.Login, cmp.Or(x.Router, simtraffic.NAS), "")
 			if login.Reason != command.ReasonNone || login.Profile == nil {
 				continue
 			}
@@ -79,7 +80,7 @@ func (n *Node) admitSessions(sessions []simtraffic.Session) (logins []command.Co
 			case fsm.ImportOK:
 				stops = append(stops, stop)
 				logins = append(logins, &command.Reserve{
-					Meta: meta, NAS: simtraffic.NAS, Key: fsm.ReserveKey(simtraffic.NAS, x.ID, "", "", x.Login),
+					Meta: meta, NAS: stop.NAS, NASPort: stop.NASPort, Key: fsm.ReserveKey(stop.NAS, x.ID, "", "", x.Login),
 					SessionID: x.ID, Login: x.Login, CallingStation: x.Station, Details: command.Details{Present: true},
 				})
 			default:
@@ -99,11 +100,18 @@ func stopOf(meta command.Meta, x *simtraffic.Session, login *fsm.Login) *command
 		return uint64(max(bytes, 0))
 	}
 	up := x.Bytes / uploadShare
-	return &command.Accounting{
+	stop := &command.Accounting{
 		Meta: meta, NAS: simtraffic.NAS, SessionID: x.ID, Login: x.Login, Status: command.Stop, Cause: causeUserRequest,
 		Event: x.End, Seconds: x.Seconds, Giga: true, CallingStation: x.Station, FramedIP: cmp.Or(login.Address, x.Address),
 		In: carried(up, login.Profile.UpBps), Out: carried(x.Bytes-up, login.Profile.DownBps),
 	}
+	if x.Router != "" {
+		stop.NAS, stop.NASPort = x.Router, simtraffic.Port(x.Login)
+	}
+	if x.Dropped {
+		stop.Cause = causeLostCarrier
+	}
+	return stop
 }
 
 // keepToGrant does what a NAS does with an Access-Accept: it uses the address, and ends the session at the limit.

@@ -24,7 +24,7 @@ func (s *simulationFlags) add(cmd *cobra.Command) {
 	f.Int64Var(&s.never, "pay-never", 0, "`percent` of accounts that never pay (at first 5)")
 	f.Int64Var(&s.sessions, "sessions", 0, "`number` of invented sessions per subscriber and month, 0 to 30 (at first 4)")
 	f.Int64Var(&s.gigabytes, "gigabytes", 0, "average `volume` per subscriber and month (at first 80)")
-	f.StringToStringVar(&s.habits, "habit", nil, "`account=habit` pairs; a habit is on_time, late, never, or auto to leave it to the seed")
+	f.StringToStringVar(&s.habits, "habit", nil, "`account=habit` pairs; a habit is on_time, late, never, bad_line, or auto to leave it to the seed")
 }
 
 // send stores the flags that were given, if any.

@@ -1,11 +1,16 @@
 // Package simtraffic is the query by which the centre of a sandbox has a region run invented sessions.
 package simtraffic
 
+import (
+	"crypto/sha256"
+	"fmt"
+)
+
 // Query asks a region to run sessions. The subject is a list of Session and the response a Result, in JSON. A region
 // that is not a sandbox's responds with nothing.
 const Query = "simulated-sessions"
 
-// NAS names the NAS of invented sessions. No registered NAS can have this id, so it is never sent a CoA.
+// NAS names the NAS of invented sessions that have no router. No registered NAS can have this id.
 const NAS = "/simulated"
 
 // MaxSessions bounds one query.
@@ -21,6 +26,15 @@ type Session struct {
 	Bytes   int64  `json:"bytes"`
 	Station string `json:"station"`
 	Address string `json:"address"` // unless the region assigns one
+
+	Router  string `json:"router,omitempty"`  // the id of a registered NAS
+	Dropped bool   `json:"dropped,omitempty"` // it ends because the carrier is lost
+}
+
+// Port invents the NAS-Port-Id of a login's line: one of a router's eight ports, and the line's two VLAN tags on it.
+func Port(login string) string {
+	sum := sha256.Sum256([]byte("port/" + login))
+	return fmt.Sprintf("xe-0/0/%d:%d-%d", sum[0]%8, 100+int(sum[1]), 1000+int(sum[2]))
 }
 
 // Result is the end of the region's ledger after the sessions.

@@ -36,6 +36,7 @@ func (q *Queue) RunKind(ctx context.Context) (ran bool, err error) {
 }
 
 // Next returns when the next job is due. Schedules of an hour or less do not count: they fire whenever the clock stops.
+// Neither do daily ones, if the advance leaves out midnights.
 func (q *Queue) Next(ctx context.Context, tx store.Tx) (next time.Time, err error) {
 	kinds, err := kindsWaiting(ctx, tx, q.Kinds())
 	if err != nil {
@@ -46,9 +47,12 @@ func (q *Queue) Next(ctx context.Context, tx store.Tx) (next time.Time, err erro
 	if len(firsts) > 0 {
 		next = slices.MinFunc(firsts, func(a, b Job) int { return a.RunAt.Compare(b.RunAt) }).RunAt
 	}
-	now := q.Now()
+	now, frequent := q.Now(), time.Hour
+	if q.Agenda.Pace().Days() > 1 {
+		frequent = 24 * time.Hour
+	}
 	for _, s := range q.schedules {
-		if start, end := s.period(now); !s.chore && end.Sub(start) > time.Hour && (next.IsZero() || end.Before(next)) {
+		if start, end := s.period(now); !s.chore && end.Sub(start) > frequent && (next.IsZero() || end.Before(next)) {
 			next = end
 		}
 	}

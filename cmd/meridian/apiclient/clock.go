@@ -56,7 +56,7 @@ func (c *Client) AdvanceClock(ctx context.Context, to time.Time) error {
 
 // AwaitClock returns when no advance is under way. It calls progress with each state before that.
 func (c *Client) AwaitClock(ctx context.Context, progress func(Clock)) (Clock, error) {
-	for heard, pause := time.Now(), 5*time.Millisecond; ; pause = min(pause+pause/4, 200*time.Millisecond) {
+	for heard, pause := time.Now(), 15*time.Millisecond; ; pause = min(pause+pause/16, 200*time.Millisecond) {
 		clock, err := c.Clock(ctx)
 		refusal, refused := errors.AsType[*APIError](err)
 		switch {

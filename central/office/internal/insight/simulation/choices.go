@@ -11,11 +11,13 @@ import (
 	"meridian/internal/simtraffic"
 )
 
-// The habits of paying.
+// The habits of an account.
 const (
 	onTime = "on_time"
 	late   = "late"
 	never  = "never"
+	// badLine pays on time. Its sessions drop, and carry little.
+	badLine = "bad_line"
 )
 
 const (
@@ -24,6 +26,8 @@ const (
 	gigabyte      = 1_000_000_000
 	// thrift is how many times less a subscriber uses who pays for usage alone.
 	thrift = 10
+	// badLineLoss is how many times less a bad line carries.
+	badLineLoss = 5
 	// window is how long before midnight a session may begin, in seconds. Usage that is over an hour old would be behind
 	// the region's watermark, and count as an adjustment.
 	window = 55 * 60
@@ -82,6 +86,16 @@ func (s *Simulation) topUpDay(a *account, due day) day {
 func (s *Simulation) online(login string, d day) bool {
 	phase := s.between(0, daysPerMonth-1, "days", login, 0)
 	return (int64(d)+phase)*s.SessionsPerMonth%daysPerMonth < s.SessionsPerMonth
+}
+
+// daysOnline counts the days with a session among some days that end with last.
+func (s *Simulation) daysOnline(login string, last, days day) (n int64) {
+	for d := last - days + 1; d <= last; d++ {
+		if s.online(login, d) {
+			n++
+		}
+	}
+	return n
 }
 
 // session invents a subscriber's session in the last hour of a day, which ends at midnight in Unix seconds.

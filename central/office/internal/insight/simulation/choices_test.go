@@ -3,6 +3,9 @@ package simulation
 import (
 	"fmt"
 	"testing"
+
+	"meridian/central/accounts"
+	"meridian/internal/tariff"
 )
 
 func TestHabitsFollowTheSharesTheSeedAndTheLogin(t *testing.T) {
@@ -50,5 +53,22 @@ func TestSessionsCarryTheMonthlyVolumeInTheDaysLastHour(t *testing.T) {
 		if average := bytes / subscribers / gigabyte; int64(len(ids)) != subscribers*perMonth || average < 70 || average > 90 {
 			t.Errorf("%d a month: %d sessions, and %d GB for each subscriber", perMonth, len(ids), average)
 		}
+	}
+}
+
+func TestAStrideGivesOneSessionWithTheVolumeOfItsDays(t *testing.T) {
+	const last, midnight = day(21000), 21001 * secondsPerDay
+	set := Simulation{Seed: 1, SessionsPerMonth: 30, GigabytesPerMonth: 80, Routers: map[string]string{"north": "bng"}}
+	people := &population{offerings: map[string]*tariff.Offering{"flat": {}}, accounts: []*account{
+		{id: "ann", live: []accounts.Subscription{{Login: "ann", Home: "north", Offering: "flat"}}},
+	}}
+	daily := set.rounds(people, "north", last, 1, midnight)[0][0]
+	weekly := set.rounds(people, "north", last, 7, midnight)
+	if len(weekly) != 1 || weekly[0][0].Bytes != 7*daily.Bytes || daily.Router != "bng" || daily.Dropped {
+		t.Errorf("a day has %+v, and a week %+v", daily, weekly)
+	}
+	set.Habits = map[string]string{"ann": badLine}
+	if bad := set.rounds(people, "north", last, 1, midnight)[0][0]; !bad.Dropped || bad.Bytes != daily.Bytes/5 {
+		t.Errorf("a bad line has %+v, and a good one %+v", bad, daily)
 	}
 }

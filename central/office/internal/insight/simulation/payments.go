@@ -121,11 +121,20 @@ func (p *payday) plan(ctx context.Context, tx store.Tx, batch []*account) (out [
 	return append(out, topUps...), err
 }
 
+// horizon is the last day whose payments an account makes today. The clock may not stop on the next days, so those who
+// pay on time pay early.
+func (p *payday) horizon(a *account) day {
+	if p.set.habit(a) == late {
+		return p.today
+	}
+	return p.today + p.stride() - 1
+}
+
 // invoicesDue returns one payment for each due date whose day to pay has come.
 func (p *payday) invoicesDue(a *account, debts []invoices.Debt) (out []intake.Payment) {
 	sums := map[day]money.Amount{}
 	for i := range debts {
-		if due := dateOf(debts[i].Due); p.set.payDay(a, due) <= p.today {
+		if due := dateOf(debts[i].Due); p.set.payDay(a, due) <= p.horizon(a) {
 			sums[due] += debts[i].Open
 		}
 	}
@@ -185,12 +194,12 @@ func (p *payday) needOf(a *account, statuses map[string]projection.Status) need 
 	for i := range a.live {
 		sub := &a.live[i]
 		o, status := p.offerings[sub.Offering], statuses[sub.ID]
-		n.usage = n.usage || paysByUsage(o) && p.set.online(sub.Login, p.today-1)
+		n.usage = n.usage || paysByUsage(o) && p.set.daysOnline(sub.Login, p.today-1, p.stride()) > 0
 		at := status.PaidUntil
 		if status.Unpaid {
 			at = status.UnpaidSince
 		}
-		if at == nil || p.set.topUpDay(a, p.dayOf(*at)) > p.today {
+		if at == nil || p.set.topUpDay(a, p.dayOf(*at)) > p.horizon(a) {
 			continue
 		}
 		n.due, n.unpaid = max(n.due, p.dayOf(*at)), n.unpaid || status.Unpaid

@@ -32,7 +32,8 @@ type Simulation struct {
 	SessionsPerMonth  int64             `doc:"Sessions of each subscriber in 30 days." json:"sessions_per_month"`
 	GigabytesPerMonth int64             `doc:"A subscriber's average volume. It is a tenth on a plan with usage prices and no fee." json:"gigabytes_per_month"`
 	TopUp             string            `doc:"What a prepaid account on such a plan pays when its balance is low." json:"top_up"`
-	Habits            map[string]string `doc:"Accounts with a habit of their own: on_time, late or never." json:"habits"`
+	Habits            map[string]string `doc:"Accounts with a habit of their own: on_time, late, never or bad_line." json:"habits"`
+	Routers           map[string]string `doc:"By region, the NAS of its sessions." json:"routers,omitempty"`
 }
 
 type simulationChange struct {
@@ -43,7 +44,8 @@ type simulationChange struct {
 	SessionsPerMonth  *int64            `json:"sessions_per_month,omitempty" maximum:"30" minimum:"0"`
 	GigabytesPerMonth *int64            `json:"gigabytes_per_month,omitempty" maximum:"10000" minimum:"0"`
 	TopUp             *string           `json:"top_up,omitempty" maxLength:"30"`
-	Habits            map[string]string `doc:"By account: on_time, late, never, or auto to leave it to the seed again. Other accounts keep theirs." json:"habits,omitempty"`
+	Habits            map[string]string `doc:"By account: on_time, late, never, bad_line, or auto to leave it to the seed again. Other accounts keep theirs." json:"habits,omitempty"`
+	Routers           []string          `doc:"Ids of NAS, at most one in each region. Its sessions are then on that NAS's ports." json:"routers,omitempty" maxItems:"100"`
 }
 
 func loadSettings(ctx context.Context, tx store.Tx) (Simulation, error) {
@@ -82,6 +84,11 @@ func (s *Service) change(ctx context.Context, tx store.Tx, c *api.Call, in simul
 	if set.Habits, err = s.nameHabits(ctx, tx, before.Habits, in.Habits); err != nil {
 		return set, err
 	}
+	if in.Routers != nil {
+		if set.Routers, err = s.routersByRegion(ctx, tx, in.Routers); err != nil {
+			return set, err
+		}
+	}
 	if err := set.validate(); err != nil {
 		return set, err
 	}
@@ -101,7 +108,7 @@ func (s *Service) nameHabits(ctx context.Context, tx store.Tx, before, changes m
 		switch habit := changes[id]; habit {
 		case bySeed:
 			delete(out, id)
-		case onTime, late, never:
+		case onTime, late, never, badLine:
 			if _, err := s.env.Core.Accounts.Account(ctx, tx, "habits", id); err != nil {
 				return nil, err
 			}
@@ -110,8 +117,25 @@ func (s *Service) nameHabits(ctx context.Context, tx store.Tx, before, changes m
 					"use late_percent and never_percent")
 			}
 		default:
-			return nil, fault.Bad("habits", habit, "this is not a habit", "use on_time, late, never or auto")
+			return nil, fault.Bad("habits", habit, "this is not a habit", "use on_time, late, never, bad_line or auto")
 		}
+	}
+	return out, nil
+}
+
+func (s *Service) routersByRegion(ctx context.Context, tx store.Tx, ids []string) (map[string]string, error) {
+	out := map[string]string{}
+	for _, id := range ids {
+		found, err := s.env.DB.Accounts(tx).RegisteredNAS(ctx, id)
+		switch {
+		case err != nil:
+			return nil, err
+		case len(found) == 0:
+			return nil, fault.Bad("routers", id, "there is no such NAS", "copy its id from the region's page")
+		case out[found[0].Region] != "":
+			return nil, fault.Bad("routers", id, "another NAS of this region is listed too", "name one for each region")
+		}
+		out[found[0].Region] = id
 	}
 	return out, nil
 }

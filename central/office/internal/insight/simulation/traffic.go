@@ -13,10 +13,14 @@ import (
 	"meridian/internal/simtraffic"
 )
 
-// runTraffic runs the sessions of the day that has just ended.
+// runTraffic runs the sessions of the day that has just ended, and of the days whose midnights the advance left out.
 func (s *Service) runTraffic(ctx context.Context, set *Simulation, today day) error {
 	midnight := s.env.Now().Truncate(time.Hour - window*time.Second)
 	if set.SessionsPerMonth == 0 || s.dayOf(midnight.Add(-time.Second)) == today { // the day began between two advances
+		return nil
+	}
+	stride := s.stride()
+	if today%stride != 0 {
 		return nil
 	}
 	people, err := s.population(ctx)
@@ -30,9 +34,9 @@ func (s *Service) runTraffic(ctx context.Context, set *Simulation, today day) er
 		return err
 	}
 	for _, region := range regions {
-		err := s.runRounds(ctx, region, set.rounds(people, region, today-1, midnight.Unix()))
-		if err == nil {
-			err = s.runSamples(ctx, set, people, region, today-1)
+		err := s.runRounds(ctx, region, set.rounds(people, region, today-1, stride, midnight.Unix()))
+		for d := today - stride; d < today && err == nil; d++ {
+			err = s.runSamples(ctx, set, people, region, d)
 		}
 		if err != nil {
 			return fmt.Errorf("region %s: %w", region, err)
@@ -41,19 +45,31 @@ func (s *Service) runTraffic(ctx context.Context, set *Simulation, today day) er
 	return nil
 }
 
-// rounds returns a region's sessions of a day. An account has at most one in each round.
-func (s *Simulation) rounds(people *population, region string, d day, midnight int64) (rounds [][]simtraffic.Session) {
+// rounds returns a region's sessions of some days that end with d. A service has one session, with the volume of all
+// these days. An account has at most one in each round.
+func (s *Simulation) rounds(
+	people *population, region string, d, days day, midnight int64,
+) (rounds [][]simtraffic.Session) {
 	for _, a := range people.accounts {
 		round := 0
 		for i := range a.live {
 			sub := &a.live[i]
-			if sub.Home != region || time.UnixMicro(sub.CreatedAt).Unix() > midnight-window || !s.online(sub.Login, d) {
+			if sub.Home != region || time.UnixMicro(sub.CreatedAt).Unix() > midnight-window {
 				continue
+			}
+			online := s.daysOnline(sub.Login, d, days)
+			if online == 0 {
+				continue
+			}
+			x := s.session(sub.Login, d, midnight, paysByUsage(people.offerings[sub.Offering]))
+			x.Router, x.Bytes = s.Routers[region], x.Bytes*online
+			if s.Habits[a.id] == badLine {
+				x.Dropped, x.Bytes = true, x.Bytes/badLineLoss
 			}
 			if round == len(rounds) {
 				rounds = append(rounds, nil)
 			}
-			rounds[round] = append(rounds[round], s.session(sub.Login, d, midnight, paysByUsage(people.offerings[sub.Offering])))
+			rounds[round] = append(rounds[round], x)
 			round++
 		}
 	}

@@ -5,6 +5,7 @@ package agenda
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"meridian/central/office/db"
@@ -41,6 +42,27 @@ type Task struct {
 type Agenda struct {
 	tasks []Task
 	gate  sync.RWMutex
+	pace  atomic.Pointer[Pace]
+}
+
+// Pace says what an advance leaves out to be faster. The zero Pace leaves out nothing.
+type Pace struct {
+	StrideDays     int  `doc:"Above 1, stop only at every n-th midnight and not for renewals, so daily work is late." json:"stride_days,omitempty" maximum:"7" minimum:"0"`
+	PostponeChores bool `doc:"Clean-up, revenue assurance and churn scoring wait for an advance without this." json:"postpone_chores,omitempty"`
+}
+
+// Days is the number of days from one midnight at which the clock stops to the next.
+func (p Pace) Days() int { return max(p.StrideDays, 1) }
+
+// SetPace sets the pace of the advance that begins. It stays in force until the next one.
+func (a *Agenda) SetPace(p Pace) { a.pace.Store(&p) }
+
+// Pace returns the pace of the running advance, or else of the last one.
+func (a *Agenda) Pace() Pace {
+	if a == nil || a.pace.Load() == nil {
+		return Pace{}
+	}
+	return *a.pace.Load()
 }
 
 // Add adds a task. Call it while the features register.

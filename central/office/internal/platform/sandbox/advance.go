@@ -49,6 +49,7 @@ func (s *service) advanceIfAsked(ctx context.Context) {
 		r, err = store.Read(ctx, s.DB, "sandbox.advance", loadRecord)
 		return err
 	})
+	s.Agenda.SetPace(r.Pace)
 	if r.State == Advancing {
 		p := &pass{service: s, without: r.Without}
 		s.insist(moving, func() error { return p.run(moving, r.To) })
@@ -115,13 +116,16 @@ func (p *pass) run(ctx context.Context, to time.Time) error {
 		if err != nil {
 			return err
 		}
-		if stop = nextStop(p.Now().In(p.zone), due); stop.After(to) {
+		if stop = nextStop(p.Now().In(p.zone), p.Agenda.Pace().Days(), due); stop.After(to) {
 			stop = to
 		}
 	}
 }
 
 func (p *pass) arrive(ctx context.Context) error {
+	if p.Agenda.Pace().PostponeChores {
+		return nil
+	}
 	for _, task := range p.Agenda.Tasks() {
 		if task.Arrive == nil {
 			continue
@@ -178,7 +182,10 @@ func (p *pass) dueTimes(ctx context.Context, tx store.Tx) ([]time.Time, error) {
 	if err != nil {
 		return nil, err
 	}
-	due := append([]time.Time{next}, p.renewal...)
+	due := []time.Time{next}
+	if p.Agenda.Pace().Days() == 1 { // otherwise the regions renew on time as if cut off, and report at the next stop
+		due = append(due, p.renewal...)
+	}
 	for _, task := range p.Agenda.Tasks() {
 		if task.Next == nil {
 			continue
@@ -191,9 +198,12 @@ func (p *pass) dueTimes(ctx context.Context, tx store.Tx) ([]time.Time, error) {
 	return due, nil
 }
 
-// nextStop returns the first point of the grid after now by which a day has begun in now's zone, or something is due.
-func nextStop(now time.Time, due []time.Time) time.Time {
-	next := startOfDay(now.Year(), now.Month(), now.Day()+1, now.Location())
+// nextStop returns the first point of the grid after now by which something is due, or a day has begun in now's zone
+// whose number since 1970 is a multiple of stride.
+func nextStop(now time.Time, stride int, due []time.Time) time.Time {
+	const secondsPerDay = 86400
+	today := int(time.Date(now.Year(), now.Month(), now.Day(), 0, 0, 0, 0, time.UTC).Unix() / secondsPerDay)
+	next := startOfDay(now.Year(), now.Month(), now.Day()+stride-today%stride, now.Location())
 	for _, at := range due {
 		if !at.IsZero() && at.Before(next) {
 			next = at

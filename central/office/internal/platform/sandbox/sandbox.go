@@ -11,6 +11,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/platform/agenda"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/internal/platform/settings"
@@ -47,7 +48,8 @@ type ClockAdvance struct {
 // record is the stored advance.
 type record struct {
 	ClockAdvance
-	Ledgers []cursor `json:"ledgers"` // at From
+	Ledgers []cursor    `json:"ledgers"` // at From
+	Pace    agenda.Pace `json:"pace,omitzero"`
 }
 
 func (r *record) running() bool { return r.State == Advancing || r.State == Stopping }
@@ -135,6 +137,7 @@ type advanceRequest struct {
 	To      string   `doc:"An instant in RFC 3339, or a date, which means its start in the installation's zone." json:"to,omitempty" maxLength:"40"`
 	By      string   `doc:"A number with minutes, hours, days, weeks, months or years, such as 3months." json:"by,omitempty" maxLength:"40"`
 	Without []string `doc:"Regions not to wait for, as if they were cut off." json:"without,omitempty" maxItems:"100"`
+	agenda.Pace
 }
 
 func (s *service) start(ctx context.Context, tx store.Tx, c *api.Call, in advanceRequest) (Clock, error) {
@@ -157,7 +160,7 @@ func (s *service) start(ctx context.Context, tx store.Tx, c *api.Call, in advanc
 		return Clock{}, fault.New(fault.Conflict, "", "", "the clock is advancing to "+last.To.In(s.zone).Format(time.RFC3339),
 			"wait until it is there, or stop it with meridian ctl clock stop")
 	}
-	r := record{ClockAdvance: ClockAdvance{State: Advancing, From: now, To: to.UTC(), Without: in.Without}}
+	r := record{ClockAdvance: ClockAdvance{State: Advancing, From: now, To: to.UTC(), Without: in.Without}, Pace: in.Pace}
 	for _, region := range in.Without {
 		if _, err := s.Core.Registry.Epoch(ctx, tx, "without", region); err != nil {
 			return Clock{}, err

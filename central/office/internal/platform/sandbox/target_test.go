@@ -63,7 +63,7 @@ func TestStopsAreOnQuarterHours(t *testing.T) {
 		{"Europe/Berlin", "2027-10-31 00:00", "2027-12-01 10:00", "2027-11-01 00:00"},
 		{"America/Santiago", "2027-09-04 10:00", "2027-12-01 10:00", "2027-09-05 01:00"},
 	} {
-		got := nextStop(at(t, c.zone, c.now), []time.Time{{}, at(t, c.zone, c.due)})
+		got := nextStop(at(t, c.zone, c.now), 1, []time.Time{{}, at(t, c.zone, c.due)})
 		if want := at(t, c.zone, c.want); !got.Equal(want) {
 			t.Errorf("%+v: got %s", c, got)
 		}
@@ -80,4 +80,15 @@ func FuzzTarget(f *testing.F) {
 			t.Errorf("to %q by %q gives %s", to, by, got)
 		}
 	})
+}
+
+func TestAStrideStopsAtTheSameMidnightsFromAnyStart(t *testing.T) {
+	// 1 January 1970 was a Thursday, like the 21st.
+	for now, want := range map[string]string{
+		"2027-01-14 00:00": "2027-01-21 00:00", "2027-01-20 23:45": "2027-01-21 00:00", "2027-01-21 00:00": "2027-01-28 00:00",
+	} {
+		if got := nextStop(at(t, "Asia/Tokyo", now), 7, nil); !got.Equal(at(t, "Asia/Tokyo", want)) {
+			t.Errorf("after %s: got %s", now, got)
+		}
+	}
 }

@@ -39,7 +39,8 @@ func TestSimulationSettingsAreCheckedAndKept(t *testing.T) {
 
 	w.Post(simulationPath, object{"enabled": true, "seed": 7, "habits": object{"ann": "never"}}, nil)
 	w.Post(simulationPath, object{"late_percent": 40}, nil)
-	for _, bad := range []object{{"never_percent": 61}, {"top_up": "0"}, {"sessions_per_month": 31}, {"habits": object{"ann": "soon"}}} {
+	for _, bad := range []object{{"never_percent": 61}, {"top_up": "0"}, {"sessions_per_month": 31},
+		{"habits": object{"ann": "soon"}}, {"routers": []string{"nowhere"}}} {
 		w.Refused(http.StatusBadRequest, http.MethodPost, simulationPath, bad)
 	}
 	w.Refused(http.StatusNotFound, http.MethodPost, simulationPath, object{"habits": object{"nobody": "late"}})

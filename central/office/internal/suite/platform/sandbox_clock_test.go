@@ -84,6 +84,16 @@ func TestAnAdvanceRunsJobsInOrderAndWaitsForRegions(t *testing.T) {
 	reaches(sandbox.Done)
 	w.Want("2028-03-03 done", clock().Now.Format(time.DateOnly), w.Text(`SELECT state FROM jobs WHERE id = 'test-c'`))
 
+	runs := func(kind string) any {
+		return w.Number(`SELECT count(*) FROM jobs WHERE kind = '` + kind + `' AND created_at > '2028-03-03 12:00+00'`)
+	}
+	w.Post("/v1/clock/advance", `{"to":"2028-03-18","stride_days":7,"postpone_chores":true,"without":["north"]}`, nil)
+	reaches(sandbox.Done)
+	w.Want("3 0", runs("invoices.allocate"), runs("leads.purge")) // on the 9th, the 16th and the 18th
+	w.Post("/v1/clock/advance", `{"to":"2028-03-20","without":["north"]}`, nil)
+	reaches(sandbox.Done)
+	w.Want("5 1", runs("invoices.allocate"), runs("leads.purge"))
+
 	cfg := w.Config
 	cfg.Sandbox = nil
 	refusesToStart(t, cfg, "belongs to a sandbox")
