@@ -51,6 +51,7 @@ func TestDemoConsole(t *testing.T) {
 	})
 	b.Open("/console/")
 	b.See("Cut-over of Lakeside Net", "Being taken over", "east")
+	takeTour(t, b, base, dir)
 	b.Open("/console/approvals")
 	b.See("Three years in advance")
 	if pages := crawl(t, b, "/console/", "/console/customers/anajjar", "/console/customers/larkspur/details", "/docs/"); pages < 40 {
@@ -128,17 +129,17 @@ func requireHistory(t *testing.T, base, token string) {
 }
 
 // awaitShowcase waits until the centre knows of unpaid services and of live traffic in both regions. The history has
-// sessions too, but those come from no gateway.
+// sessions too, but those are on other routers.
 func awaitShowcase(t *testing.T, base, token string) {
 	t.Helper()
 	for path, gateway := range map[string]string{
 		"/v1/subscriptions?status=unpaid": "", "/v1/subscriptions?status=barred": "",
-		"/v1/customers/oashford/sessions": "bng-", "/v1/customers/ymansour/sessions": "bng-",
+		"/v1/customers/oashford/sessions": "bng-north", "/v1/customers/ymansour/sessions": "bng-south",
 	} {
 		eventually(t, 3*time.Minute, func() error {
 			var list struct{ Items []struct{ NAS string } }
 			status, err := ask(t, http.MethodGet, base+path, token, "", &list)
-			if err != nil || len(list.Items) == 0 || !strings.HasPrefix(list.Items[0].NAS, gateway) {
+			if err != nil || len(list.Items) == 0 || list.Items[0].NAS != gateway {
 				return fmt.Errorf("%s has %v, status %d: %w", path, list.Items, status, err)
 			}
 			return nil

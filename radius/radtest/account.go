@@ -226,6 +226,9 @@ func (n *NAS) fillEvent(b *attr.Builder, ev Event, delayS uint32) {
 	b.String(attr.AcctSessionID, s.ID)
 	b.String(attr.UserName, s.User)
 	b.Uint32(attr.NASPort, s.Port)
+	if s.portID != "" {
+		b.String(attr.NASPortID, s.portID)
+	}
 	b.Uint32(attr.NASPortType, attr.PortEthernet)
 	b.Uint32(attr.AcctAuthentic, attr.AuthenticRADIUS)
 	if s.CallingStation != "" {

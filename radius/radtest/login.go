@@ -45,6 +45,7 @@ type Login struct {
 	CallingStation string
 	CalledStation  string // of a call the number, in every report too
 	Port           uint32
+	PortID         string // NAS-Port-Id, in every accounting request too; "" leaves it out
 }
 
 // Session is a subscriber's session at a NAS, from its Access-Accept on. The exported fields do not change.
@@ -58,6 +59,7 @@ type Session struct {
 	Server         netip.AddrPort // who accepted
 
 	nas          *NAS
+	portID       string
 	last         Usage // what was reported last; limits are found between it and the next
 	disconnected atomic.Bool
 }
@@ -98,6 +100,7 @@ func (n *NAS) Login(ctx context.Context, l Login) (*Session, error) {
 	}
 	n.accepts.Add(1)
 	s := &Session{ID: l.SessionID, User: l.User, CallingStation: l.CallingStation, CalledStation: l.CalledStation, Port: l.Port, Server: server, nas: n}
+	s.portID = l.PortID
 	if s.Profile, err = vendor.Decode(n.cfg.Vendor, r.Attributes); err != nil {
 		return nil, err
 	}
@@ -133,6 +136,9 @@ func (n *NAS) fillLogin(b *attr.Builder, l Login, proof *peer, authenticator [16
 	}
 	n.identify(b)
 	b.Uint32(attr.NASPort, l.Port)
+	if l.PortID != "" {
+		b.String(attr.NASPortID, l.PortID)
+	}
 	b.Uint32(attr.NASPortType, attr.PortEthernet)
 	b.Uint32(attr.ServiceType, attr.ServiceFramed)
 	b.Uint32(attr.FramedProtocol, attr.ProtocolPPP)

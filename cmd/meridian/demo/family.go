@@ -55,7 +55,7 @@ func (d *demo) familyJoins(ctx context.Context) error {
 	d.family = f
 	for i, l := range f.lines {
 		s := apiclient.Subscriber{
-			CustomerID: f.account, Name: "Family", AccountID: f.account, Currency: plant.Currency, SubscriptionID: l.subscription,
+			CustomerID: f.account, Name: "Nadia Whitfield", AccountID: f.account, Currency: plant.Currency, SubscriptionID: l.subscription,
 			Home: plant.Region, Login: l.subscription, Password: "pw-" + l.subscription, Offering: plant.OfferingFamily,
 		}
 		err := plant.Resend(ctx, func(ctx context.Context) error {

@@ -3,8 +3,8 @@ package showcase
 import (
 	"context"
 	"encoding/base64"
+	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"meridian/cmd/meridian/apiclient"
@@ -58,9 +58,7 @@ type invoice struct{ ID, Number, Open string }
 // oldestOpen returns a company's oldest invoice that is not paid. If an interrupted run has paid all, it is the last.
 func (b *builder) oldestOpen(c company) (found invoice) {
 	var list struct{ Items []invoice }
-	if b.err == nil {
-		b.err = b.plant.Read(b.ctx, "/v1/invoices?sort=date&account="+c.account(), &list)
-	}
+	b.read("/v1/invoices?sort=date&account="+c.account(), &list)
 	if b.err == nil && len(list.Items) == 0 {
 		b.err = fmt.Errorf("%s has no invoice", c.name)
 	}
@@ -75,13 +73,60 @@ func (b *builder) oldestOpen(c company) (found invoice) {
 // addBankStatement imports a statement that pays one company's invoice, and a part of another's.
 func (b *builder) addBankStatement() {
 	paid, partly := b.oldestOpen(companies()[1]), b.oldestOpen(companies()[2])
-	statement := strings.ReplaceAll("date,amount,name,text\n"+
-		"DAY,"+paid.Open+","+companies()[1].name+",Invoice "+paid.Number+"\n"+
-		"DAY,100.00,"+companies()[2].name+",First part of "+partly.Number+"\n"+
-		"DAY,24.90,J Bramley,internet\n", "DAY", time.Now().UTC().Format(time.DateOnly))
-	b.post("finance", "/v1/bank/imports", "first", object{
-		"name": "statement.csv", "content": base64.StdEncoding.EncodeToString([]byte(statement)), "start": true,
+	b.importStatement("first", time.Now(), []string{
+		paid.transfer(companies()[1]),
+		"100.00," + companies()[2].name + ",First part of " + partly.Number,
+		"24.90,J Bramley,internet",
 	})
+}
+
+// transfer is the row of a statement that pays the invoice.
+func (i invoice) transfer(from company) string {
+	return i.Open + "," + from.name + ",Invoice " + i.Number
+}
+
+// importStatement imports one day's transfers, each with its amount, payer and text.
+func (b *builder) importStatement(name string, at time.Time, transfers []string) {
+	day, statement := at.UTC().Format(time.DateOnly), "date,amount,name,text\n"
+	for _, t := range transfers {
+		statement += day + "," + t + "\n"
+	}
+	b.post("finance", "/v1/bank/imports", name, object{
+		"name": "statement-" + day + ".csv", "content": base64.StdEncoding.EncodeToString([]byte(statement)), "start": true,
+	})
+}
+
+// keepBooks closes the month before, and imports the companies' payments for it. For the month that stays open
+// only the first company pays, so that today's statement has something to settle.
+func (b *builder) keepBooks(s step) {
+	if !keepsBooks(s.week) {
+		return
+	}
+	if s.closes != "" {
+		b.closeMonth(s.closes)
+	}
+	var transfers []string
+	for i, c := range companies() {
+		if due := b.oldestOpen(c); due.Open != "0.00" && (i == 0 || s.closes != "") {
+			transfers = append(transfers, due.transfer(c))
+		}
+	}
+	if len(transfers) > 0 { // an interrupted run may have imported them
+		b.importStatement(fmt.Sprint(s.week), s.at, transfers)
+	}
+}
+
+// closeMonth tries again while the books are behind.
+func (b *builder) closeMonth(month string) {
+	const behind = "journals still wait to be booked"
+	for b.err == nil {
+		b.post("finance", "/v1/books/periods/"+month+"/close", "close", object{})
+		refusal, refused := errors.AsType[*apiclient.APIError](b.err)
+		if !refused || refusal.Message != behind {
+			return
+		}
+		b.err = nil // the centre has waited before it refused
+	}
 }
 
 // await repeats check until it succeeds.

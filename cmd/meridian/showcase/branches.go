@@ -22,8 +22,8 @@ func (b *builder) addBranches() {
 
 // addLakeside migrates a branch with a year of history.
 func (b *builder) addLakeside(at time.Time) {
-	b.addBranch("lakeside", nextstep.Finished, sample.Options{Name: "Lakeside Net", Brand: "Lakeside", Subscribers: 300,
-		Months: 12, Seed: 1, Clean: true, LoginPrefix: lakesidePrefix, NAS: "127.0.9.1", At: at})
+	b.addBranch("lakeside", nextstep.Finished, sample.Options{Name: "Lakeside Net", Plans: lakesidePlans(), Subscribers: 300,
+		Months: 12, QuietMonths: 3, Seed: 1, Clean: true, LoginPrefix: lakesidePrefix, NAS: "127.0.9.1", At: at})
 }
 
 // addBranch follows the console's advice up to a step. So it continues where an interrupted run has stopped.

@@ -3,6 +3,7 @@ package showcase
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/invented"
@@ -11,80 +12,164 @@ import (
 
 // The crowd is the customers without a story. They give a history its growth, churn and changes of plan.
 const (
-	founders       = 180
+	joinersPerWeek = 6
 	crowdPrefix    = "line"
 	lakesidePrefix = "lake"
 	east           = "east"
-)
 
-// crowdAfter returns how many have joined by the end of a step. The scenario's subscribers join instead of the last.
-func crowdAfter(step int) int {
-	if step < 0 {
-		return 0
-	}
-	step = min(step, historySteps-2)
-	return founders + 7*step + step*step/4
-}
+	// A customer's trouble begins so many weeks after they have joined, and they bear it for so many.
+	troubleAfter = 4
+	patience     = 12
+)
 
 func crowdLogin(n int) string { return fmt.Sprintf("%s%04d", crowdPrefix, n+1) }
 
 func crowdMember(n int) apiclient.Subscriber {
 	const firstName = plant.NamesKept + 200 // after those of the scenario
-	plan := [...]string{"fibre-100", "fibre-100", "wireless-200", "fibre-100"}[n%4]
-	if n%4 == 3 && (n >= founders || n%20 == 3) {
-		plan = "fibre-500"
-	}
 	login := crowdLogin(n)
 	return apiclient.Subscriber{
 		CustomerID: login, AccountID: "acc-" + login, SubscriptionID: "sub-" + login, Name: invented.Nth(firstName + n).Name,
 		Home: [...]string{plant.Region, east, plant.Region, east, plant.South}[n%5], Login: login, Password: "pw-" + login,
-		Offering: plan, Currency: plant.Currency, Deposit: "45.00",
+		Offering: [...]string{"fibre-100", "fibre-50", "wireless-200", "fibre-100", "fibre-500", "fibre-100", "wireless-200"}[n%7],
+		Currency: plant.Currency, Deposit: "45.00",
 	}
 }
 
-// moveCrowd lets some join, some change their plan and some leave.
-func (b *builder) moveCrowd(step int) {
+// fate is what becomes of a customer.
+type fate int
+
+const (
+	content      fate = iota
+	badLine           // complains, uses little, and leaves
+	repairedLine      // the same, but stays
+	shortOfMoney      // pays late, and leaves
+	movesAway         // leaves without a sign
+	upgrades
+	bargains
+)
+
+// fateOf returns the fate of the crowd's n-th member. Most leavers show a cause first, from which churn risk can learn.
+func fateOf(n int) fate {
+	switch week, place := n/joinersPerWeek, n%joinersPerWeek; {
+	case place == 0 && week%5 == 4:
+		return repairedLine
+	case place == 0:
+		return badLine
+	case place == 1 && week%2 == 0:
+		return shortOfMoney
+	case place == 2 && week%4 == 1:
+		return movesAway
+	case place == 3 && crowdMember(n).Offering != "fibre-500":
+		return upgrades
+	case place == 4 && week%4 == 2:
+		return bargains
+	}
+	return content
+}
+
+// moveCrowd lets some join, some get into trouble and some leave. It notes their new habits.
+func (b *builder) moveCrowd(week int, habits object) {
 	if !b.plant.EastFounded {
 		return
 	}
-	var joiners []apiclient.Subscriber
-	for n := crowdAfter(step - 1); n < crowdAfter(step); n++ {
-		joiners = append(joiners, crowdMember(n))
-	}
-	if b.err == nil && len(joiners) > 0 {
-		b.err = b.plant.Ensure(b.ctx, "/v1/accounts/"+joiners[0].AccountID, func(ctx context.Context) error {
-			return b.plant.Centre.Subscribe(ctx, fmt.Sprint("showcase-crowd-", step), joiners)
-		})
-	}
-	if step == 0 {
-		b.addGateways(crowdGateways(b.plant.Layout))
-		b.awaitCharge(line{login: crowdLogin(1), region: east}) // an advance waits only for regions whose ledger has begun
-		return
-	}
-	first := step * 12 // of the founders whose turn it is
-	for i, plan := range []string{"fibre-500", "wireless-200", "fibre-100"} {
-		login := crowdLogin(first + i)
-		b.post("finance", "/v1/deposits", login, object{"account": "acc-" + login, "amount": "40.00", "method": "card"})
-		b.post("agent", "/v1/orders", login, object{"subscription": "sub-" + login, "action": "change_offering",
-			"offering": plan})
-	}
-	for i := range 3 + step%3%2 {
-		b.terminate("sub-"+crowdLogin(first+4+i), step, i)
-	}
-	if step > takeoverStep && b.err == nil {
-		var acquired struct{ Items []struct{ ID string } }
-		b.err = b.plant.Read(b.ctx, "/v1/subscriptions?branch=lakeside&state=active&limit=3", &acquired)
-		for i, s := range acquired.Items {
-			b.terminate(s.ID, step, 10+i)
+	b.addJoiners(week)
+	for n := range week * joinersPerWeek {
+		m, joined := crowdMember(n), n/joinersPerWeek
+		s := service{ID: m.SubscriptionID, Account: m.AccountID, Customer: m.CustomerID}
+		if week == joined+troubleAfter {
+			b.beginFate(s, fateOf(n), week, habits)
+		}
+		if week == leavingWeek(joined+troubleAfter) {
+			b.endFate(s, fateOf(n), habits)
 		}
 	}
 }
 
-// terminate ends the n-th service of a step.
-func (b *builder) terminate(subscription string, step, n int) {
-	reason := [...]string{"moving", "price", "competitor", "moving", "not_needed"}[(step+n)%5]
-	b.post("agent", "/v1/terminations", fmt.Sprint(step, "/", n),
-		object{"subscriptions": []string{subscription}, "reason": reason})
+func (b *builder) addJoiners(week int) {
+	if b.err != nil {
+		return
+	}
+	var joiners []apiclient.Subscriber
+	for i := range joinersPerWeek {
+		joiners = append(joiners, crowdMember(week*joinersPerWeek+i))
+	}
+	b.err = b.plant.Ensure(b.ctx, "/v1/accounts/"+joiners[0].AccountID, func(ctx context.Context) error {
+		return b.plant.Centre.Subscribe(ctx, fmt.Sprint("showcase-crowd-", week), joiners)
+	})
+}
+
+// scenarioSubscribers is how many the scenario has at least. They join in the history's last weeks, one in each.
+const scenarioSubscribers = 20
+
+func (b *builder) addScenarioSubscriber(week int, habits object) {
+	n := plant.Person(week - fullWeeks + scenarioSubscribers + 1)
+	if n < 1 || n > scenarioSubscribers || b.err != nil {
+		return
+	}
+	b.err = b.plant.Provision(b.ctx, int(n), func(int64) {})
+	if n.Poor() {
+		habits[n.Account()] = "never"
+	}
+}
+
+// refillScenario gives a little money again to those who are to run out of it during the scenario.
+func (b *builder) refillScenario() {
+	for n := plant.Person(1); n <= scenarioSubscribers; n++ {
+		if n.Poor() {
+			b.post("finance", "/v1/deposits", n.Account(), object{"account": n.Account(), "amount": n.Deposit(), "method": "card"})
+		}
+	}
+}
+
+// service is a subscription with its owners.
+type service struct{ ID, Account, Customer string }
+
+// leavingWeek is the first odd week in which a customer's patience has run out. Each week with terminations costs the
+// clock more stops.
+func leavingWeek(troubleBegan int) int { return (troubleBegan + patience) | 1 }
+
+func (b *builder) beginFate(s service, f fate, week int, habits object) {
+	switch f {
+	case badLine, repairedLine:
+		habits[s.Account] = "bad_line"
+		b.addPastTicket(s.Customer, pastTicket{"connection", "The line drops every evening",
+			"It has been like this for weeks.", "We found no fault. Please restart the router."}, 1+week%2)
+	case shortOfMoney:
+		habits[s.Account] = "late"
+	case upgrades:
+		b.changePlan(s, "fibre-500")
+	case bargains:
+		b.giveDiscount("finance", s, "10", weekStart(b.plant.History.End, week+3*weeksPerMonth), "Recommended a neighbour")
+	case content, movesAway:
+	}
+}
+
+func (b *builder) endFate(s service, f fate, habits object) {
+	switch f {
+	case badLine:
+		b.terminate(s.ID, "quality")
+	case repairedLine:
+		habits[s.Account] = "on_time"
+	case shortOfMoney:
+		b.terminate(s.ID, "price")
+	case movesAway:
+		b.terminate(s.ID, "moving")
+	case content, upgrades, bargains:
+	}
+}
+
+func (b *builder) changePlan(s service, plan string) {
+	b.post("finance", "/v1/deposits", s.ID, object{"account": s.Account, "amount": "40.00", "method": "card"})
+	b.post("agent", "/v1/orders", s.ID, object{"subscription": s.ID, "action": "change_offering", "offering": plan})
+}
+
+func (b *builder) giveDiscount(user string, s service, percent string, until time.Time, reason string) {
+	b.post(user, "/v1/subscriptions/"+s.ID+"/discounts", "first",
+		object{"percent": percent, "until": until.Format(time.DateOnly), "reason": reason})
+}
+
+func (b *builder) terminate(subscription, reason string) {
+	b.post("agent", "/v1/terminations", subscription, object{"subscriptions": []string{subscription}, "reason": reason})
 }
 
 // payLeavers pays out what earlier terminations have left.
@@ -92,14 +177,10 @@ func (b *builder) payLeavers() {
 	var waiting struct {
 		Items []struct{ ID, Account string }
 	}
-	if b.err == nil {
-		b.err = b.plant.Read(b.ctx, "/v1/terminations?state=refund", &waiting)
-	}
+	b.read("/v1/terminations?state=refund", &waiting)
 	for _, t := range waiting.Items {
 		var payable struct{ Amount string }
-		if b.err == nil {
-			b.err = b.plant.Read(b.ctx, "/v1/accounts/"+t.Account+"/payable", &payable)
-		}
+		b.read("/v1/accounts/"+t.Account+"/payable", &payable)
 		b.post("admin", "/v1/payouts", t.ID, object{"account": t.Account, "amount": payable.Amount,
 			"reason": "Final balance"})
 	}

@@ -29,7 +29,7 @@ type line struct {
 	payer                   string
 	story                   story
 
-	joins int    // at this step of the history
+	joins int    // in this week of the history
 	habit string // of paying in the history; empty for on time
 }
 

@@ -2,38 +2,31 @@ package showcase
 
 import (
 	"context"
+	"crypto/rand"
+	"errors"
 	"fmt"
+	"net/http"
 	"time"
 
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/plant"
 )
 
-// The history has a step on the first of each month. The clock advances between them, with invented traffic and payments.
-const (
-	historySteps = 13
-	upgradeStep  = 9
-	takeoverStep = 10
-)
-
-// HistoryStart is when a history begins that ends at an instant: twelve months before its last step.
-func HistoryStart(end time.Time) time.Time { return stepTime(end, 0) }
-
-func stepTime(end time.Time, step int) time.Time {
-	last := end.UTC().Add(-12 * time.Hour) // the last step lies before the end
-	return time.Date(last.Year(), last.Month()+time.Month(step+1-historySteps), 1, 10, 0, 0, 0, time.UTC)
-}
+const simulation = "/v1/clock/simulation"
 
 // MakeHistory takes a new sandbox from HistoryStart to the present. The regions must be running. It continues where
 // an interrupted run has stopped.
 func MakeHistory(ctx context.Context, p *plant.Plant, progress func(time.Time)) error {
-	b := newBuilder(ctx, p)
-	for p.History.Steps < historySteps {
-		at := stepTime(p.History.End, p.History.Steps)
-		progress(at)
-		b.err = p.AdvanceTo(ctx, at)
-		if b.takeStep(p.History.Steps); b.err != nil {
-			return fmt.Errorf("%s: %w", at.Format(time.DateOnly), b.err)
+	b, steps := newBuilder(ctx, p), calendar(p.History.End)
+	if err := b.checkCalendar(); err != nil {
+		return err
+	}
+	for p.History.Steps < len(steps) {
+		s := steps[p.History.Steps]
+		progress(s.at)
+		b.err = b.advanceTo(s)
+		if b.takeStep(s); b.err != nil {
+			return fmt.Errorf("%s: %w", s.at.Format(time.DateOnly), b.err)
 		}
 		p.History.Steps++
 		if err := p.Save(); err != nil {
@@ -43,7 +36,10 @@ func MakeHistory(ctx context.Context, p *plant.Plant, progress func(time.Time)) 
 	if err := p.ReachPresent(ctx); err != nil {
 		return err
 	}
-	b.post("admin", "/v1/clock/simulation", "off", object{"enabled": false, "habits": openInvoiceHabits("on_time")})
+	b.post("admin", simulation, "off", object{"enabled": false, "habits": companyHabits("on_time")})
+	b.refillScenario()
+	b.scheduleUpgrade()
+	b.forecastAgain()
 	if b.err != nil {
 		return b.err
 	}
@@ -51,98 +47,145 @@ func MakeHistory(ctx context.Context, p *plant.Plant, progress func(time.Time)) 
 	return p.Save()
 }
 
-func (b *builder) takeStep(step int) {
-	if step == 0 {
-		b.addFoundations()
-		b.post("admin", "/v1/billing/settings", "scheduled", object{"scheduled": true})
-		b.post("admin", "/v1/clock/simulation", "on",
-			object{"enabled": true, "late_percent": 0, "never_percent": 0, "sessions_per_month": 1})
+// checkCalendar refuses a history that release 0.4.0 or an earlier one has begun. They counted months as steps.
+func (b *builder) checkCalendar() error {
+	if b.plant.History.Steps == 0 {
+		return nil
 	}
-	habits := object{}
+	var plan struct{}
+	err := b.plant.Read(b.ctx, "/v1/offerings/fibre-50", &plan)
+	if apiclient.Refused(err, http.StatusNotFound) {
+		return errors.New("an earlier version has begun this history: finish it with that version, or use a new --dir")
+	}
+	return err
+}
+
+// advanceTo is Plant.AdvanceTo at the step's pace. The chores are done once, when the history reaches the present.
+func (b *builder) advanceTo(s step) error {
+	centre, ignore := b.plant.Centre, func(apiclient.Clock) {}
+	clock, err := centre.AwaitClock(b.ctx, ignore)
+	if err != nil || s.at.Sub(clock.Now) < time.Minute {
+		return err
+	}
+	request := object{"to": s.at, "stride_days": s.strideDays, "postpone_chores": true}
+	if _, err := centre.Send(b.ctx, "/v1/clock/advance", rand.Text(), request); err != nil {
+		return err
+	}
+	clock, err = centre.AwaitClock(b.ctx, ignore)
+	if err == nil && clock.Advance.State != "done" {
+		return fmt.Errorf("the advance was stopped at %s", clock.Now.Format(time.RFC3339))
+	}
+	return err
+}
+
+func (b *builder) takeStep(s step) {
+	if s.repairs {
+		b.resolvePastOutage()
+		return
+	}
+	if s.week == 0 {
+		b.beginHistory()
+	}
+	b.keepBooks(s)
 	b.payLeavers()
-	b.moveCrowd(step)
-	if step == takeoverStep {
-		b.addLakeside(stepTime(b.plant.History.End, step))
+	habits := object{}
+	b.moveLines(s.week, habits)
+	b.moveCrowd(s.week, habits)
+	b.addScenarioSubscriber(s.week, habits)
+	b.moveLakeside(s, habits)
+	if len(habits) > 0 {
+		b.post("admin", simulation, fmt.Sprint(s.week), object{"habits": habits})
 	}
-	if step == historySteps-2 { // pages and checks look at the last weeks
-		b.post("admin", "/v1/clock/simulation", "detail", object{"sessions_per_month": 6})
+	b.addPastTickets(s.week)
+	b.addDatedEvents(s.week)
+}
+
+func (b *builder) beginHistory() {
+	b.addFoundations()
+	b.post("admin", "/v1/billing/settings", "scheduled", object{"scheduled": true})
+	var routers []string
+	if b.plant.EastFounded {
+		b.addGateways(crowdGateways(b.plant.Layout))
+		routers = []string{crowdRouter(plant.Region), crowdRouter(plant.South), crowdRouter(east)}
 	}
+	b.post("admin", simulation, "on",
+		object{"enabled": true, "late_percent": 0, "never_percent": 0, "sessions_per_month": 2, "routers": routers})
+}
+
+// addDatedEvents adds what happens once.
+func (b *builder) addDatedEvents(week int) {
+	switch week {
+	case 0: // an advance waits only for regions whose ledger has begun
+		for _, l := range lines() {
+			if l.payer != "" {
+				b.awaitCharge(l)
+			}
+		}
+		if b.plant.EastFounded {
+			b.awaitCharge(line{login: crowdLogin(1), region: east})
+		}
+	case detailWeek:
+		b.post("admin", simulation, "detail", object{"sessions_per_month": 6})
+	case outageWeek:
+		b.announcePastOutage()
+	case outageWeek + 2: // every line has had a session since
+		b.compensatePastOutage()
+	}
+}
+
+// moveLines adds what happens to the lines with a story in a week, and notes their habits.
+func (b *builder) moveLines(week int, habits object) {
+	const upgradeWeek, stays = 9 * weeksPerMonth, 6*weeksPerMonth + 1
 	for _, l := range historicLines() {
 		switch {
-		case l.joins == step:
+		case l.joins == week:
 			b.addLine(l)
 			if l.habit != "" {
 				habits[l.account()] = l.habit
 			}
-		case l.story == upgraded && step == max(upgradeStep, l.joins+1), l.story == barred && step == historySteps-1:
+		case l.story == upgraded && week == max(upgradeWeek, l.joins+weeksPerMonth), l.story == barred && week == fullWeeks-1:
 			b.addStory(l, "")
-		case l.story == leaver && step == l.joins+leavesAfter:
-			b.post("agent", "/v1/terminations", l.id, object{"subscriptions": []string{l.subscription()}, "reason": "moving"})
-		}
-	}
-	// Two companies stop paying before the last month's invoices, so that the bank statement has something to settle.
-	if end := b.plant.History.End; step == lastStepBefore(end, lastMonthEnd(end)) {
-		for account, habit := range openInvoiceHabits("never") {
-			habits[account] = habit
-		}
-	}
-	b.post("admin", "/v1/clock/simulation", fmt.Sprint(step), object{"habits": habits})
-	b.addPastTickets(step)
-	for _, l := range lines() {
-		if step == 0 && l.payer != "" { // an advance waits only for regions whose ledger has begun
-			b.awaitCharge(l)
+		case l.story == leaver && week == l.joins+stays:
+			b.terminate(l.subscription(), "moving")
 		}
 	}
 }
 
-// lastMonthEnd is the end of the last month that has been billed by an instant. A run waits for the regions' watermarks.
-func lastMonthEnd(now time.Time) time.Time {
-	now = now.UTC().Add(-3 * time.Hour)
-	return time.Date(now.Year(), now.Month(), 1, 0, 0, 0, 0, time.UTC)
-}
-
-func lastStepBefore(end, at time.Time) int {
-	step := historySteps - 1
-	for !stepTime(end, step).Before(at) {
-		step--
-	}
-	return step
-}
-
-// openInvoiceHabits gives one habit to the branches of the companies that the bank statement is for.
-func openInvoiceHabits(habit string) object {
+// companyHabits gives one habit to the branches of all companies.
+func companyHabits(habit string) object {
 	out := object{}
 	for _, l := range lines() {
-		if l.payer != "" && l.payer != companies()[0].id {
+		if l.payer != "" {
 			out[l.account()] = habit
 		}
 	}
 	return out
 }
 
-// addPastTickets adds the tickets of a step, which are solved on the same day.
-func (b *builder) addPastTickets(step int) {
-	cases := []struct{ category, subject, text, reply string }{
+// addPastTickets adds the tickets of a week, which are solved on the same day.
+func (b *builder) addPastTickets(week int) {
+	cases := []pastTicket{
 		{"connection", "No internet since this morning", "The light on the terminal is red.", "A connector was loose. The line works again."},
 		{"question", "A faster plan", "What would twice the speed cost?", "Fibre 500 costs 39.90 a month."},
 		{"connection", "Weak Wi-Fi upstairs", "It drops in the bedroom.", "We have moved the router to another channel."},
 		{"question", "Paying by card", "Can I pay by card?", "Yes, on the self-care page."},
 	}
 	for n, l := range historicLines() {
-		if l.joins != step-1 || n%3 != 0 {
-			continue
+		if l.joins != today && l.joins == week-2 && n%3 == 0 {
+			b.addPastTicket(l.id, cases[n%len(cases)], [...]int{5, 4, 5, 3, 5}[n%5])
 		}
-		c := cases[n%len(cases)]
-		ticket := "/v1/tickets/" + b.create("agent", "/v1/tickets", "past/"+l.id, object{
-			"customer": l.id, "channel": "agent", "category": c.category, "subject": c.subject, "text": c.text,
-		})
-		b.post("agent", ticket+"/messages", "reply", object{"text": c.reply, "state": "closed"})
-		b.post("admin", ticket+"/rating", "rating", object{"score": [...]int{5, 4, 5, 3, 5}[n%5]})
 	}
 }
 
-// leavesAfter is how many steps a leaver stays.
-const leavesAfter = 6
+type pastTicket struct{ category, subject, text, reply string }
+
+func (b *builder) addPastTicket(customer string, t pastTicket, score int) {
+	ticket := "/v1/tickets/" + b.create("agent", "/v1/tickets", "past/"+customer, object{
+		"customer": customer, "channel": "agent", "category": t.category, "subject": t.subject, "text": t.text,
+	})
+	b.post("agent", ticket+"/messages", "reply", object{"text": t.reply, "state": "closed"})
+	b.post("admin", ticket+"/rating", "rating", object{"score": score})
+}
 
 // historicLines are the lines with their past. Those who have not paid yet join after the last step.
 func historicLines() []line {
@@ -150,19 +193,21 @@ func historicLines() []line {
 	for n := range all {
 		l := &all[n]
 		if l.payer != "" {
+			l.habit = "never" // the bank statements pay its invoices
 			continue
 		}
-		l.joins = max(n*7%(historySteps+4)-4, 0)
+		l.joins = n * 7 % (fullWeeks - weeksPerMonth - 1)
+		if l.method == "bank" { // the month's close would look for the transfer on a statement
+			l.method = "card"
+		}
 		switch {
 		case l.story == unpaid:
-			l.joins = historySteps
+			l.joins = today
 		case l.story == debtor: // each is at another step of collections
-			l.joins, l.habit, l.deposit, l.creditLimit = 10-n/21*2, "never", "", "300.00"
-		case l.story == barred, l.story == upgraded:
-			l.joins = min(l.joins, historySteps-2)
+			l.joins, l.habit, l.deposit, l.creditLimit = (10-n/21*2)*weeksPerMonth, "never", "", "300.00"
 		case l.story != ordinary:
 		case n%21 == 20:
-			l.story, l.joins = leaver, n/21*2
+			l.story, l.joins = leaver, n/21*weeksPerMonth
 		case n%21 == 7:
 			l.habit = "never"
 		case n%6 == 4:
@@ -178,7 +223,7 @@ func historicLines() []line {
 // clients returns the API clients of the staff, by login.
 func clients(p *plant.Plant) map[string]*apiclient.Client {
 	out := map[string]*apiclient.Client{"admin": p.Centre}
-	for _, m := range Staff() {
+	for _, m := range append(Staff(), lakesideManager()) {
 		out[m.Login] = apiclient.New(p.CentreHTTP(), tokenOf(p, m.Login))
 	}
 	return out

@@ -4,7 +4,7 @@ names: {ru: Оптика 100, ar: ألياف 100}
 currency: EUR
 service: internet
 recurring:
-  - {name: monthly fee, price: 24.90, every: 30 days, proration: actual-days, cancel: unused}
+  - {name: monthly fee, price: 24.90, every: month, proration: actual-days, cancel: unused}
 profile: {down: 100Mbit, up: 50Mbit, session_limit: 1, interim: 60s}
 overrun: absorbed
 ---
@@ -14,7 +14,7 @@ names: {ru: Оптика 500, ar: ألياف 500}
 currency: EUR
 service: internet
 recurring:
-  - {name: monthly fee, price: 39.90, every: 30 days, proration: actual-days, cancel: unused}
+  - {name: monthly fee, price: 39.90, every: month, proration: actual-days, cancel: unused}
 promotions:
   - {id: welcome, name: Welcome discount, kind: discount, applies: [monthly fee], percent: 25%, periods: 3, order: 1,
      names: {ru: Скидка новым клиентам, ar: خصم الترحيب}}
@@ -28,7 +28,7 @@ currency: EUR
 service: internet
 services: [turbo]
 recurring:
-  - {name: monthly fee, price: 17.50, every: 30 days, proration: actual-days, cancel: unused}
+  - {name: monthly fee, price: 17.50, every: month, proration: actual-days, cancel: unused}
 usage:
   - {name: data, unit: bytes, rates: [{price: 0.50 per GB}]}
   - {name: data pack, unit: events, rates: [{price: "5.00"}],
@@ -38,7 +38,7 @@ usage:
 allowances:
   - {name: extra data, unit: bytes, amount: 50GB, sold_by: data pack, valid_for: 30 days,
      names: {ru: дополнительный трафик, ar: بيانات إضافية}}
-  - {name: included data, unit: bytes, amount: 200GB, every: 30 days}
+  - {name: included data, unit: bytes, amount: 200GB, every: month}
 profile: {down: 50Mbit, up: 10Mbit, session_limit: 1, interim: 60s}
 profiles: [{name: fast, down: 150Mbit, up: 30Mbit}]
 switches: [{when: [{kind: turbo}], profile: fast}]
@@ -62,6 +62,26 @@ names: {ru: Бизнес 1000, ar: الأعمال 1000}
 currency: EUR
 service: internet
 recurring:
-  - {name: monthly fee, price: 149.00, every: 30 days, proration: actual-days, cancel: unused}
+  - {name: monthly fee, price: 149.00, every: month, proration: actual-days, cancel: unused}
 profile: {down: 1000Mbit, up: 1000Mbit, session_limit: 2, interim: 60s}
+overrun: absorbed
+---
+id: fibre-50
+name: Fibre 50
+names: {ru: Оптика 50, ar: ألياف 50}
+currency: EUR
+service: internet
+recurring:
+  - {name: monthly fee, price: 15.90, every: month, proration: actual-days, cancel: unused}
+profile: {down: 50Mbit, up: 25Mbit, session_limit: 1, interim: 60s}
+overrun: absorbed
+---
+id: fibre-1000
+name: Fibre 1000
+names: {ru: Оптика 1000, ar: ألياف 1000}
+currency: EUR
+service: internet
+recurring:
+  - {name: monthly fee, price: 54.90, every: month, proration: actual-days, cancel: unused}
+profile: {down: 1000Mbit, up: 500Mbit, session_limit: 1, interim: 60s}
 overrun: absorbed

@@ -78,6 +78,9 @@ func Create(ctx context.Context, p *plant.Plant) error {
 	b.addBranches()
 	b.addAnalysis()
 	b.addEquipment()
+	if p.EastFounded { // the customer list begins with the newest, who should be ordinary ones
+		b.addJoiners(fullWeeks + weeksPerMonth + 1)
+	}
 	return b.err
 }
 
@@ -113,7 +116,7 @@ func (b *builder) addAtOnce() {
 // addNewcomers adds the customers and the stories of today to a history.
 func (b *builder) addNewcomers() {
 	for _, l := range historicLines() {
-		if l.joins == historySteps {
+		if l.joins == today {
 			b.addLine(l)
 		}
 		if l.story == unpaid || l.story == wrongPassword {
@@ -125,15 +128,18 @@ func (b *builder) addNewcomers() {
 func (b *builder) addStaff() {
 	b.post("admin", "/v1/users/admin/sign-in/password", "admin", object{"password": Password})
 	for _, m := range Staff() {
-		token := tokenOf(b.plant, m.Login)
-		user := object{"login": m.Login, "role": m.Role, "token": token}
-		if m.Region != "" {
-			user["regions"] = []string{m.Region}
-		}
-		b.post("admin", "/v1/operators", m.Login, user)
-		b.post("admin", "/v1/users/"+m.Login, m.Login, object{"name": m.Name})
+		b.addMember(m)
 		b.post("admin", "/v1/users/"+m.Login+"/sign-in/password", m.Login, object{"password": Password})
 	}
+}
+
+func (b *builder) addMember(m Member) {
+	user := object{"login": m.Login, "role": m.Role, "token": tokenOf(b.plant, m.Login)}
+	if m.Region != "" {
+		user["regions"] = []string{m.Region}
+	}
+	b.post("admin", "/v1/operators", m.Login, user)
+	b.post("admin", "/v1/users/"+m.Login, m.Login, object{"name": m.Name})
 }
 
 // tokenOf derives a staff user's API token from the admin's, so that a later run knows it too.
@@ -190,6 +196,38 @@ func (b *builder) create(user, path, name string, body object) string {
 		b.err = fmt.Errorf("%s %s as %s: %w", path, name, user, err)
 	}
 	return out.ID
+}
+
+// read decodes a document of the centre into out.
+func (b *builder) read(path string, out any) {
+	if b.err == nil {
+		b.err = b.plant.Read(b.ctx, path, out)
+	}
+}
+
+// first returns the first item of a list, which must have one.
+func first[T any](b *builder, path string) (item T) {
+	var list struct{ Items []T }
+	if b.read(path, &list); len(list.Items) > 0 {
+		return list.Items[0]
+	}
+	if b.err == nil {
+		b.err = fmt.Errorf("%s lists nothing", path)
+	}
+	return item
+}
+
+// readUntil reads a document into out until done reports true.
+func (b *builder) readUntil(path string, out any, done func() bool) {
+	b.await(func(ctx context.Context) error {
+		if err := b.plant.Read(ctx, path, out); err != nil {
+			return err
+		}
+		if !done() {
+			return fmt.Errorf("%s is not ready", path)
+		}
+		return nil
+	})
 }
 
 func (b *builder) addCompanies() {

@@ -13,6 +13,7 @@ import (
 
 	"meridian/cmd/meridian/plant"
 	"meridian/cmd/meridian/traffic"
+	"meridian/internal/simtraffic"
 	"meridian/radius/radtest"
 )
 
@@ -38,10 +39,13 @@ func crowdGateways(l plant.Layout) []gateway {
 	}
 	all := append(gateways(l), gateway{east, traffic.NAS{Auth: next(l.SouthAuth()), Acct: next(l.SouthAcct())}})
 	for i := range all {
-		all[i].nas.ID, all[i].nas.CoA = "bng-"+all[i].region+"-2", l.GatewayCoA(3+i)
+		all[i].nas.ID, all[i].nas.CoA = crowdRouter(all[i].region), l.GatewayCoA(3+i)
 	}
 	return all
 }
+
+// crowdRouter is the id of a region's NAS for the crowd. The sessions of a history are on it too.
+func crowdRouter(region string) string { return "bng-" + region + "-2" }
 
 func (b *builder) addGateways(all []gateway) {
 	for _, g := range all {
@@ -96,7 +100,7 @@ func startTraffic(
 	return stop, nil
 }
 
-// activeCrowd returns by region nine in ten of the working lines that have no story.
+// activeCrowd returns by region nine in ten of the working lines that have no story, except those behind the outage.
 func activeCrowd(ctx context.Context, p *plant.Plant) (map[string][]traffic.Subscriber, error) {
 	crowd, address := map[string][]traffic.Subscriber{}, netip.MustParseAddr("100.65.0.1")
 	for after, more := "", p.EastFounded; more; more = after != "" {
@@ -108,13 +112,14 @@ func activeCrowd(ctx context.Context, p *plant.Plant) (map[string][]traffic.Subs
 			return nil, err
 		}
 		for n, s := range page.Items {
-			if prefix := strings.TrimRight(s.Login, "0123456789-"); n%10 == 0 || !isCrowd(prefix) {
+			idle := n%10 == 0 && s.Login != lakesideLogin(tourCustomer)
+			if prefix := strings.TrimRight(s.Login, "0123456789-"); idle || !isCrowd(prefix) || isCutOff(s.Home, s.Login) {
 				continue
 			}
 			address = address.Next()
 			crowd[s.Home] = append(crowd[s.Home], traffic.Subscriber{
 				Login: s.Login, Password: "pw-" + s.Login, UpBps: 40_000, DownBps: int64(1+n%7) * 100_000, Address: address,
-				MAC: fmt.Sprintf("02-4D-52-01-%02X-%02X", address.As4()[2], address.As4()[3]),
+				MAC: fmt.Sprintf("02-4D-52-01-%02X-%02X", address.As4()[2], address.As4()[3]), PortID: simtraffic.Port(s.Login),
 			})
 		}
 		after = page.Next
@@ -150,6 +155,7 @@ func subscribersOf(state plant.State, region string, subnet byte) (out []traffic
 			//nolint:gosec // there are fewer than 200 lines
 			MAC:     fmt.Sprintf("02-4D-52-00-%02X-%02X", subnet, n),
 			Address: netip.AddrFrom4([4]byte{100, 64, subnet, byte(10 + n)}),
+			PortID:  simtraffic.Port(l.login),
 		}
 		if l.story == wrongPassword {
 			s.Password = "the-old-password"

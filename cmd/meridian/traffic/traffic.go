@@ -39,6 +39,7 @@ type Subscriber struct {
 
 	MAC     string     // empty: made from the subscriber's position
 	Address netip.Addr // that the NAS gives the subscriber, unless the server gives one
+	PortID  string     // NAS-Port-Id; empty: none is sent
 }
 
 // Config is what the traffic is made of.

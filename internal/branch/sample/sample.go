@@ -37,6 +37,8 @@ type Options struct {
 	Zone        string
 	LoginPrefix string
 	NAS, Secret string
+	Plans       []pack.Plan // instead of the sample's own; all are flat rates
+	QuietMonths int         // how many of their last months those who leave have little traffic; default 1
 }
 
 // Login returns the login of subscriber n, counted from 1. The first ten are active and have no defect.
@@ -140,6 +142,9 @@ func newBranch(system string, o Options) (*branch, error) {
 		return nil, errors.New("the time of the extract is missing")
 	}
 	b.At, b.plans = o.At.In(b.zone).Truncate(time.Second), plans(o.Brand, b.metered)
+	if len(o.Plans) > 0 {
+		b.plans, b.metered = o.Plans, false
+	}
 	return b, nil
 }
 

@@ -58,7 +58,7 @@ func (b *branch) subscribers(yield func(*subscriber) bool) {
 func (b *branch) subscriber(n int) *subscriber {
 	random := rand.New(rand.NewPCG(b.Seed, uint64(n)*0x9e3779b97f4a7c15)) //nolint:gosec // the sample must repeat
 	id := strconv.Itoa(n)
-	s := &subscriber{n: n, plan: b.plans[(n-1)%3]}
+	s := &subscriber{n: n, plan: b.plans[(n-1)%cmp.Or(len(b.Plans), 3)]}
 	first, end := 0, b.Months+1 // the months in service
 	since := b.month(-2 - random.IntN(36))
 	if n > MinWithDefects {
@@ -95,7 +95,7 @@ func (b *branch) subscriber(n int) *subscriber {
 		if m == first {
 			b.pay(s, b.month(m), s.plan.Price+12*unit, "cash")
 		}
-		b.live(s, m, m+1 == end && s.account.Closed, random)
+		b.live(s, m, end, random)
 	}
 	if n == 2 { // the old system cancelled an invoice with a negative one
 		for i, total := range []money.Amount{300 * unit, -300 * unit} {
@@ -122,8 +122,10 @@ func (s *subscriber) close(at time.Time) {
 // rowID numbers a subscriber's rows of one table, of which there are fewer than 100.
 func (s *subscriber) rowID(i int) string { return strconv.Itoa(s.n*100 + i) }
 
-// live adds a month: the fee, two sessions, and the payment for the next month.
-func (b *branch) live(s *subscriber, m int, leaving bool, random *rand.Rand) {
+// live adds a month: the fee, two sessions, and the payment for the next month. Service ends before the month end.
+func (b *branch) live(s *subscriber, m, end int, random *rand.Rand) {
+	leaving := s.account.Closed && m+1 == end
+	quiet := s.account.Closed && m+max(b.QuietMonths, 1) >= end
 	begin := b.month(m)
 	on := func(day int) time.Time {
 		return time.Date(begin.Year(), begin.Month(), day, 8, 0, random.IntN(12*3600), 0, b.zone)
@@ -138,8 +140,8 @@ func (b *branch) live(s *subscriber, m int, leaving bool, random *rand.Rand) {
 	due := s.plan.Price
 	for _, day := range []int{1, 15} {
 		mb := 1000 * (1 + random.Int64N(3))
-		if s.plan.PricePerMB == 0 && !leaving {
-			mb *= 5 + random.Int64N(s.plan.DownKbps/2000)
+		if s.plan.PricePerMB == 0 && !quiet {
+			mb *= 5 + random.Int64N(min(s.plan.DownKbps/2000, 50))
 		}
 		session := pack.Session{
 			ID: s.rowID(len(s.sessions)), Login: s.Login, Start: on(day), Stop: on(day + 13), NAS: b.NAS,
