@@ -56,7 +56,7 @@ func TestDeepSelfCareServices(t *testing.T) {
 	d.accounting("Acct-Status-Type=Stop, Acct-Session-Id=s1, Acct-Session-Time=1, Acct-Output-Octets=4000000000")
 	eventually(t, patience, func() error {
 		var plans services.PlanChoices
-		if me.Get(route+"/plans", &plans); plans.UsageDays == 0 || plans.Items[0].ID != "fibre-100" || plans.Items[0].Monthly == "" {
+		if me.Get(route+"/plans", &plans); plans.UsageDays == 0 || plans.Items[0].ID != "fibre-50" || plans.Items[0].Monthly == "" {
 			return fmt.Errorf("with 4 GB a day, the small flat rate should be cheapest: %+v", plans)
 		}
 		return nil

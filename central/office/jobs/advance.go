@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"meridian/central/office/db"
+	"meridian/central/office/internal/platform/agenda"
 	"meridian/central/store"
 )
 
@@ -48,7 +49,7 @@ func (q *Queue) Next(ctx context.Context, tx store.Tx) (next time.Time, err erro
 		next = slices.MinFunc(firsts, func(a, b Job) int { return a.RunAt.Compare(b.RunAt) }).RunAt
 	}
 	now, frequent := q.Now(), time.Hour
-	if q.Agenda.Pace().Days() > 1 {
+	if agenda.PaceOf(q.Agenda).Days() > 1 {
 		frequent = 24 * time.Hour
 	}
 	for _, s := range q.schedules {

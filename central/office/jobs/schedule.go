@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"meridian/central/office/db"
+	"meridian/central/office/internal/platform/agenda"
 	"meridian/central/store"
 )
 
@@ -49,7 +50,7 @@ func (q *Queue) ScheduleChore(k Kind, period Period) {
 // counts. Serve calls it; others may do so only while Serve is paused.
 func (q *Queue) Fire(ctx context.Context, chores bool) error {
 	now := q.Now()
-	chores = chores && !q.Agenda.Pace().PostponeChores
+	chores = chores && !agenda.PaceOf(q.Agenda).PostponeChores
 	var requests []Request
 	starts := map[*schedule]time.Time{}
 	for _, s := range q.schedules {

@@ -91,7 +91,7 @@ func (s *Service) daily(row string, work func(context.Context, *Simulation, day)
 func (s *Service) dayOf(t time.Time) day { return dateOf(t.In(s.zone)) }
 
 // stride is how many days lie between two midnights at which the clock stops.
-func (s *Service) stride() day { return day(s.env.Agenda.Pace().Days()) }
+func (s *Service) stride() day { return day(agenda.PaceOf(s.env.Agenda).Days()) }
 
 // account is an account that has, or had, a subscription.
 type account struct {

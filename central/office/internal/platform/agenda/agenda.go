@@ -54,11 +54,12 @@ type Pace struct {
 // Days is the number of days from one midnight at which the clock stops to the next.
 func (p Pace) Days() int { return max(p.StrideDays, 1) }
 
-// SetPace sets the pace of the advance that begins. It stays in force until the next one.
-func (a *Agenda) SetPace(p Pace) { a.pace.Store(&p) }
+// SetPace sets the pace of the advance that begins. It stays in force until the next one. It is no method, because
+// released packages expose Agenda.
+func SetPace(a *Agenda, p Pace) { a.pace.Store(&p) }
 
-// Pace returns the pace of the running advance, or else of the last one.
-func (a *Agenda) Pace() Pace {
+// PaceOf returns the pace of the running advance, or else of the last one.
+func PaceOf(a *Agenda) Pace {
 	if a == nil || a.pace.Load() == nil {
 		return Pace{}
 	}

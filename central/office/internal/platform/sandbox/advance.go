@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"meridian/central/office/internal/platform/agenda"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/settings"
 	"meridian/central/store"
@@ -49,7 +50,7 @@ func (s *service) advanceIfAsked(ctx context.Context) {
 		r, err = store.Read(ctx, s.DB, "sandbox.advance", loadRecord)
 		return err
 	})
-	s.Agenda.SetPace(r.Pace)
+	agenda.SetPace(s.Agenda, r.Pace)
 	if r.State == Advancing {
 		p := &pass{service: s, without: r.Without}
 		s.insist(moving, func() error { return p.run(moving, r.To) })
@@ -116,14 +117,14 @@ func (p *pass) run(ctx context.Context, to time.Time) error {
 		if err != nil {
 			return err
 		}
-		if stop = nextStop(p.Now().In(p.zone), p.Agenda.Pace().Days(), due); stop.After(to) {
+		if stop = nextStop(p.Now().In(p.zone), agenda.PaceOf(p.Agenda).Days(), due); stop.After(to) {
 			stop = to
 		}
 	}
 }
 
 func (p *pass) arrive(ctx context.Context) error {
-	if p.Agenda.Pace().PostponeChores {
+	if agenda.PaceOf(p.Agenda).PostponeChores {
 		return nil
 	}
 	for _, task := range p.Agenda.Tasks() {
@@ -183,7 +184,7 @@ func (p *pass) dueTimes(ctx context.Context, tx store.Tx) ([]time.Time, error) {
 		return nil, err
 	}
 	due := []time.Time{next}
-	if p.Agenda.Pace().Days() == 1 { // otherwise the regions renew on time as if cut off, and report at the next stop
+	if agenda.PaceOf(p.Agenda).Days() == 1 { // otherwise the regions renew on time as if cut off, and report at the next stop
 		due = append(due, p.renewal...)
 	}
 	for _, task := range p.Agenda.Tasks() {
