@@ -44,8 +44,8 @@ func TestTheCalendarOfSomeDates(t *testing.T) {
 func TestEveryDateHasAWholeHistory(t *testing.T) {
 	tokyo := time.FixedZone("", 9*3600) // the machine's zone must not matter
 	for day := time.Date(2027, time.January, 1, 0, 0, 0, 0, time.UTC); day.Year() < 2031; day = day.AddDate(0, 0, 1) {
-		for _, hour := range []time.Duration{0, 2, 3, 10, 11, 12, 23} {
-			end := day.Add(hour * time.Hour).In(tokyo)
+		for _, hour := range []int{0, 2, 3, 10, 11, 12, 23} {
+			end := day.Add(time.Duration(hour) * time.Hour).In(tokyo)
 			if problem := checkHistory(end); problem != "" {
 				t.Fatalf("a history until %s: %s", end.UTC(), problem)
 			}
