@@ -89,6 +89,12 @@ func (x tour) retiredPlans() {
 	if f.Before != 12 || f.After != 4 || f.Outdated || f.States["planned"] < 100 || len(f.Results) != 1 {
 		x.Fatalf("the retirement is %+v", f)
 	}
+	var rules struct {
+		Above int `json:"approval_above"`
+	}
+	if x.get("/v1/mass-changes/settings", &rules); f.States["planned"] > rules.Above {
+		x.Errorf("the next wave needs a second person: %d services", f.States["planned"])
+	}
 	if wave := f.Results[0]; wave.Compared < wave.Services*3/4 || wave.Equal != wave.Compared {
 		x.Errorf("the first wave is %+v", wave)
 	}

@@ -72,7 +72,7 @@ func (b *builder) moveCrowd(week int, habits object) {
 	if !b.plant.EastFounded {
 		return
 	}
-	b.addJoiners(week)
+	b.addJoiners(week, joinersOf(week))
 	for n := range week * joinersPerWeek {
 		m, joined := crowdMember(n), n/joinersPerWeek
 		s := service{ID: m.SubscriptionID, Account: m.AccountID, Customer: m.CustomerID}
@@ -85,17 +85,36 @@ func (b *builder) moveCrowd(week int, habits object) {
 	}
 }
 
-func (b *builder) addJoiners(week int) {
-	if b.err != nil {
-		return
-	}
-	var joiners []apiclient.Subscriber
+func joinersOf(week int) (joiners []apiclient.Subscriber) {
 	for i := range joinersPerWeek {
 		joiners = append(joiners, crowdMember(week*joinersPerWeek+i))
 	}
+	return joiners
+}
+
+// addLastJoiners adds ordinary customers to the scenario's region, once. They follow the scenario's own accounts,
+// because the customer list begins with the newest.
+func (b *builder) addLastJoiners() {
+	const week = fullWeeks + weeksPerMonth + 1 // after those of any history
+	joiners := joinersOf(week)
+	for i := range joiners {
+		joiners[i].Home = plant.Region
+	}
+	if b.addJoiners(week, joiners) {
+		b.awaitCharge(line{login: joiners[len(joiners)-1].Login, region: plant.Region})
+	}
+}
+
+// addJoiners reports whether they are new.
+func (b *builder) addJoiners(week int, joiners []apiclient.Subscriber) (added bool) {
+	if b.err != nil {
+		return false
+	}
 	b.err = b.plant.Ensure(b.ctx, "/v1/accounts/"+joiners[0].AccountID, func(ctx context.Context) error {
+		added = true
 		return b.plant.Centre.Subscribe(ctx, fmt.Sprint("showcase-crowd-", week), joiners)
 	})
+	return added
 }
 
 // scenarioSubscribers is how many the scenario has at least. They join in the history's last weeks, one in each.

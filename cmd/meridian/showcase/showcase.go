@@ -78,9 +78,6 @@ func Create(ctx context.Context, p *plant.Plant) error {
 	b.addBranches()
 	b.addAnalysis()
 	b.addEquipment()
-	if p.EastFounded { // the customer list begins with the newest, who should be ordinary ones
-		b.addJoiners(fullWeeks + weeksPerMonth + 1)
-	}
 	return b.err
 }
 

@@ -59,8 +59,15 @@ func StartTraffic(ctx context.Context, s plant.State, log *slog.Logger) (stop fu
 	return startTraffic(ctx, s, log, nil, func(string) bool { return true })
 }
 
-// StartTrafficIn is StartTraffic for the scenario's region, or for the others. It includes a history's crowd.
+// StartTrafficIn is StartTraffic for the scenario's region, or for the others. It includes a history's crowd,
+// and first adds the last members of that to the scenario's region.
 func StartTrafficIn(ctx context.Context, p *plant.Plant, scenario bool, log *slog.Logger) (stop func() error, err error) {
+	if scenario && p.History.Steps > fullWeeks { // an earlier release's history has fewer steps, and other plans
+		b := newBuilder(ctx, p)
+		if b.addLastJoiners(); b.err != nil {
+			return nil, b.err
+		}
+	}
 	crowd, err := activeCrowd(ctx, p)
 	if err != nil {
 		return nil, err
