@@ -214,7 +214,7 @@ func (v *view) filterFields(r *console.Request, info *ReportInfo) []web.Field {
 			for _, id := range slices.Sorted(maps.Keys(branches)) {
 				field.Options = append(field.Options, web.Option{Value: id, Label: branches[id]})
 			}
-			field.Options = append(field.Options, web.Option{Value: emptyValue, Label: web.T(r, "No branch")})
+			field.Options = append(field.Options, web.Option{Value: emptyValue, Label: web.T(r, "Own customers")})
 		}
 		if key == "region" || field.Options != nil || values[key] != "" {
 			fields = append(fields, field)

@@ -140,7 +140,7 @@ func (v *view) link(r row, more ...string) string {
 func label(ctx context.Context, key string, r row) string {
 	switch value := r[key]; {
 	case value == "" && key == "branch":
-		return web.T(ctx, "No branch")
+		return web.T(ctx, "Own customers")
 	case value == "":
 		return web.T(ctx, "None")
 	case key == "day":

@@ -158,7 +158,7 @@ func (c *choices) region() web.Field {
 func (c *choices) branch() web.Field {
 	field := branchfilter.Field(c.r, web.T(c.r, "Acquired branch"))
 	if field.Options != nil {
-		field.Options = append(field.Options, web.Option{Value: "-", Label: web.T(c.r, "No branch")})
+		field.Options = append(field.Options, web.Option{Value: "-", Label: web.T(c.r, "Own customers")})
 	}
 	return field
 }

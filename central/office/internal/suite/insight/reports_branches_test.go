@@ -81,7 +81,7 @@ func (w *reportsWorld) testTakeover(t *testing.T) {
 		expect(t, w.Client, query, want)
 	}
 	page := w.Page(w.User("ana", access.Analyst), "/console/reports/revenue?by=branch&period=last_month")
-	fixture.Contains(t, page.Text(), "No branch", "Old Town", "Acme Net")
+	fixture.Contains(t, page.Text(), "Own customers", "Old Town", "Acme Net")
 
 	conn := must(pgx.Connect(t.Context(), w.Config.StoreURL))
 	defer conn.Close(context.Background())

@@ -96,7 +96,7 @@ func (v *forecastView) tiles() []web.Tile {
 		{Label: services, Value: web.Number(r, all.Services-v.States[retire.Stays]), Href: v.rowsLink(),
 			Note: web.T(r, "Of {count}", web.Number(r, all.Services))},
 		{Label: web.T(r, "Change in monthly revenue"), Value: sum(all.Change),
-			Note: web.T(r, "Now {amount}", sum(all.OldRevenue))},
+			Note: web.T(r, "Before: {amount}", sum(all.OldRevenue))},
 		{Label: web.T(r, "Pay more"), Value: web.Number(r, all.PayMore), Href: v.rowsLink("only", "pay_more"),
 			Note: v.riskText(all.AtRisk)},
 		{Label: web.T(r, "Total discount"), Value: sum(all.Discount), Hide: v.Terms.TaperMonths == 0},
