@@ -314,7 +314,6 @@ func TestMassChangeInTheBrowser(t *testing.T) {
 	b.Fill("Reason", "Loyal")
 	b.Click("Preview")
 	b.See("Total discount")
-	b.Screenshot("discount")
 	b.Click("Give the discount")
 	b.See("The region did not respond")
 }
