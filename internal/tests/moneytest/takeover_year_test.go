@@ -12,7 +12,7 @@ import (
 // takeOverTables follows the worked example of the manual, and returns the accounts by their old id.
 func (s *sandbox) takeOverTables() map[string]string {
 	file := s.t.TempDir() + "/lake.zip"
-	extract := "branch extract --queries ../../deploy/branch/normalised.sql --from " + oldTables +
+	extract := "branch extract --queries ../../../deploy/branch/normalised.sql --from " + oldTables +
 		" --name Lake --currency PLN --zone Europe/Warsaw --as-of 2026-09-17T02:00:00+02:00 --out " + file
 	if out, err := s.program(strings.Fields(extract)...).CombinedOutput(); err != nil {
 		s.t.Fatalf("meridian %s: %v\n%s", extract, err, out)
