@@ -45,7 +45,7 @@ func (c *ctl) forecastRetirement() *cobra.Command {
 	f.BoolVar(&in.AllowSlower, "allow-slower", false, "allow a slower plan")
 	f.BoolVar(&in.InTerm, "in-term", false, "also move services within a minimum term")
 	f.IntVar(&in.TaperMonths, "taper-months", 3, "a discount spreads a rise over so many `months`")
-	f.IntVar(&in.NoticeDays, "notice-days", 30, "customers are told so many `days` ahead")
+	f.IntVar(&in.NoticeDays, "notice-days", 30, "notify customers this many `days` before their plan changes")
 	f.IntVar(&in.Months, "months", 3, "rate the usage of so many `months`")
 	f.StringVar(&in.Day, "day", "", "the first `day` of the moves (default: a week after the notice period)")
 	key := f.String("key", "", keyUsage)
