@@ -19,8 +19,8 @@ import (
 //
 // Level 1 was that of builds before 2026-12-23, whose commands did one thing and then another.
 const (
-	FirstLevel = 2 // the lowest that this version does: regions are founded with it
-	Level      = 9 // the highest
+	FirstLevel = 2  // the lowest that this version does: regions are founded with it
+	Level      = 10 // the highest
 )
 
 // The levels from which rules hold.
@@ -77,6 +77,15 @@ const (
 	LevelRetry           = 9 // an unpaid service restarts on the first day on which its money is enough
 	LevelRouters         = 9 // doubtful counters cost the smaller reading, records have remarks, and a flow has one exporter
 	LevelRebuilt         = 9 // a new epoch keeps flat-rate sessions and reported addresses, and knows whose money is in suspense
+)
+
+// The rules of level 10, which is open until the next release.
+const (
+	LevelPlausible = 10 // usage beyond a line's speed is not charged, and rising counters of one id are one session
+	LevelHolders   = 10 // a record belongs to whoever held its name or address at its time
+	LevelGiven     = 10 // records keep every address that an Accept or a report gave, and the error of the NAS's clock
+	LevelClosed    = 10 // a region remembers that a NAS signs its logins, and admits nobody to a garden without a filter
+	LevelOneTime   = 10 // a new epoch keeps one-time allowances, and a refunded message returns its free units
 )
 
 // LevelOf is the level that a region must have before the command is proposed.
