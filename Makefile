@@ -108,7 +108,7 @@ bench-peer: build ## install Debian's FreeRADIUS and measure it beside a region 
 	@ops/setup.sh --peer
 	bin/meridian bench peer
 
-lint: ## check formatting, vet, layering, exported names and style
+lint: ## check formatting, vet, layering, compatibility and style
 	@bad=$$(gofmt -l $(GO_DIRS)); if [[ -n "$$bad" ]]; then echo "not formatted, run make fmt:"; echo "$$bad"; exit 1; fi
 	$(GO) vet ./...
 	$(GO) mod tidy -diff

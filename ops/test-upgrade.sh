@@ -6,14 +6,11 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-releases=(b42dbaf c652989c 2e536df6 de1c600b)
-first_with_office=c652989c
-first_with_sandbox=2e536df6
-first_with_contracts=de1c600b
+releases=(b42dbaf c652989c 2e536df6 de1c600b 32284e87) # 0.1.0, 0.2.0 and so on
 GO="${GO:-go}"
 
 (($#)) || set -- "${releases[@]}"
-for commit in "$@" "$first_with_office" "$first_with_sandbox" "$first_with_contracts"; do
+for commit in "$@" "${releases[@]}"; do
 	if ! git cat-file -e "$commit^{commit}" 2>/dev/null; then
 		echo "test-upgrade: commit $commit is not in this checkout: correct FROM, or run git fetch --unshallow" >&2
 		exit 3
@@ -30,21 +27,20 @@ for commit in "$@"; do
 	git archive "$commit" | tar -x -C "$old"
 	"$GO" build -C "$old" -trimpath -buildvcs=false -o meridian ./cmd/meridian || exit 3
 
+	minor=0
+	for release in "${releases[@]}"; do
+		if git merge-base --is-ancestor "$release" "$commit"; then
+			minor=$((minor + 1))
+		fi
+	done
+
 	tests='TestRollingUpgrade|TestReopenDemo'
-	if git merge-base --is-ancestor "$first_with_office" "$commit"; then
-		tests+='|TestReopenInstallation'
-	fi
-	if git merge-base --is-ancestor "$first_with_sandbox" "$commit"; then
-		tests+='|TestReopenSandbox'
-	fi
-	before_040=true
-	if git merge-base --is-ancestor "$first_with_contracts" "$commit"; then
-		tests+='|TestReopenContracts|TestWayBack'
-		before_040=false
-	fi
+	((minor < 2)) || tests+='|TestReopenInstallation'
+	((minor < 3)) || tests+='|TestReopenSandbox'
+	((minor < 4)) || tests+='|TestReopenContracts|TestWayBack'
 	# One test at a time, because each runs a whole system.
 	"$GO" test ./internal/acceptance -tags upgrade -vet=off -count=1 -parallel 1 -timeout 60m -v -run "^($tests)\$" \
-		-from "$old/meridian" -before-0.4.0="$before_040" || failed+=("$commit")
+		-from "$old/meridian" -from-minor "$minor" || failed+=("$commit")
 done
 
 if ((${#failed[@]})); then

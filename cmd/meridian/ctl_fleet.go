@@ -31,7 +31,7 @@ func (c *ctl) raiseLevel() *cobra.Command {
 		Use: "raise-level", Short: "Raise the feature level of a region whose nodes hold it", Args: cobra.NoArgs,
 		Long: "Lets a region rise above the hold_level of its nodes, without a restart. Every node must respond and support the\n" +
 			"level. This cannot be undone: the nodes can no longer go back to a release that lacks the level.",
-		Example: examples("ctl region raise-level --dir .demo --region north --level 9"),
+		Example: examples("ctl region raise-level --dir .demo --region north --level 10"),
 	}
 	cmd.Flags().StringVar(&in.Region, "region", "", "the region's `name`")
 	cmd.Flags().Uint64Var(&in.Level, "level", 0, "the feature `level`")

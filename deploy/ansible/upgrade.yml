@@ -1,7 +1,7 @@
 # Upgrades the centre's servers, and then region by region one node at a time. It stops at the first failure.
 # "Upgrading with Ansible" in docs/admin/compatibility.md explains the variables.
 #
-#   ansible-playbook -i inventory.yml upgrade.yml -e meridian_package=$PWD/meridian.deb -e meridian_hold_level=8
+#   ansible-playbook -i inventory.yml upgrade.yml -e meridian_package=$PWD/meridian.deb -e meridian_hold_level=9
 
 - name: Upgrade the centre
   hosts: centre

@@ -18,8 +18,8 @@ import (
 	"meridian/central/office/officetest"
 )
 
-// before040 allows the differences that the releases up to 0.4.0 brought. A later build must show none of them.
-var before040 = flag.Bool("before-0.4.0", false, "the build that -from names is older than the release 0.4.0")
+// fromMinor selects the differences that later releases have announced. No other difference is allowed.
+var fromMinor = flag.Int("from-minor", 5, "N, if the build that -from names is the release 0.N.0 or follows it")
 
 // firstRoutes stand in for the OpenAPI description, which the first release lacks.
 var firstRoutes = strings.Fields(`/v1/accounts/{id} /v1/accounts/{id}/statement /v1/subscriptions/{id} /v1/audit
@@ -127,7 +127,7 @@ var hasMonthEnd = regexp.MustCompile(`^/v1/books/(branches|journal|summary|trial
 
 // getStored leaves out the month-end entries if the earlier release has none. That release may refuse the parameter.
 func getStored(api *officetest.Client, path string) officetest.Response {
-	if route, query, _ := strings.Cut(path, "?"); *before040 && hasMonthEnd.MatchString(route) {
+	if route, query, _ := strings.Cut(path, "?"); *fromMinor < 4 && hasMonthEnd.MatchString(route) {
 		if got := api.Do(http.MethodGet, route+"?without_month_end=true&"+query, "", nil); got.Status == http.StatusOK {
 			return got
 		}
@@ -268,8 +268,8 @@ var corrected = regexp.MustCompile(strings.Join([]string{
 	`^/v1/dashboard \S+\.previous_(churn|churn_rate|net_change|opening) was `,
 }, "|"))
 
-// correctedSince matches the differences that the changelog announces after 0.4.0.
-var correctedSince = regexp.MustCompile(strings.Join([]string{
+// correctedIn050 matches the differences that the changelog announces for 0.5.0.
+var correctedIn050 = regexp.MustCompile(strings.Join([]string{
 	`^/v1/assurance \.rules had 2[068] items and has 34$`,
 	`^/v1/notification-topics \.items had (22|23|30) items and has 34$`,
 	`^/v1/accounts/rita/credit \.limit_needed was "10.00" and is "13.00"$`, // it covers the scheduled plan
@@ -319,20 +319,23 @@ func withoutTax(difference string) bool {
 var movedLeavers = regexp.MustCompile(`^/v1/dashboard(/home \.panels\.(arpu|customers)\w*| \.items\[3\])\.result\S+\.` +
 	`(previous_)?(opening|closing|net_change|churn|churn_rate|imported_churn|customers|arpu) was `)
 
+// announced reports whether the changelog explains a difference from the earlier build.
+func (s snapshot) announced(difference string) bool {
+	if *fromMinor < 4 && corrected.MatchString(difference) {
+		return true
+	}
+	if *fromMinor < 5 {
+		leavers := s["/v1/branches/lakeside"] != nil && movedLeavers.MatchString(difference)
+		return leavers || correctedIn050.MatchString(difference) || longerMonth(difference) || withoutTax(difference)
+	}
+	return false
+}
+
 // requireKept requires the same responses from another build, apart from corrected results.
 func (s snapshot) requireKept(t *testing.T, api *officetest.Client) {
 	t.Helper()
 	eventually(t, patience, func() error { // regions reconnect first
-		found := slices.DeleteFunc(s.differences(api), correctedSince.MatchString)
-		found = slices.DeleteFunc(found, longerMonth)
-		found = slices.DeleteFunc(found, withoutTax)
-		if s["/v1/branches/lakeside"] != nil {
-			found = slices.DeleteFunc(found, movedLeavers.MatchString)
-		}
-		if *before040 {
-			found = slices.DeleteFunc(found, corrected.MatchString)
-		}
-		return listed(found)
+		return listed(slices.DeleteFunc(s.differences(api), s.announced))
 	})
 	t.Logf("%d responses are the same", len(s))
 }

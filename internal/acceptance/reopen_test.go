@@ -108,7 +108,7 @@ func TestReopenInstallation(t *testing.T) {
 		"voucher-batches/1/vouchers", "vouchers/"+begun.cards[0].Serial, "accounts/"+d.account+"/statement")
 	up.stop(t, patience)
 	const verify, advice = "meridian verify --dir billing", "verify it with that release"
-	if *before040 {
+	if *fromMinor < 4 {
 		d.refuses(verify, advice)
 	} else if _, err := d.try(verify); err != nil && !strings.Contains(err.Error(), advice) {
 		t.Fatal(err) // it passes as long as the earlier schema has all that it reads

@@ -60,7 +60,8 @@ func (b Baselines) check(s Surface, tree Facts) error {
 		if len(lines) > 0 {
 			problems = append(problems, fmt.Errorf("a program written against release %s can break:\n  %s\n%s\n%s",
 				release, strings.Join(lines, "\n  "), s.Remedy,
-				"If no program can depend on the difference, add it to internal/tests/compat/testdata/allowed.txt with the reason."))
+				"If users gain by the difference, give the upgrade step in the changelog, and add the difference to "+
+					"internal/tests/compat/testdata/allowed.txt with the reason."))
 		}
 	}
 	for _, section := range sorted(allowed) {

@@ -64,7 +64,7 @@ func TestAllowedDifferences(t *testing.T) {
 		{"for every release", "metrics\n\tgone: a reason", ""},
 		{"for each release", "metrics v1\n\tgone: a reason\nmetrics v2\n\tgone: a reason", ""},
 		{"for one release only", "metrics v1\n\tgone: a reason", "release v2 can break"},
-		{"for another surface", "go\n\tgone: a reason", "gone was removed"},
+		{"for another surface", "alarms\n\tgone: a reason", "gone was removed"},
 		{"without a reason", "metrics\n\tgone", "give the reason"},
 		{"without need", "metrics\n\tgone: a reason\n\tkept: a reason", `lists "kept"`},
 	} {
@@ -79,7 +79,7 @@ func TestAllowedDifferences(t *testing.T) {
 }
 
 func TestNothingToCompareIsAFailure(t *testing.T) {
-	b := compat.Baselines(folder(t, map[string]string{"allowed.txt": "", "v1/go.txt": "p\n"}))
+	b := compat.Baselines(folder(t, map[string]string{"allowed.txt": "", "v1/alarms.txt": "p\n"}))
 	for want, err := range map[string]error{
 		"ops/record-release.sh": b.CheckOrRecord(compat.Metrics(), compat.Facts{"kept": {}}, ""),
 		"adapt its reader":      b.CheckOrRecord(compat.Metrics(), compat.Facts{}, "v2"),

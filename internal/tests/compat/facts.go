@@ -1,6 +1,6 @@
 // Package compat checks that a program written against a release still works with this tree.
 //
-// It describes each public surface (Go names, HTTP APIs, commands, configuration, metrics, alarms) as sorted text, and
+// It describes each public surface (HTTP APIs, commands, configuration, metrics, alarms) as sorted text, and
 // compares the tree's description with the baseline that was recorded from each release. docs/admin/compatibility.md has
 // the rules. The package imports only the standard library, so that it can be copied into a release to record it.
 package compat
@@ -12,7 +12,7 @@ import (
 	"strings"
 )
 
-// Facts describe a surface. A section is an owner, such as a package, a type, a route or a command. It maps the
+// Facts describe a surface. A section is an owner, such as a route or a command. It maps the
 // names of the owner's members to their descriptions.
 type Facts map[string]map[string]string
 

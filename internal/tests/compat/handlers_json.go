@@ -162,3 +162,11 @@ func (r *handlerReader) jsonFields(section map[string]string, s *types.Struct, n
 		r.jsonFields(section, inner, name)
 	}
 }
+
+// pointee returns the type that t points to, or t if it is no pointer.
+func pointee(t types.Type) types.Type {
+	if p, ok := types.Unalias(t).(*types.Pointer); ok {
+		return p.Elem()
+	}
+	return t
+}

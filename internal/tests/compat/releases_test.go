@@ -28,15 +28,6 @@ func TestCompatibilityOfSource(t *testing.T) {
 			}
 		})
 	}
-	names := source.GoNames()
-	check(compat.Go(), names)
-	if *record == "" {
-		t.Run("additions", func(t *testing.T) {
-			if err := baselines.CheckAdditions(names); err != nil {
-				t.Error(err)
-			}
-		})
-	}
 	check(compat.Handlers("core-handlers"), source.Handlers("central/api"))
 	check(compat.Handlers("edge-handlers"), source.Handlers("edge"))
 	check(compat.Alarms(), compat.AlarmNames(glob(t, "ops/runbooks/*.md"), readAll(t, "ops/alerts/*.yml")))

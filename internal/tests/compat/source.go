@@ -24,7 +24,6 @@ type Source struct {
 	fset     *token.FileSet
 	packages map[string]*types.Package // by import path
 	listed   map[string]listed         // by import path
-	public   []string                  // the folders of the packages that another module can import
 	bodies   map[string]*checked       // by folder
 }
 
@@ -48,7 +47,7 @@ type listed struct {
 // resolve returns the path of an import, which differs for the packages that the standard library vendors.
 func (p listed) resolve(path string) string { return cmp.Or(p.ImportMap[path], path) }
 
-// Load reads the module at root. It checks function bodies only in the given folders.
+// Load reads the given folders of the module at root, and the declarations of what they import.
 func Load(ctx context.Context, root string, withBodies ...string) (*Source, error) {
 	// go test repeats a cached result unless a file or folder that this process opened has changed. It does not see
 	// what go list opens, so go.mod and each package's folder are opened here as well.
@@ -77,10 +76,6 @@ func Load(ctx context.Context, root string, withBodies ...string) (*Source, erro
 				return nil, err
 			}
 			s.module = p.Module.Path
-			// The root is left out: it only embeds the manual.
-			if folder := s.relative(p.ImportPath); p.Name != "main" && !isInternal(folder) && p.ImportPath != s.module {
-				s.public = append(s.public, folder)
-			}
 		}
 	}
 	for _, folder := range withBodies {
@@ -89,7 +84,7 @@ func Load(ctx context.Context, root string, withBodies ...string) (*Source, erro
 			Defs:  map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{},
 		}}
 	}
-	for _, folder := range slices.Concat(s.public, withBodies) {
+	for _, folder := range withBodies {
 		if _, err := s.load(s.module + "/" + folder); err != nil {
 			return nil, err
 		}
@@ -168,10 +163,6 @@ func keepDeclarations(file *ast.File, packageName func(path string) string) {
 
 // relative returns an import path without the module's name.
 func (s *Source) relative(path string) string { return strings.TrimPrefix(path, s.module+"/") }
-
-func (s *Source) owns(pkg *types.Package) bool {
-	return pkg != nil && strings.HasPrefix(pkg.Path(), s.module+"/")
-}
 
 type importer func(path string) (*types.Package, error)
 

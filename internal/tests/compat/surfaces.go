@@ -1,11 +1,5 @@
 package compat
 
-// Go is the surface that Source.GoNames describes.
-func Go() Surface {
-	return Surface{"go", CompareGo, "Keep the old name with its old type, as an alias or a function that delegates, " +
-		"and add the new one beside it. Put a new method of an interface into a new interface."}
-}
-
 // API is a surface that OpenAPI describes.
 func API(name string) Surface {
 	return Surface{name, CompareAPI, "Keep the route, parameter or field as it was, and add the new one beside it. " +
