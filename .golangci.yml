@@ -31,6 +31,8 @@ linters:
       forbid:
         - pattern: ^fmt\.Print.*$
           msg: packages log through an injected slog.Logger; only cmd prints
+        - pattern: ^templ\.Join$
+          msg: it panics on a part that is nil; use web.Group
     funlen:
       lines: 90
       statements: 60

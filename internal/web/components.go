@@ -200,7 +200,8 @@ func sortState(ctx context.Context, key string) (state, href string) {
 
 // Group renders components one after the other. It skips nil.
 func Group(parts ...templ.Component) templ.Component {
-	return templ.Join(slices.DeleteFunc(slices.Clone(parts), func(c templ.Component) bool { return c == nil })...)
+	parts = slices.DeleteFunc(slices.Clone(parts), func(c templ.Component) bool { return c == nil })
+	return templ.Join(parts...) //nolint:forbidigo // no part is nil
 }
 
 func markCurrent(ctx context.Context, tabs []NavLink) []NavLink {

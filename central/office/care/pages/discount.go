@@ -57,7 +57,7 @@ func discountPage(r *console.Request, o *status.Overview, s *status.Service) err
 		f.Set("end", "true")
 		end := inside(f.Post(web.Here(r, "adopt", "")), f.Hidden("end"), discountFacts(r, d),
 			dangerSubmit(web.T(r, "End the discount"), back))
-		return renderAction(r, o, s, title, templ.Join(heldNotice(r, d), end))
+		return renderAction(r, o, s, title, heldNotice(r, d), end)
 	}
 	return render(inside(f.Post(""),
 		paragraph(web.T(r, "It reduces the recurring fees that begin from now on, while the service keeps its plan.")),
