@@ -77,7 +77,8 @@ func (t regionStore) Forks(ctx context.Context, region string, epoch uint64, lim
 // scanLate reads a late entry; what its content cannot be accepted for is in fault.
 func scanLate(r pgx.CollectableRow) (e regions.LateEntry, err error) {
 	var hash []byte
-	err = r.Scan(&e.Region, &e.Epoch, &e.Seq, &e.Raw, &hash, &e.Fault, &e.ReceivedAt, &e.SettledAt, &e.Counted, &e.Lost, &e.Void, &e.Carried, &e.Why)
+	err = r.Scan(&e.Region, &e.Epoch, &e.Seq, &e.Raw, &hash, &e.Fault, &e.ReceivedAt, &e.SettledAt,
+		&e.Counted, &e.Lost, &e.Void, &e.Carried, &e.Why, &e.Summed)
 	copy(e.Hash[:], hash)
 	if x, odd := journal.DecodeEntry(e.Raw); err == nil && odd == nil {
 		e.Entry = &x
@@ -85,7 +86,8 @@ func scanLate(r pgx.CollectableRow) (e regions.LateEntry, err error) {
 	return e, err
 }
 
-const lateRow = `SELECT region, epoch, seq, raw, hash, fault, received_at, settled_at, counted, lost, void, carried, why FROM late_entries `
+const lateRow = `SELECT region, epoch, seq, raw, hash, fault, received_at, settled_at, counted, lost, void, carried, why, summed
+	FROM late_entries `
 
 func (t regionStore) LateEntries(ctx context.Context, region string, epoch, after uint64, limit int) ([]regions.LateEntry, error) {
 	return rows(ctx, t.tx, "late entries", scanLate, lateRow+`WHERE region = $1 AND epoch = $2 AND seq > $3 ORDER BY seq LIMIT $4`, region, int64(epoch), int64(after), limit)
@@ -107,15 +109,15 @@ func (t regionStore) SettleLate(ctx context.Context, in []regions.LateEntry) err
 		return column(in, func(e regions.LateEntry) int64 { return get(&e) })
 	}
 	return t.execN(ctx, len(in), store.ErrConflict, "settle late entries", `UPDATE late_entries AS l SET settled_at = t.settled_at, counted = t.counted, lost = t.lost, void = t.void,
-			carried = t.carried, why = t.why, balance = t.balance, owed = t.owed
-		FROM unnest($1::TEXT[], $2::INT8[], $3::INT8[], $4::INT8[], $5::INT8[], $6::INT8[], $7::INT8[], $8::BOOL[], $9::TEXT[], $10::INT8[], $11::INT8[])
-			AS t (region, epoch, seq, settled_at, counted, lost, void, carried, why, balance, owed)
+			carried = t.carried, why = t.why, balance = t.balance, owed = t.owed, summed = t.summed
+		FROM unnest($1::TEXT[], $2::INT8[], $3::INT8[], $4::INT8[], $5::INT8[], $6::INT8[], $7::INT8[], $8::BOOL[], $9::TEXT[], $10::INT8[], $11::INT8[],
+			$12::BOOL[]) AS t (region, epoch, seq, settled_at, counted, lost, void, carried, why, balance, owed, summed)
 		WHERE l.region = t.region AND l.epoch = t.epoch AND l.seq = t.seq AND l.settled_at = 0`,
 		column(in, func(e regions.LateEntry) string { return e.Region }), number(func(e *regions.LateEntry) int64 { return int64(e.Epoch) }),
 		number(func(e *regions.LateEntry) int64 { return int64(e.Seq) }), number(func(e *regions.LateEntry) int64 { return e.SettledAt }),
 		number(func(e *regions.LateEntry) int64 { return e.Counted }), number(func(e *regions.LateEntry) int64 { return e.Lost }), number(func(e *regions.LateEntry) int64 { return e.Void }),
 		column(in, func(e regions.LateEntry) bool { return e.Carried }), column(in, func(e regions.LateEntry) string { return e.Why }),
-		number((*regions.LateEntry).Balance), number((*regions.LateEntry).Owed))
+		number((*regions.LateEntry).Balance), number((*regions.LateEntry).Owed), column(in, func(e regions.LateEntry) bool { return e.Summed }))
 }
 
 func (t regionStore) LateSettled(ctx context.Context, account string, from, to int64, limit int) ([]regions.LateEntry, error) {

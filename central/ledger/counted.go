@@ -19,10 +19,13 @@ func CountedIn(records []Record) (out []Counted) {
 	at := map[key]int{}
 	for i := range records {
 		r := &records[i]
-		if r.Suspense || r.Entry == nil || r.Entry.Kind != journal.KindUsage || r.Entry.Undoes() { // a refund changes no count
+		if r.Suspense || r.Entry == nil || r.Entry.Kind != journal.KindUsage {
 			continue
 		}
 		e := r.Entry
+		if e.Undoes() && e.Returned() == 0 { // it changes no count
+			continue
+		}
 		for k := range e.Usage.Parts {
 			p := &e.Usage.Parts[k]
 			if p.Period == 0 {

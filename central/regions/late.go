@@ -37,6 +37,7 @@ type LateEntry struct {
 	Lost      int64 // the operator's: spent of what had been given back before
 	Void      int64 // counts for nobody: done again or refused since, or cannot be settled
 	Carried   bool  // no newer epoch had begun: the next one goes on from it
+	Summed    bool  // the revenue by component, and so the partners' shares, include it
 	Why       string
 }
 
@@ -56,7 +57,7 @@ func (e *LateEntry) Source() string { return LateSource(e.Region, e.Epoch, e.Seq
 // Verified is the record of it that the checks compare.
 func (e *LateEntry) Verified() verify.LateEntry {
 	return verify.LateEntry{RawEntry: verify.RawEntry{Epoch: e.Epoch, Seq: e.Seq, Raw: e.Raw}, Hash: e.Hash, Settled: e.SettledAt != 0,
-		Counted: e.Counted, Lost: e.Lost, Void: e.Void}
+		Counted: e.Counted, Lost: e.Lost, Void: e.Void, Summed: e.Summed}
 }
 
 // Balance is what a settled late entry adds to what its owner has, in its unit.

@@ -406,7 +406,12 @@ func (s *Service) writeLate(ctx context.Context, tx store.Tx, w *lateWork) error
 	if err != nil {
 		return err
 	}
-	if journals = append(journals, more...); len(journals) > 0 {
+	shares, err := s.Revenue.EntriesTx(ctx, tx, w.region, earning(w.entries))
+	if err != nil {
+		return err
+	}
+	journals = slices.Concat(journals, more, shares)
+	if len(journals) > 0 {
 		if err := s.Books.Post(ctx, tx, w.region, journals); err != nil {
 			return err
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"meridian/central/buckets"
+	"meridian/central/ledger"
 	"meridian/central/settlement"
 	"meridian/internal/feed"
 	"meridian/internal/journal"
@@ -91,6 +92,7 @@ func (x *lateRules) settle(e *LateEntry) {
 	e.SettledAt, e.Carried = x.now, x.cut == 0
 	due, why := x.due(e)
 	e.Counted, e.Void, e.Why = due, e.Entry.Amount-due, why
+	e.Summed = due > 0 || e.Entry.Kind == journal.KindUsage && why == ""
 	b := x.buckets[e.Entry.Bucket]
 	switch k := e.Entry.Kind; {
 	case due == 0 || !touchesLease(k):
@@ -218,6 +220,19 @@ func (x *lateRules) uncharged(component string, s stretch) (left int64) {
 		at = max(at, min(o.to, s.to))
 	}
 	return left + max(s.to-at, 0)
+}
+
+// earning returns the settled entries that are revenue, each with the amount that is. That includes what the provider
+// bears, because the service was supplied.
+func earning(entries []LateEntry) (out []ledger.Record) {
+	for i := range entries {
+		if e := &entries[i]; e.Summed {
+			record, part := e.Record, *e.Entry
+			part.Amount, record.Entry = e.Counted+e.Lost, &part
+			out = append(out, record)
+		}
+	}
+	return out
 }
 
 // Journal posts a settled late entry; ok is false when it posts nothing. What a region

@@ -219,11 +219,15 @@ func (s *Service) services(ctx context.Context, tx store.Tx, o Opening, subs []a
 	entries = append(entries, late...)
 	inTime(entries)
 	fees, given := map[string][]journal.Entry{}, map[string][]string{}
+	allocations := map[string][]journal.Entry{}
 	for i := range entries {
 		e := &entries[i]
 		if e.Kind != journal.KindGiven {
 			fees[e.Subscription] = append(fees[e.Subscription], *e)
-		} else if name := journal.ReadActed(e.Detail); name.Threshold == "" && !slices.Contains(given[e.Subscription], name.Balance) {
+			continue
+		}
+		allocations[e.Subscription] = append(allocations[e.Subscription], *e)
+		if name := journal.ReadActed(e.Detail); name.Threshold == "" && !slices.Contains(given[e.Subscription], name.Balance) {
 			given[e.Subscription] = append(given[e.Subscription], name.Balance)
 		}
 	}
@@ -254,6 +258,9 @@ func (s *Service) services(ctx context.Context, tx store.Tx, o Opening, subs []a
 			Pauses: paused[sub.ID], History: feedrow.HistoryOf(fees[sub.ID]),
 		}
 		row.Subscription.FirstDay, row.Subscription.Entered = sub.FirstDay, accounts.FeedRow(*sub).Entered
+		if row.Left, err = s.leftAllowances(ctx, tx, o.Region, allocations[sub.ID]); err != nil {
+			return nil, err
+		}
 		if out[i], err = feed.NewChange(o.Region, feedrow.KindService, sub.ID, o.Epoch, row); err != nil {
 			return nil, err
 		}

@@ -16,7 +16,7 @@ import (
 // or borne more, less what is given back. It is counted by the version that had priced the
 // record, so that partners give back what they had got of it; usage that this version had
 // no price for is counted by the corrected one. By tells it of records in parts. Late entries
-// of an ended epoch are not counted: of a correction of such only what others changed is.
+// that were never summed are not counted: of a correction of such only what others changed is.
 // First tells that the record was not corrected before.
 func (x *run) charged(c *Correction, rec *Record, by []replay.Difference, first bool) []revenue.Charged {
 	rest := c.Owed + c.Absorbed - c.Refunded()

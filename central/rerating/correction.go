@@ -97,7 +97,7 @@ type Record struct {
 	Released money.Amount  // of what was absorbed
 	Unit     journal.Unit  // of the charges, "" when there are none
 	Paid     []replay.Paid // by buckets, allowances' too
-	Late     bool          // it came after its region's epoch had ended: partners have no part of it
+	Late     bool          // it is a late entry that partners have no part of: see regions.LateEntry.Summed
 	Last     bool          // no record of its session follows, nor will one
 	Left     bool          // another version rates its session from there on
 	Odd      string        // why it is not corrected, "" = it can be

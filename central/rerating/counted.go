@@ -24,7 +24,7 @@ func (s *Service) CountedTx(ctx context.Context, tx store.Tx, subscriptions []st
 	out, versions := map[string][]feed.Counted{}, map[[32]byte]*replay.Version{}
 	for _, rec := range Collect(entries) {
 		e, u := rec.Entry, rec.Entry.Usage
-		if e.Kind != journal.KindUsage || e.Undoes() || !slices.ContainsFunc(u.Parts, func(p journal.UsagePart) bool { return p.Period != 0 }) {
+		if e.Kind != journal.KindUsage || !changesCount(e) {
 			continue
 		}
 		v, known := versions[u.TariffHash]
@@ -37,7 +37,7 @@ func (s *Service) CountedTx(ctx context.Context, tx store.Tx, subscriptions []st
 		if v == nil {
 			continue
 		}
-		r, exact, err := v.Record(e.Session.Start, u, rec.Paid)
+		r, exact, err := afterRecord(v, &rec)
 		if err != nil && !errors.Is(err, replay.ErrRecord) {
 			return nil, err
 		}
@@ -71,4 +71,21 @@ func (s *Service) ratedBy(ctx context.Context, tx store.Tx, u *journal.UsageReco
 		return nil, nil
 	}
 	return v, nil
+}
+
+// changesCount reports whether a usage record changes something that is counted by period.
+func changesCount(e *journal.Entry) bool {
+	if e.Undoes() {
+		return e.Returned() > 0
+	}
+	return slices.ContainsFunc(e.Usage.Parts, func(p journal.UsagePart) bool { return p.Period != 0 })
+}
+
+// afterRecord returns where a usage record leaves its parts, and whether that is certain.
+func afterRecord(v *replay.Version, rec *Record) (replay.Result, bool, error) {
+	if rec.Entry.Undoes() {
+		r, exact := v.Refund(rec.Entry)
+		return r, exact, nil
+	}
+	return v.Record(rec.Entry.Session.Start, rec.Entry.Usage, rec.Paid)
 }

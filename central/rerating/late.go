@@ -18,7 +18,7 @@ const manyLate = "its account has too many late entries"
 
 // settled reads an account's entries that came after their epoch's end and count.
 func (s *Service) settled(ctx context.Context, tx store.Tx, x *run, account string) error {
-	x.late, x.lost = nil, map[place]bool{}
+	x.late, x.lost, x.unsummed = nil, map[place]bool{}, map[ledger.Place]bool{}
 	list, err := s.Places(tx).LateSettled(ctx, account, 0, math.MaxInt64, MaxEntries+1)
 	if err != nil {
 		return fmt.Errorf("read late entries: %w", err)
@@ -37,7 +37,7 @@ func (s *Service) settled(ctx context.Context, tx store.Tx, x *run, account stri
 		}
 		e := *l.Entry
 		e.Amount, l.Entry = l.Counted, &e
-		x.late = append(x.late, l.Record)
+		x.late, x.unsummed[l.Place()] = append(x.late, l.Record), !l.Summed
 	}
 	slices.SortFunc(x.late, inOrder)
 	return nil
@@ -52,10 +52,6 @@ func inOrder(a, b ledger.Record) int {
 		return r.Entry.At
 	}
 	return cmp.Or(cmp.Compare(at(a), at(b)), cmp.Compare(a.Region, b.Region), cmp.Compare(a.Epoch, b.Epoch), cmp.Compare(a.Seq, b.Seq))
-}
-
-func (x *run) isLate(p ledger.Place) bool {
-	return slices.ContainsFunc(x.late, func(r ledger.Record) bool { return r.Place() == p })
 }
 
 // between lists an account's entries in [from, to), with late ones that count; one more than

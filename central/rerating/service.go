@@ -108,6 +108,8 @@ type run struct {
 	oddParts string
 	plays    *playable // nil: records are corrected one by one
 
+	unsummed map[ledger.Place]bool // late entries that the revenue by component leaves out
+
 	late    []ledger.Record   // those that came after their epoch's end and count, by time
 	lost    map[place]bool    // usage records of which the operator lost a part with the epoch
 	minima  map[string]*least // its periods that cost something at least
@@ -282,12 +284,13 @@ func (s *Service) look(ctx context.Context, tx store.Tx, x *run, account string,
 // corrections prices the records of the run's time again, among an account's entries, and
 // with them the sessions and periods that are corrected as a whole.
 func (s *Service) corrections(ctx context.Context, tx store.Tx, x *run, entries []ledger.Record, made []Correction) (fresh []Correction, err error) {
+	refunds := refundsBefore(entries)
 	undone, entries := ledger.Undone(entries)
 	records := Collect(entries)
 	regions := make([]string, len(records))
 	for i := range records {
 		r := &records[i]
-		if regions[i], r.Late = r.Place.Region, x.isLate(r.Place); x.lost[place{r.Entry.Session, r.Entry.Cut}] {
+		if regions[i], r.Late = r.Place.Region, x.unsummed[r.Place]; x.lost[place{r.Entry.Session, r.Entry.Cut}] {
 			r.Odd = "part of its charge was written off when its region's epoch ended"
 		}
 	}
@@ -308,6 +311,7 @@ func (s *Service) corrections(ctx context.Context, tx store.Tx, x *run, entries 
 	var wholes []*whole
 	var late []Record
 	for i, rec := range records {
+		x.refund(refunds[rec.Place])
 		if x.plays != nil && !x.life.has(rec.Entry) || rec.Entry.Kind == journal.KindQuarantine && rec.Entry.At >= x.To {
 			continue
 		}
@@ -315,7 +319,7 @@ func (s *Service) corrections(ctx context.Context, tx store.Tx, x *run, entries 
 			late = append(late, rec)
 			continue
 		}
-		if undone[rec.Entry.Session] { // it costs nothing by any version, and still counts in its period
+		if undone[rec.Entry.Session] { // it costs nothing by any version, and counts in its period until its refund
 			if err := s.pass(ctx, tx, x, &rec); err != nil {
 				return nil, err
 			}
@@ -342,6 +346,7 @@ func (s *Service) corrections(ctx context.Context, tx store.Tx, x *run, entries 
 			made, fresh = append(made, c), append(fresh, c)
 		}
 	}
+	x.refund(refunds[ledger.Place{}])
 	x.leasts(&wholes)
 	for _, w := range wholes {
 		if c, ok := w.correct(x, made); ok {

@@ -82,7 +82,7 @@ const (
 // The rules of level 10, which is open until the next release.
 const (
 	LevelPlausible = 10 // usage beyond a line's speed is not charged, and rising counters of one id are one session
-	LevelHolders   = 10 // a record belongs to whoever held its name or address at its time
+	LevelHolders   = 10 // a record belongs to whoever held its name or address at its time, and a NAS has one source of charges
 	LevelGiven     = 10 // records keep every address that an Accept or a report gave, and the error of the NAS's clock
 	LevelClosed    = 10 // a region remembers that a NAS signs its logins, and admits nobody to a garden without a filter
 	LevelOneTime   = 10 // a new epoch keeps one-time allowances, and a refunded message returns its free units

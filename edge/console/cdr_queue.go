@@ -15,6 +15,9 @@ const queuePath = cdrPath + "/errors"
 func problemOptions(ctx context.Context) []web.Option {
 	return []web.Option{
 		{Value: cdr.Unknown, Label: web.T(ctx, "Unknown subscriber")},
+		{Value: cdr.NoHolder, Label: web.T(ctx, "No subscriber at that time")},
+		{Value: cdr.Closed, Label: web.T(ctx, "The subscriber's service is closed")},
+		{Value: cdr.OtherSource, Label: web.T(ctx, "Charged by RADIUS or Diameter")},
 		{Value: cdr.Destination, Label: web.T(ctx, "The called number has no price")},
 		{Value: cdr.NoService, Label: web.T(ctx, "The plan lacks this service")},
 		{Value: cdr.Invalid, Label: web.T(ctx, "Invalid value")},

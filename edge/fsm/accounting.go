@@ -61,6 +61,7 @@ func (s *State) applyAccounting(c *command.Accounting) command.Result {
 	if sess != nil {
 		return s.report(sess, nas, c, report)
 	}
+	c = s.withHolder(c)
 	if s.turnsAway(nas, c, report) {
 		return command.Result{Code: command.Quarantined}
 	}
@@ -140,6 +141,7 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 		s.cut(sess) // with the old address
 	}
 	if s.Level >= command.LevelRouters && sess.changesAddresses(c) {
+		s.noteAddressChange(sess, r.Event)
 		s.leaveAddresses(sess)
 	}
 	before, owed, cuts := sess.Meter, sess.OverrunTotal, sess.Cuts

@@ -20,6 +20,7 @@ func (s *State) giveAllowances(sub *Subscription) {
 		return
 	}
 	o := s.inForce(sub, now)
+	s.restoreAllowances(sub, o, now)
 	if o != nil && s.inStanding(sub, o) {
 		for i := range o.Allowances {
 			s.giveAllowance(sub, o, i, now)
@@ -66,7 +67,7 @@ func (s *State) giveAllowance(sub *Subscription, o *version, i int, now int64) {
 	switch {
 	case from >= until && until != 0: // it is over, whatever periods come
 		return
-	case b == nil && (a.Every == nil || a.ValidFor != nil) && s.hadBefore(sub, a):
+	case b == nil && givenOnce(a) && s.hadBefore(sub, a):
 		return
 	case b == nil:
 		b = s.makeBucket(sub.Account, unitOf(o, a), a.Priority, madeFor(sub, a, now))
@@ -291,6 +292,7 @@ func (s *State) expire(sub *Subscription, b *balance.Bucket, now int64) {
 	case b.Available() == 0:
 	case now < end:
 		s.wakeRenewal(sub, end)
+	case s.awaitsFiles(sub): // closeSubscription ends it
 	default:
 		if b.Debt() > 0 { // it makes up for that first
 			s.settle(b)

@@ -108,6 +108,7 @@ func (s *State) applySetLevel(c *command.SetLevel) command.Result {
 	s.noteAllAddresses()
 	s.setPaces()
 	s.setSources()
+	s.setAllFiles()
 	return command.Result{}
 }
 

@@ -31,11 +31,13 @@ func (s *State) use(sess *Session, from int64, d session.Delta) (left unpaid) {
 		return left
 	}
 	if o = o.of(sess.Service); o == nil || sess.walled() || !o.reaches(sess.Called) || !rating.Timely(from, sess.Meter.Event, d.Seconds) ||
-		s.leftToFlows(sess, o, from, sess.Meter.Event) {
+		s.leftToFlows(sess, o, from, sess.Meter.Event) || s.leftToFiles(sess, o) || s.leftToCredit(sess, o, from) {
 		o = nowhere()
 	} else if !s.payable(sess, sub, o, d) {
 		o = nowhere()
 		s.Anomalies++
+	} else {
+		s.noteSource(sess, o)
 	}
 	if sess.Offering != o.ID || sess.Version != o.Version {
 		s.switchVersion(sess, o, d, from, uncut)
@@ -299,7 +301,6 @@ func (s *State) quarantine(c *command.Accounting, why string) {
 		why = journal.DetailGarden
 	}
 	r := session.Report{Event: c.Event, Seconds: c.Seconds}
-	sub := s.logins.get(s.loginOf(c))
 	e := journal.Entry{
 		Kind: journal.KindQuarantine, Detail: why,
 		Session: journal.SessionKey{NAS: c.NAS, ID: c.SessionID, Start: r.Start()},
@@ -308,8 +309,6 @@ func (s *State) quarantine(c *command.Accounting, why string) {
 			CumulativeIn: c.In, CumulativeOut: c.Out, CumulativeSeconds: max(c.Seconds, 0), FramedIP: c.FramedIP,
 		},
 	}
-	if sub != nil {
-		e.Account, e.Subscription = sub.Account, sub.ID
-	}
+	e.Account, e.Subscription = s.ownerOfRecord(c)
 	s.emit(e)
 }

@@ -59,6 +59,9 @@ func (s *State) windUp(sub *Subscription) {
 // unsettled is when a subscription that is to be closed or released is to be looked at again; 0 when
 // nothing of it is under way any more, nor of those that move with it.
 func (s *State) unsettled(sub *Subscription, now int64) int64 {
+	if s.awaitsFiles(sub) {
+		return now + filesPoll
+	}
 	if until := sub.busy(now); until > now || sub.Terminated && !s.alone(sub) {
 		return until
 	}
@@ -207,6 +210,7 @@ func (s *State) orphan(sess *Session) {
 
 // unrated says why what a session used has no price.
 func (s *State) unrated(sess *Session) string {
+	o := s.pricing(sess, s.subscriptionOf(sess), sess.CutMeter.Event).of(sess.Service)
 	switch serial, _, ofCard := sess.hotspot(); {
 	case ofCard:
 		return journal.DetailHotspot + serial
@@ -226,6 +230,10 @@ func (s *State) unrated(sess *Session) string {
 		return "the offering has no service " + sess.Service
 	case sess.Subscription != "" && s.leftToFlows(sess, nil, sess.CutMeter.Event, sess.Meter.Event):
 		return journal.DetailFlows
+	case s.leftToFiles(sess, o):
+		return journal.DetailFiles
+	case s.leftToCredit(sess, o, sess.CutMeter.Event):
+		return journal.DetailCredit
 	case sess.Subscription != "" && sess.Called != "":
 		return "no rate for calls to " + sess.Called
 	case sess.Subscription != "" && s.inForce(s.subscriptionOf(sess), s.seconds()) != nil:

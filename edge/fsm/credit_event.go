@@ -86,6 +86,9 @@ func (s *State) sellDebit(e *command.Event, sub *Subscription, service string) c
 	}
 	if res.Code == command.OK {
 		d := &debited{paid: slices.Clone(s.till.paid)}
+		if s.Level >= command.LevelOneTime {
+			d.free = s.till.free
+		}
 		for _, p := range d.paid {
 			if s.bucket(p.bucket).Unit.IsMoney() {
 				d.cost += money.Amount(p.amount)
@@ -111,8 +114,8 @@ func (s *State) notePaid(pending []verify.Part) {
 	}
 }
 
-// undoDebit returns to each bucket what it paid for a debit, once. The event still counts in its period's tiers. A sale
-// that brought something, or whose payers a falling price may refund, cannot be undone.
+// undoDebit returns to each bucket what it paid for a debit, once, and to its period the free units. A paid event still
+// counts in the tiers. A sale that brought something, or whose payers a falling price may refund, cannot be undone.
 func (s *State) undoDebit(c *command.Credit) command.Result {
 	sess := s.bySessionID.first(eventsNAS, debitPrefix+cmp.Or(c.Receipt, c.SessionID))
 	if sess == nil || sess.credit == nil {
@@ -167,9 +170,29 @@ func (s *State) writeUndone(sess *Session, o *version, component int) {
 		Component: p.component, Zone: p.zoneName, Start: p.start, Period: p.period, Before: p.tally, Uses: []rating.Use{{Quantity: -n, From: now, To: now}},
 		Slices: []journal.PaidSlice{{Rule: rating.Rule(o.Offering, &o.Usage[component]), Quantity: -n, Charged: -n, Amount: -d.back}},
 	}}
+	s.returnFree(sess, o, component, &e.Usage.Parts[0])
 	s.emit(e)
 	s.emitBack(x, o, base)
 	s.freed(sess.Account)
+}
+
+// returnFree gives a period back the free units that a sale has used, and states that in the part of its refund.
+func (s *State) returnFree(sess *Session, o *version, component int, part *journal.UsagePart) {
+	sub := s.subscriptionOf(sess)
+	count := sub.countedOf(o, part.Component)
+	if count == nil || count.from != part.Period {
+		return
+	}
+	v, units := s.offeringVersion(o.ID, count.version), min(sess.credit.debit.free, count.tally.Free)
+	if units == 0 || v == nil || !o.plan.Same(component, v.plan) {
+		return
+	}
+	s.beforeSubscription(sub)
+	part.Before, part.Draws = count.tally, drawsOf(count.draws)
+	count.tally = v.plan.Return(v.plan.Component(part.Component), count.tally, units)
+	priced := &part.Slices[0]
+	priced.Quantity, priced.Charged = priced.Quantity+units, priced.Charged+units
+	part.Slices = append(part.Slices, journal.PaidSlice{Rule: priced.Rule, Kind: rating.KindFree, Quantity: -units})
 }
 
 // quote tells what some units of a service would cost now, and whether they could be paid. It changes nothing.

@@ -56,7 +56,14 @@ type debited struct {
 	cost   money.Amount
 	undone bool
 	back   money.Amount // what the refund returned
+	free   int64        // units that cost nothing; 0 below command.LevelOneTime
 }
+
+// Flags of a debited in a dump.
+const (
+	debitUndone = 1 << iota
+	debitFree
+)
 
 type paidPart struct {
 	bucket string
@@ -174,7 +181,17 @@ func readCreditHead(r *canon.Reader, t *texts) *creditHead {
 
 func (d *debited) append(w *canon.Writer) {
 	w.Varint(int64(d.cost))
-	w.Bool(d.undone)
+	var flags byte
+	if d.undone {
+		flags |= debitUndone
+	}
+	if d.free != 0 {
+		flags |= debitFree
+	}
+	w.Byte(flags)
+	if d.free != 0 {
+		w.Varint(d.free)
+	}
 	w.Varint(int64(d.back))
 	w.Uvarint(uint64(len(d.paid)))
 	for _, p := range d.paid {
@@ -185,7 +202,15 @@ func (d *debited) append(w *canon.Writer) {
 }
 
 func readDebited(r *canon.Reader) *debited {
-	d := &debited{cost: money.Amount(r.Varint()), undone: r.Bool(), back: money.Amount(r.Varint())}
+	d := &debited{cost: money.Amount(r.Varint())}
+	flags := r.Byte()
+	if flags&debitFree != 0 {
+		d.free = r.Varint()
+	}
+	if flags > debitUndone|debitFree || flags&debitFree != 0 && d.free <= 0 {
+		r.Fail("a debit has the flags %d and %d free units", flags, d.free)
+	}
+	d.undone, d.back = flags&debitUndone != 0, money.Amount(r.Varint())
 	for n := r.Count(3); n > 0; n-- {
 		d.paid = append(d.paid, paidPart{r.String(), r.Varint(), r.Varint()})
 	}

@@ -99,6 +99,7 @@ func (s *State) sellEvent(c *command.Event, maxPrice money.Amount) command.Resul
 	s.addSession(sess)
 	s.settleUse(sess, o, i, r)
 	s.notePaid(sess.Pending)
+	s.till.free = p.tally.Free - p.before.Free
 	s.cut(sess)
 	if sess.rated.freed {
 		s.freed(sess.Account)

@@ -85,6 +85,7 @@ func (s *State) applyEntity(entity any, ver uint64) {
 	case *feed.Operator:
 		sub := s.ownerOfAttributes(e)
 		had := s.watchedFixed(sub)
+		s.passName(e)
 		s.keepOperator(e)
 		s.settingChanged(e)
 		s.vacate(sub, had)
@@ -112,6 +113,7 @@ func (s *State) applySubscription(e *feed.Subscription, ver uint64) {
 	}
 	s.beforeSubscription(&Subscription{row: row{ID: e.ID}})
 	s.beforeSubscription(s.logins.get(e.Login)) // which loses its login
+	s.passLogin(e)
 	sub, way := s.subscriptions.get(e.ID), (*move)(nil)
 	if sub == nil {
 		sub, way = &Subscription{Offering: s.words.one(e.Offering), Version: 1}, s.way(e.Account)
@@ -357,6 +359,8 @@ func (s *State) terminate(sub *Subscription) {
 		s.beforeSubscription(sub)
 		s.endContract(sub)
 		had := s.watchedFixed(sub)
+		s.giveUpLogin(sub)
+		s.endTenure(ofService, sub.ID, sub.ID)
 		sub.Terminated = true
 		s.vacate(sub, had)
 		s.endCredit(sub.Account)

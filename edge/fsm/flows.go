@@ -83,13 +83,13 @@ func (s *State) storedTotals(nas string) (journal.FlowTotals, bool) {
 	return t, ok && err == nil
 }
 
-// flowsDue writes the totals of an hour that is over, or forgets a run whose batches are all too old to be taken.
+// flowsDue writes the totals of an hour that is over, or forgets a run or address changes that are too old to matter.
 func (s *State) flowsDue(key string) {
 	if nas, ok := strings.CutPrefix(key, hourRecord); ok {
 		if t, stored := s.storedTotals(nas); stored {
 			s.emit(t.Entry())
 		}
-	} else if _, heard, _ := s.run(key); runEnd(heard) > s.seconds() {
+	} else if _, heard, _ := s.run(key); strings.HasPrefix(key, runRecord) && runEnd(heard) > s.seconds() {
 		s.wakeRecord(key, runEnd(heard))
 		return
 	}
@@ -136,6 +136,9 @@ func (s *State) takeFlow(nas string, u *command.FlowUsage, t *journal.FlowTotals
 	if !source.covers(from, u.To) || from < int64(sub.cutOver) { // RADIUS or the old billing system is the source
 		return
 	}
+	if s.flowsUnderCredit(sub, nas, u) {
+		return
+	}
 	if u.Fixed && s.overlaps(sub, nas, u) {
 		s.countOverlap(nas, bytes)
 		return
@@ -159,6 +162,8 @@ func (s *State) unchargeable(sub *Subscription, u *command.FlowUsage) string {
 		return "the flows are too old, or dated in the future"
 	case sub.Terminated:
 		return "the flows arrived after the subscription had ended"
+	case s.Level >= command.LevelHolders && u.To+holderSlack < sub.Contract.Activated && sub.cutOver == 0:
+		return "the flows are from before the subscription began"
 	case s.moves(sub.Account):
 		return "the flows arrived while the account moved"
 	}

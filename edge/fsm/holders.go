@@ -67,6 +67,10 @@ func (x *NASHolders) add(list []Holding) {
 		switch before, h := &list[i-1], &list[i]; {
 		case h.NAS == "" && before.Until != math.MaxInt64: // a fixed address is the next holder's from then on
 			h.From = before.Until + 1
+		case before.left && !h.moved && before.Heard < h.From: // it was given up before the next session began
+			before.Until = min(before.Until, h.From-1)
+		case h.moved && !before.left && before.Until < h.Heard: // it was taken after the session before had ended
+			h.From = max(h.From, before.Until+1)
 		case h.NAS != "" && before.Until == math.MaxInt64 && h.Until < before.Heard: // an older session has moved to the address
 			if before.Subscription != h.Subscription {
 				before.From = h.Until + 1

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"meridian/edge/command"
 	"meridian/internal/feed"
 	"meridian/internal/pool"
 	"meridian/internal/setting"
@@ -17,7 +18,7 @@ import (
 // it: "charge" is true if flows, and not RADIUS, are the source of the NAS's charged bytes.
 const KindFlows setting.Kind = "nas-flows"
 
-// FlowHistory is the seconds for which the former holder of an address is known.
+// FlowHistory is the seconds for which the addresses of a closed session are known.
 const FlowHistory = 3600
 
 // Holding says that a subscription has, or had, an address or prefix.
@@ -27,7 +28,10 @@ type Holding struct {
 	Subscription string // "" = a session in the walled garden, whose flows nobody pays
 	Burstable    bool
 	From, Until  int64 // Unix seconds, both included; Until is math.MaxInt64 while it lasts
-	Heard        int64 // time of the session's last report
+	Heard        int64 // time of the session's last report with the address
+
+	// The session got or lost the address between two reports. From or Until is the earliest or latest that it can have.
+	moved, left bool
 }
 
 // Holdings appends the holdings of about a thousand subscriptions to list. Begin with cursor 0, and call it again with
@@ -76,17 +80,7 @@ func (s *State) appendHoldings(list []Holding, sess *Session) []Holding {
 	if sess.walled() {
 		h.Subscription = ""
 	}
-	add := func(p netip.Prefix) {
-		h.Prefix = p.Masked()
-		list = append(list, h)
-	}
-	eachReported(sess, add)
-	if sess.details != nil && sess.details.FramedIPv6 != "" {
-		if a, err := netip.ParseAddr(sess.details.FramedIPv6); err == nil {
-			add(netip.PrefixFrom(a, a.BitLen()))
-		}
-	}
-	return list
+	return s.appendStretches(list, sess, h)
 }
 
 // fixedOf lists a subscription's fixed address, and the prefixes and routes among its own reply attributes.
@@ -117,10 +111,14 @@ const vacatedRecord = "flows/vacated"
 const mostVacated = 1000
 
 func (s *State) vacated() (list []Holding) {
+	known := int64(FlowHistory)
+	if s.Level >= command.LevelHolders {
+		known = s.Policy.TombstoneLife // older flows are not charged
+	}
 	for line := range strings.Lines(s.records[vacatedRecord]) {
 		var h Holding
 		f := strings.SplitN(strings.TrimSuffix(line, "\n"), " ", 3) // vacate wrote it
-		if _, err := fmt.Sscan(f[0], &h.Until); err == nil && h.Until+FlowHistory > s.seconds() {
+		if _, err := fmt.Sscan(f[0], &h.Until); err == nil && h.Until+known > s.seconds() {
 			h.Prefix, _ = netip.ParsePrefix(f[1])
 			h.Subscription = f[2]
 			list = append(list, h)

@@ -333,6 +333,7 @@ func (s *State) applyHome(e *feed.Home, ver uint64) {
 		}
 		s.beforeSubscription(&Subscription{row: row{ID: from.ID}})
 		s.beforeSubscription(s.logins.get(from.Login))
+		s.passLogin(from)
 		s.setRow(sub, from, ver)
 		if sub.Contract.Activated == 0 {
 			s.noteFirstDay(from)

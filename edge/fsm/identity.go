@@ -177,7 +177,7 @@ func (s *State) claim(sess *Session, c *command.Accounting) {
 		return
 	}
 	sub := s.ownerOf(c)
-	if sub == nil {
+	if _, passed := s.formerHolder(c, sub); sub == nil || passed {
 		return
 	}
 	s.unindexOpen(sess)
@@ -202,6 +202,12 @@ func (s *State) begin(nas *NAS, c *command.Accounting, r session.Report, via str
 		sub, resolved.Login = nil, ""
 	} else if sub != nil {
 		resolved.Login = sub.Login
+	}
+	if sub != nil && reserved == nil {
+		resolved.Login = s.withHolder(&resolved).Login
+		if resolved.Login != sub.Login {
+			sub = s.logins.get(resolved.Login)
+		}
 	}
 	if s.expired(r.Event) {
 		s.quarantine(&resolved, tooOld)

@@ -68,11 +68,7 @@ func (s *State) subscriber(sub *Subscription) Subscriber {
 }
 
 func (s *State) holderOf(kind setting.Kind, key string) Subscriber {
-	var id string
-	if value, ok := s.Setting(kind, key); !ok || json.Unmarshal([]byte(value), &id) != nil {
-		return Subscriber{}
-	}
-	return s.subscriber(s.subscriptions.get(id))
+	return s.subscriber(s.subscriptions.get(s.presentHolder(kind, key)))
 }
 
 // Named finds a subscription by its alias, or else by its login.

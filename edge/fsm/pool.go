@@ -135,6 +135,8 @@ func (s *State) settingChanged(row *feed.Operator) {
 		s.setPace(s.nas[ref.Key])
 	case KindFlows:
 		s.setSource(ref.Key)
+	case kindFiles:
+		s.setFiles(ref.Key, true)
 	case kindProfile:
 		s.setPaces()
 	}

@@ -38,6 +38,8 @@ func (s *State) recordDue(t *timer) bool {
 		s.flowsDue(t.id)
 	case "repair":
 		s.repairDue(t.id)
+	case "tenure":
+		s.dropRecord(t.id)
 	default:
 		s.moneyDue(t.id)
 	}

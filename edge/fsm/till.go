@@ -26,6 +26,7 @@ type till struct {
 	result  charging.Result
 	sized   version    // see State.sized
 	paid    []paidPart // see notePaid
+	free    int64      // units of its period that the last sale had free
 	preview bool       // of PreviewReserve, which must ask the centre for nothing
 }
 

@@ -223,9 +223,7 @@ func (s *State) late(t tombstone, c *command.Accounting, r session.Report) comma
 			CumulativeIn: m.In, CumulativeOut: m.Out, CumulativeSeconds: m.Seconds, FramedIP: c.FramedIP, CallingStation: c.CallingStation, NASPort: c.NASPort,
 		},
 	}
-	if sub := s.logins.get(s.loginOf(c)); sub != nil {
-		e.Account, e.Subscription = sub.Account, sub.ID
-	}
+	e.Account, e.Subscription = s.ownerOfRecord(c)
 	if c.Details.InGarden {
 		e.Detail = journal.DetailGarden
 	}

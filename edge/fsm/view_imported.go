@@ -23,6 +23,13 @@ const (
 	ImportUnknown                 // no subscription has its login
 	ImportNoService               // the offering does not price such usage
 	ImportDestination             // the offering has no price for the number
+	ImportOtherSource             // see State.ChargedLive
+
+	// These are of a Holder. A later one says more about a record than an earlier one.
+	ImportVacant       // nobody had the alias or identifier then
+	ImportNotInService // the subscription had not begun, or had ended
+	ImportBilled       // the subscription was still in another billing system
+	ImportClosed       // the region does not serve the subscription any more
 )
 
 // importBacklog is the use of the backlog, in thousandths, from which files wait so that live sessions keep the rest.

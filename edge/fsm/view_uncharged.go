@@ -18,7 +18,7 @@ func (s *State) EachUncharged(fn func(*UnchargedSession) bool) {
 				continue
 			}
 			u := UnchargedSession{OnlineSession: sess.online(), Detail: s.unrated(sess)}
-			if u.Detail == journal.DetailFlows {
+			if journal.ChargedOtherwise(u.Detail) {
 				continue
 			}
 			u.In, u.Out, u.Seconds = u.In-sess.CutMeter.In, u.Out-sess.CutMeter.Out, u.Seconds-sess.CutMeter.Seconds

@@ -10,7 +10,6 @@ import (
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/format/cdr"
-	"meridian/internal/loginrule"
 )
 
 const (
@@ -30,6 +29,7 @@ type run struct {
 	recent  map[string]usage // by session id
 	callers []cdr.BadRow     // see offer
 	halves  map[string]bool  // the ids of the halves that are charged, or whose call is
+	chosen  bool             // staff have picked the rows by their id or problem
 }
 
 type usage struct {
@@ -106,9 +106,10 @@ func (r *run) take(ctx context.Context, row cdr.BadRow) error {
 	if rec == nil {
 		return r.enqueue(row, problem)
 	}
-	c, check := r.check(row.NAS, rec)
-	own, covered := r.pair(row, rec, c, &check)
-	if covered {
+	c, who, check := r.check(row, rec)
+	own, covered := r.pair(row, rec, who, c, &check)
+	check = r.refine(row, rec, who, check)
+	if covered || check == fsm.ImportBilled {
 		r.settle(row, &r.Skipped)
 		return nil
 	}
@@ -125,7 +126,7 @@ func (r *run) take(ctx context.Context, row cdr.BadRow) error {
 	case check == fsm.ImportTooOld && !queued:
 		r.TooOld++
 	case check != fsm.ImportOK || problem != nil:
-		return r.enqueue(row, cmp.Or(problem, explain(check, rec)))
+		return r.enqueue(row, cmp.Or(problem, explain(check, rec, who)))
 	default:
 		if len(r.recent) == recentIDs {
 			clear(r.recent)
@@ -142,29 +143,38 @@ func (r *run) take(ctx context.Context, row cdr.BadRow) error {
 }
 
 // check makes a record's command. It has no Details, with which the region would take an old date for a wrong clock.
-func (r *run) check(nas string, rec *cdr.Record) (c *command.Accounting, check fsm.ImportCheck) {
-	c = &command.Accounting{Meta: r.cfg.Meta(), NAS: nas, Status: command.Stop, Cause: userRequest, Called: rec.Called,
+func (r *run) check(row cdr.BadRow, rec *cdr.Record) (c *command.Accounting, who fsm.Holder, check fsm.ImportCheck) {
+	c = &command.Accounting{Meta: r.cfg.Meta(), NAS: row.NAS, Status: command.Stop, Cause: userRequest, Called: rec.Called,
 		Event: rec.Start.Unix() + rec.Seconds, Seconds: rec.Seconds, In: rec.Up, Out: rec.Down, Giga: true}
+	// Staff answer an unknown name by giving it to a subscription, which is always after the record's time.
+	confirmed := row.Problem.Code == cdr.Unknown || r.confirms(row, cdr.NoHolder)
 	r.cfg.Log.View(func(s *fsm.State) {
-		who := subscriber(s, rec.Subscriber)
+		who = s.HolderAt(rec.Subscriber, rec.Start.Unix(), confirmed)
 		c.Login, c.SessionID = who.Login, rec.SessionID(who.ID)
 		check = s.CheckImport(c, r.layout.MaxAge())
 	})
-	return c, check
+	return c, who, check
 }
 
-// subscriber looks for a login or alias, an MSISDN, then an IMSI. A terminated subscription comes last.
-func subscriber(s *fsm.State, name string) fsm.Subscriber {
-	who := s.Named(name)
-	for _, kind := range []string{loginrule.MSISDN, loginrule.IMSI} {
-		if who.ID == "" || who.Terminated {
-			who = cmp.Or(s.Identified(loginrule.Identifier{Type: kind, Value: loginrule.ParseNumber(name)}), who)
-		}
+// confirms reports whether staff have picked a queued row with a problem, to have it charged all the same.
+func (r *run) confirms(row cdr.BadRow, code string) bool { return r.chosen && row.Problem.Code == code }
+
+// refine adds to a command's check what only its record shows.
+func (r *run) refine(row cdr.BadRow, rec *cdr.Record, who fsm.Holder, check fsm.ImportCheck) fsm.ImportCheck {
+	if check == fsm.ImportUnknown {
+		return max(check, who.Check)
 	}
-	return who
+	if check == fsm.ImportOK && !r.confirms(row, cdr.OtherSource) {
+		r.cfg.Log.View(func(s *fsm.State) {
+			if s.ChargedLive(row.NAS, rec.Start.Unix()) {
+				check = fsm.ImportOtherSource
+			}
+		})
+	}
+	return check
 }
 
-func explain(check fsm.ImportCheck, rec *cdr.Record) *cdr.Problem {
+func explain(check fsm.ImportCheck, rec *cdr.Record, who fsm.Holder) *cdr.Problem {
 	problem := func(code, field, message, remedy string) *cdr.Problem {
 		return &cdr.Problem{Code: code, Field: field, Message: message, Remedy: remedy}
 	}
@@ -180,6 +190,20 @@ func explain(check fsm.ImportCheck, rec *cdr.Record) *cdr.Problem {
 	case fsm.ImportUnknown:
 		return problem(cdr.Unknown, cdr.Subscriber, fmt.Sprintf("%q is no login, alias, MSISDN or IMSI in this region",
 			rec.Subscriber), "correct it, or give it to a subscription")
+	case fsm.ImportVacant:
+		return problem(cdr.NoHolder, cdr.Subscriber, fmt.Sprintf("no subscription had %q at the record's time", rec.Subscriber),
+			"discard the row, or replay it by its id or problem to charge the next holder")
+	case fsm.ImportNotInService:
+		return problem(cdr.NoHolder, cdr.Subscriber,
+			fmt.Sprintf("subscription %s had not begun at the record's time, or had ended", who.ID),
+			"correct the subscriber or the time, or discard the row")
+	case fsm.ImportClosed:
+		return problem(cdr.Closed, cdr.Subscriber,
+			fmt.Sprintf("the record is of subscription %s, which is closed or has left this region", who.ID),
+			"book an adjustment on its account, and discard the row")
+	case fsm.ImportOtherSource:
+		return problem(cdr.OtherSource, cdr.Start, "RADIUS or Diameter charged the usage of this NAS at the record's time",
+			"discard the row or, if that did not charge it, replay it by its id or problem")
 	case fsm.ImportNoService:
 		return problem(cdr.NoService, cdr.Subscriber, "the subscriber's plan did not price this service then",
 			"check the subscriber, and the service of the NAS")

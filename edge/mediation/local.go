@@ -48,9 +48,11 @@ func (r *run) release(ctx context.Context) error {
 
 // pair gives the command of a half its id, and corrects check to match. covered says that the same subscriber has been
 // charged for another half. A half that the region has under its ordinary id keeps that.
-func (r *run) pair(row cdr.BadRow, rec *cdr.Record, c *command.Accounting, check *fsm.ImportCheck) (own []string, covered bool) {
+func (r *run) pair(
+	row cdr.BadRow, rec *cdr.Record, who fsm.Holder, c *command.Accounting, check *fsm.ImportCheck,
+) (own []string, covered bool) {
 	halves := row.Halves()
-	if halves == (cdr.Halves{}) || c.Login == "" {
+	if halves == (cdr.Halves{}) || who.ID == "" {
 		return nil, false
 	}
 	r.cfg.Log.View(func(s *fsm.State) {
@@ -58,7 +60,7 @@ func (r *run) pair(row cdr.BadRow, rec *cdr.Record, c *command.Accounting, check
 			return
 		}
 		var others []string
-		if own, others = halves.IDs(rec, subscriber(s, rec.Subscriber).ID); known(*check) {
+		if own, others = halves.IDs(rec, who.ID); known(*check) {
 			return
 		}
 		c.SessionID = own[0]

@@ -63,7 +63,8 @@ func (r *region) at(hours int64) {
 	r.state.Apply(&command.Tick{Clocks: []int64{(began + hours*3600) * 1e6}})
 }
 
-func newRegion(t *testing.T) *region {
+// newRegion has run for 26 hours, with ann, surfer, and whatever else was there from the start.
+func newRegion(t *testing.T, start ...func(*region)) *region {
 	r := &region{T: t, state: fsm.New()}
 	r.state.Apply(&command.Configure{Region: "north", Policy: command.DefaultPolicy(), Level: command.Level})
 	r.at(-24)
@@ -79,6 +80,9 @@ func newRegion(t *testing.T) *region {
 		r.put(feed.KindSubscription, login, &feed.Subscription{ID: login, Account: "a", Login: login, Offering: login})
 	}
 	r.set(cdr.Kind, "pbx", `{"format":"csv","zone":"UTC",`+mapping+`}`)
+	for _, add := range start {
+		add(r)
+	}
 	r.at(2)
 	return r
 }
@@ -202,9 +206,10 @@ func TestAFullQueueStopsTheFile(t *testing.T) {
 }
 
 func TestDataRecordsByIMSI(t *testing.T) {
-	r := newRegion(t)
+	r := newRegion(t, func(r *region) {
+		r.set(loginrule.KindIdentifier, loginrule.Identifier{Type: loginrule.IMSI, Value: "001010000000001"}.Key(), `"surfer"`)
+	})
 	r.set(cdr.Kind, "pbx", `{"format":"csv","zone":"UTC","columns":{"subscriber":"imsi","start":"opened","seconds":"duration","bytes_down":"down"}}`)
-	r.set(loginrule.KindIdentifier, loginrule.Identifier{Type: loginrule.IMSI, Value: "001010000000001"}.Key(), `"surfer"`)
 	const file = "IMSI;Opened;Duration;Down\n001010000000001;20270201100000;600;5000000000\n001010000000001;20270201101000;0;7000\n"
 	r.upload(r.node(), file, cdr.Counts{Charged: 2})
 	r.at(5)

@@ -65,7 +65,7 @@ func (m *Importer) Replay(ctx context.Context, in cdr.Replay) (out cdr.Replayed,
 		}
 		var failures []error
 		for nas, rows := range bySource {
-			failures = append(failures, m.replay(ctx, nas, rows, &out))
+			failures = append(failures, m.replay(ctx, nas, rows, in.ID != "" || in.Code != "", &out))
 		}
 		return errors.Join(failures...)
 	})
@@ -94,7 +94,7 @@ func (m *Importer) correct(in cdr.Replay) error {
 	return m.save()
 }
 
-func (m *Importer) replay(ctx context.Context, nas string, rows []cdr.BadRow, out *cdr.Replayed) error {
+func (m *Importer) replay(ctx context.Context, nas string, rows []cdr.BadRow, chosen bool, out *cdr.Replayed) error {
 	l, err := m.layout(nas)
 	if err != nil {
 		return err
@@ -103,6 +103,7 @@ func (m *Importer) replay(ctx context.Context, nas string, rows []cdr.BadRow, ou
 	if err != nil {
 		return err
 	}
+	r.chosen = chosen
 	for i := 0; i < len(rows) && err == nil; i++ {
 		err = r.offer(ctx, rows[i])
 	}

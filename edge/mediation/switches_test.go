@@ -12,9 +12,10 @@ import (
 )
 
 func newSwitch(t *testing.T, source string) *region {
-	r := newRegion(t)
+	r := newRegion(t, func(r *region) {
+		r.put(feed.KindSubscription, "bob", &feed.Subscription{ID: "bob", Account: "a", Login: "bob", Offering: "ann"})
+	})
 	r.set(cdr.Kind, "pbx", `{"zone":"UTC",`+source+`}`)
-	r.put(feed.KindSubscription, "bob", &feed.Subscription{ID: "bob", Account: "a", Login: "bob", Offering: "ann"})
 	return r
 }
 

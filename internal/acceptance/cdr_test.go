@@ -110,7 +110,7 @@ func TestDeepAnIsolatedRegionChargesCDRsAndDeliversAlarms(t *testing.T) {
 	other := s.nodeURL(leader%nodes + 1)
 	var status cdr.Status
 	officetest.NewClient(t, s.nodeURL(leader), s.token).Get("/v1/cdr", &status)
-	file, at := filepath.Join(status.Sources[0].Folder, "Master.csv"), time.Now().Add(-3*time.Hour)
+	file, at := filepath.Join(status.Sources[0].Folder, "Master.csv"), time.Now()
 	var lines []byte
 	for n := range calls {
 		lines = append(lines, asteriskCall(n, "ann", at)...)

@@ -27,6 +27,16 @@ type Service struct {
 	Pauses       []Pause      `json:"pauses,omitempty"` // that are running
 
 	History contract.History `json:"history,omitzero"` // read from feature level 8 on
+	Left    []Left           `json:"left,omitempty"`   // read from feature level 10 on
+}
+
+// Left is what the ended epochs have left of an allowance. Times are Unix seconds.
+type Left struct {
+	Allowance string `json:"allowance"`
+	Amount    int64  `json:"amount,omitempty"`
+	First     int64  `json:"first"` // when it was first allocated
+	Since     int64  `json:"since"` // from when the validity of its newest allocation counts
+	At        int64  `json:"at"`    // of its newest entry
 }
 
 // Counted is how far a subscription has come with a component that is counted by period.

@@ -43,7 +43,7 @@ const (
 	KindQuarantine                 // a usage record that is not charged; Detail says why
 	KindOrder                      // an order executed or refused: Ref is the order, Detail the outcome
 	KindNASTotals                  // octets and sessions of a NAS in one hour, in Usage
-	KindGiven                      // raises T: an allowance that an offering brings; Ref is "subscription/period start", Detail its name
+	KindGiven                      // raises T: an allowance that an offering brings; Ref is "subscription/period start", Detail its name; see Restored
 	KindExpired                    // raises S: what is left of a bucket when its time is over; Detail is the allowance's name
 	KindRefund                     // raises T: usage that was charged became cheaper (volume tiers); of a cut, like a charge
 	KindNotice                     // a threshold was crossed: Ref is its name, Quantity the value, Detail what it watches

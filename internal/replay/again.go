@@ -25,6 +25,7 @@ type Change struct {
 	plains   map[journal.SessionKey]plainly                    // where the old one has, by records without parts
 	counts   map[stand]count                                   // and what is counted by period
 	counted  map[string]error                                  // why what is counted by a component cannot be compared
+	free     map[journal.SessionKey]freeUnits                  // of sales
 	by       []Difference
 }
 
@@ -99,6 +100,7 @@ func NewChange(old, new *Version) (*Change, error) {
 		return fail("its promotions may take something else off, or what they take hangs on other usage")
 	}
 	c := &Change{old: old, new: new, stands: map[stand]pair{}, beside: map[stand]*[2]charging.Beside[journal.SessionKey]{}, last: map[journal.SessionKey]uint32{}, taken: map[journal.SessionKey][]taken{}, overs: map[journal.SessionKey]over{}, counts: map[stand]count{}, plains: map[journal.SessionKey]plainly{}, counted: map[string]error{}}
+	c.free = map[journal.SessionKey]freeUnits{}
 	for i := range new.Usage {
 		if k := old.Plan.Component(new.Usage[i].Name); k >= 0 {
 			if err := c.sorts(k, i); err != nil {
@@ -155,6 +157,7 @@ func (c *Change) Record(e *journal.Entry, paid []Paid, last bool) (more money.Am
 		p := pair{left: Left(&u.Parts[i])}
 		p.old, p.heldOld = before.state(c.old, name)
 		p.new, p.heldNew = after.state(c.new, name)
+		c.noteFree(e, &u.Parts[i], &p)
 		c.stands[standOf(e, &u.Parts[i])] = p
 	}
 	c.last[key] = u.Number

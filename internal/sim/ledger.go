@@ -284,6 +284,10 @@ func (b *books) allowance(e *journal.Entry) error {
 		case "own":
 			most = ownBytes
 		case "pack": // one for each sale, at any time
+			if e.Restored() { // what an ended epoch had left
+				v.left += e.Amount
+				return nil
+			}
 			if e.Amount != packBytes {
 				return fmt.Errorf("bucket %s: a pack of %d octets was given, it has %d", e.Bucket, e.Amount, packBytes)
 			}

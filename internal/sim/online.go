@@ -42,6 +42,7 @@ func Online(seed uint64) Config {
 type online struct {
 	sent, answered map[string]int64 // by session id, receipt, or flows of a subscription
 	refunded       map[string]bool  // debits whose refund was answered
+	served         map[string]int64 // by region: from when it is known to have its subscribers, Unix seconds
 	busy           int              // clients and batches that are under way
 	serial         int
 	repeats, told  int // answers that were repeated; aborts and re-authorisations
@@ -72,6 +73,7 @@ func (w *World) openOnline() {
 		return
 	}
 	w.online = online{sent: map[string]int64{}, answered: map[string]int64{}, refunded: map[string]bool{}}
+	w.online.served = map[string]int64{}
 	for _, r := range w.regions {
 		w.office.putSetting(setting.Ref{Kind: fsm.KindFlows, Region: r.name, Key: r.exporter()}, map[string]bool{"charge": true})
 		w.after(30*time.Second, func() { r.collect(1) })
@@ -206,15 +208,20 @@ func (r *region) collect(number uint64) {
 	if lead := r.lead(); lead != nil {
 		_, charges = lead.state.Setting(fsm.KindFlows, r.exporter())
 	}
+	if charges && w.online.served[r.name] == 0 {
+		w.online.served[r.name] = w.unix()
+	}
 	for _, p := range r.people() {
 		at := w.unix() - w.rng.Int64N(200)
 		u := command.FlowUsage{Subscription: p.id, Service: "peering", From: at - 30, To: at, Down: 1000 * w.rng.Uint64N(20_000)}
-		w.online.sent[journal.FlowsPrefix+p.id] += int64(u.Down) / 1000 * kilobytePays
+		if at > epochStart.Unix()-60 { // nobody may pay for flows from before all services
+			w.online.sent[journal.FlowsPrefix+p.id] += int64(u.Down) / 1000 * kilobytePays
+		}
 		c.Usage = append(c.Usage, u)
 	}
 	r.insist(c, func(res command.Result) {
 		for _, u := range c.Usage {
-			if taken(res) && charges {
+			if taken(res) && charges && u.To >= w.online.served[r.name] {
 				w.online.answered[journal.FlowsPrefix+u.Subscription] += int64(u.Down) / 1000 * kilobytePays
 			}
 		}

@@ -205,7 +205,7 @@ func (w *walk) account(e *journal.Entry) {
 		w.a.bins[binOf(source)].sub(digest(source, postings))
 	}
 	if !w.tail {
-		w.a.earn(e)
+		w.a.earn(e, false)
 	}
 	if !ofCut(e) {
 		w.closeGroup()

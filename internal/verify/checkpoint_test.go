@@ -26,7 +26,7 @@ func TestCheckpointKnowsEveryField(t *testing.T) {
 		{audit{}, 60}, {walk{}, 37}, {forgetting{}, 4}, {movedFees{}, 2}, {feedState{}, 3}, {end{}, 9},
 		{ledgerSession{}, 14}, {partState{}, 3}, {countedState{}, 3}, {position{}, 3}, {rating.State{}, 2},
 		{Counters{}, 3}, {group{}, 8}, {cover{}, 3}, {least{}, 4}, {borne{}, 2}, {nasOctets{}, 2}, {totals{}, 10},
-		{period{}, 8}, {answer{}, 5}, {bonus{}, 5}, {feeEvent{}, 10}, {doubtedRefund{}, 4}, {earned{}, 3},
+		{period{}, 8}, {answer{}, 5}, {bonus{}, 5}, {feeEvent{}, 10}, {doubtedRefund{}, 4}, {earned{}, 4},
 		{central{}, 2}, {claimed{}, 2},
 	} {
 		if kind := reflect.TypeOf(c.value); kind.NumField() != c.fields {

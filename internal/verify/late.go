@@ -159,6 +159,11 @@ func (w *walk) lateSums(here string, e *LateEntry) {
 	if e.Counted < 0 || e.Lost < 0 || e.Void < 0 || wideOf(e.Counted).plus(e.Lost).plus(e.Void) != wideOf(x.Amount) {
 		a.v1.fail("%s of %d: %d applied, %d written off and %d void do not add up to that amount", here, x.Amount, e.Counted, e.Lost, e.Void)
 	}
+	if e.Summed {
+		part := x
+		part.Amount = e.Counted + e.Lost
+		a.earn(&part, true)
+	}
 	if x.Unit.IsMoney() {
 		a.epochLoss = a.epochLoss.plus(e.Lost)
 	}

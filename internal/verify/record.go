@@ -206,6 +206,7 @@ type LateEntry struct {
 	Hash                journal.Hash
 	Settled             bool
 	Counted, Lost, Void int64
+	Summed              bool // the revenue by component includes it
 }
 
 // RawEntry is an entry's canonical bytes, with its place.

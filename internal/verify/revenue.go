@@ -36,8 +36,8 @@ func (k earnedKey) compare(o earnedKey) int {
 		cmp.Compare(k.component, o.component), cmp.Compare(k.unit, o.unit))
 }
 
-// earned is what entries say, and what the rows have in all and by days.
-type earned struct{ entries, all, days wide }
+// earned is what entries and late entries say, and what the rows have in all and by days.
+type earned struct{ entries, late, all, days wide }
 
 func (a *audit) earnedOf(k earnedKey) *earned {
 	x := a.earned[k]
@@ -48,13 +48,18 @@ func (a *audit) earnedOf(k earnedKey) *earned {
 	return x
 }
 
-// earn follows what an entry that the centre has charges, by component.
-func (a *audit) earn(e *journal.Entry) {
+// earn follows what an entry that the centre has charges, by component. Late entries are summed apart, because every
+// check reads all of them.
+func (a *audit) earn(e *journal.Entry, late bool) {
 	add := func(id string, version uint32, component string, amount wide) {
 		k := offeringKey{id, version}
 		if p := a.prices[k]; p != nil && p.has(component) && !amount.isZero() {
 			x := a.earnedOf(earnedKey{e.Region, k, component, p.unit})
-			x.entries = x.entries.sum(amount)
+			if late {
+				x.late = x.late.sum(amount)
+			} else {
+				x.entries = x.entries.sum(amount)
+			}
 		}
 	}
 	if e.Kind != journal.KindUsage {
@@ -142,8 +147,9 @@ func (a *audit) checkRevenue() {
 	slices.SortFunc(keys, earnedKey.compare)
 	for _, k := range keys {
 		x := a.earned[k]
-		if x.all != x.entries && k.region != "" {
-			a.v7.fail("component %s of %s charged %s %s in region %s by its entries, the centre has summed %s", k.component, k.offering, x.entries, k.unit, k.region, x.all)
+		if charged := x.entries.sum(x.late); x.all != charged && k.region != "" {
+			a.v7.fail("component %s of %s charged %s %s in region %s by its entries, the centre has summed %s",
+				k.component, k.offering, charged, k.unit, k.region, x.all)
 		}
 		if x.days != x.all && !a.continued() {
 			a.v7.fail("component %s of %s in region %q: its days sum to %s %s, but its all-time total is %s", k.component, k.offering, k.region, x.days, k.unit, x.all)

@@ -11,11 +11,32 @@ func (w *walk) undo(e *journal.Entry) (due wide) {
 			due = due.plus(int64(x.Amount))
 		}
 	}
+	if units := e.Returned(); units != 0 {
+		w.returnFree(e, &u.Parts[0], units)
+	}
 	if u.Number != 2 || !due.negative() && !due.isZero() {
 		w.a.v2.fail("%s: record %d of sale %s refunds it for %s micro-units: a refund is the second record, and charges nothing",
 			w.here(), u.Number, e.Session, due)
 	}
 	return due
+}
+
+// returnFree takes the free units that a refund gives back out of their period's count.
+func (w *walk) returnFree(e *journal.Entry, p *journal.UsagePart, units int64) {
+	k := countedKey{e.Subscription, p.Component, e.Usage.Offering, p.Period}
+	count, known := w.counted[k]
+	if !known {
+		return
+	}
+	if units <= 0 || units > e.Quantity || count.at.known && units > count.at.free {
+		w.a.v2.fail("%s: the refund of sale %s returns %d free units, but the sale had %d units, and its period %d free ones",
+			w.here(), e.Session, units, e.Quantity, count.at.free)
+	}
+	count.Quantity -= units
+	if count.at.known {
+		count.at.free -= units
+	}
+	w.counted[k] = count
 }
 
 // bearUnits follows what a sale took from allowances of units, and reports whether the entry returns some of that.

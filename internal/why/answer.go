@@ -173,7 +173,7 @@ func Explain(l Language, q *Question) Answer {
 			a.Sentence = x.sentence(x.w.entries[e.Kind.String()+"_by"])
 			return a
 		}
-		if e.Kind == journal.KindGiven && e.Ref != "" { // else no period does: see the entry's sentence
+		if e.Kind == journal.KindGiven && e.Ref != "" && !e.Restored() { // else no period does: see the entry's sentence
 			x.given()
 		}
 	case journal.KindOrderDebit:
@@ -185,6 +185,8 @@ func Explain(l Language, q *Question) Answer {
 		key += "_undone"
 	case (e.Kind == journal.KindBorrowed || e.Kind == journal.KindRepaid) && e.Detail != "": // of an allowance
 		key += "_ahead"
+	case e.Restored():
+		key += "_kept"
 	case e.Kind == journal.KindGiven && e.Ref == "":
 		key += "_over"
 	case e.Kind == journal.KindExpired && e.Ref == "":

@@ -14,7 +14,7 @@ import (
 
 // By hand. Of 1.5 GB at 1.00 the region brought 1.0 GB before its epoch ended; the rest was
 // found on its disk, and settled. At 0.40 a GB they cost 0.60: 0.90 come back, to the next
-// epoch, once. Partners have no part of what came late.
+// epoch, once. The partner has half of all of it, before and after.
 func testReratingLateEntries(t *testing.T, open Opener) {
 	w := NewWorld(t, open)
 	w.Subscriber("u1", "north")
@@ -39,6 +39,10 @@ func testReratingLateEntries(t *testing.T, open Opener) {
 	w.must(err)
 	w.approve(e)
 	w.settleLate()
+	if got := w.balances("EUR", "liability/partner:tower")["liability/partner:tower"]; got != -750_000 {
+		t.Errorf("the partner has %d, want half of 1.50", got)
+	}
+	w.green("settled")
 	o, err := w.open(1, regions.Heir{})
 	w.must(err)
 	w.prepare(o)
@@ -54,8 +58,8 @@ func testReratingLateEntries(t *testing.T, open Opener) {
 	if s.Closing != 4_400_000 {
 		t.Errorf("the statement closes at %s", s.Closing)
 	}
-	if got := w.balances("EUR", "liability/partner:tower")["liability/partner:tower"]; got != -200_000 {
-		t.Errorf("the partner has %d, want his half of 0.40", got)
+	if got := w.balances("EUR", "liability/partner:tower")["liability/partner:tower"]; got != -300_000 {
+		t.Errorf("the partner has %d, want half of 0.60", got)
 	}
 	if a, err := w.Explain.Of(w.Ctx, "correction/north/1/4/2", why.English); err != nil || !a.Explained {
 		t.Errorf("why: %v, %+v", err, a)

@@ -81,6 +81,9 @@ const (
 	Malformed   = "malformed" // the row's columns cannot be told apart
 	Invalid     = "invalid"
 	Unknown     = "unknown"
+	NoHolder    = "no_holder"
+	Closed      = "closed"
+	OtherSource = "other_source"
 	NoService   = "no_service"
 	Destination = "destination"
 	Future      = "future"

@@ -159,6 +159,7 @@ func (t regionStore) SettleLate(_ context.Context, entries []regions.LateEntry) 
 			return fmt.Errorf("late entry %v: %w", k, store.ErrConflict)
 		}
 		old.SettledAt, old.Counted, old.Lost, old.Void, old.Carried, old.Why = e.SettledAt, e.Counted, e.Lost, e.Void, e.Carried, e.Why
+		old.Summed = e.Summed
 		put(t.tx, t.s.late.entries, k, old)
 	}
 	return nil

@@ -164,6 +164,11 @@ func TestLostRegion(t *testing.T) {
 	}
 	c.get("/v1/region-actions?show=conflicts", &review)
 	c.want("conflicts", review.Items, "[{cem voucher_spent}]")
+
+	c.id = "bob" // whose only usage came from the disk
+	w.advance(object{"by": "2days"})
+	c.bill()
+	c.want("the invoice of the late usage", c.newest("invoice").Total, "12.00")
 	w.verify()
 }
 
