@@ -86,6 +86,7 @@ func (s *Service) ChangeNASTx(ctx context.Context, tx store.Tx, in NASChange) (b
 	}
 	before, after = found[0], found[0]
 	after.Address, after.Vendor, after.CoA = cmp.Or(sameAddress(in.Address), before.Address), cmp.Or(in.Vendor, before.Vendor), cmp.Or(in.CoA, before.CoA)
+	after.CoA = fullCoA(after.Address, after.CoA)
 	var c fault.Collector
 	c.Need(in != NASChange{NAS: in.NAS}, "nas", in.NAS, "the request changes nothing", "give a new address, vendor, secret or coa")
 	s.rules.nas(&c, NewNAS{ID: in.NAS, Address: after.Address, Vendor: after.Vendor, Secret: cmp.Or(in.Secret, "that it has"), CoA: after.CoA, Service: after.Service, Calls: after.Calls})

@@ -1,6 +1,7 @@
 package accounts
 
 import (
+	"net"
 	"net/netip"
 	"strings"
 
@@ -20,6 +21,15 @@ func checkNASAddress(c *fault.Collector, address string) (shared bool) {
 	c.Need(p == p.Masked(), "address", address, "the prefix has host bits",
 		"write "+p.Masked().String()+" for the network, or "+p.Addr().String()+" for one device")
 	return !p.IsSingleIP()
+}
+
+// fullCoA completes a port alone with the address of a single NAS.
+func fullCoA(address, coa string) string {
+	ip, err := netip.ParseAddr(sameAddress(address))
+	if port, alone := strings.CutPrefix(coa, ":"); alone && err == nil {
+		return net.JoinHostPort(ip.String(), port)
+	}
+	return coa
 }
 
 // checkSharedCoA wants a port alone, because each device of a prefix is reached at its own address.

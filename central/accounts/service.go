@@ -199,7 +199,7 @@ func (s *Service) RegisterNAS(ctx context.Context, in NewNAS) (NAS, error) {
 
 // RegisterNASTx adds a NAS to the registry of its region.
 func (s *Service) RegisterNASTx(ctx context.Context, tx store.Tx, in NewNAS) (NAS, error) {
-	in.ID = s.id(in.ID)
+	in.ID, in.CoA = s.id(in.ID), fullCoA(in.Address, in.CoA)
 	var c fault.Collector
 	s.rules.nas(&c, in)
 	if _, err := s.Regions.Epoch(ctx, tx, "region", in.Region); err != nil {

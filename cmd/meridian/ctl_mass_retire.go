@@ -132,11 +132,16 @@ func (c *ctl) previewWave() *cobra.Command {
 	cmd := &cobra.Command{Use: "wave FORECAST", Short: "Preview the next wave of a retirement", Args: cobra.ExactArgs(1),
 		Long:    "FORECAST is the forecast's number or id. The wave is a mass change, which changes nothing until you start it.",
 		Example: examples("ctl mass-change wave FORECAST --dir .demo --services 200")}
-	services := cmd.Flags().Int("services", 0, "at most this `number` of services (default: all that are planned)")
+	services := cmd.Flags().Int("services", 0,
+		"at most this `number` of services, or 0 for all (default: a trial in the first wave, and then all)")
 	key := cmd.Flags().String("key", "", keyUsage)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		waves := forecastsPath + "/" + url.PathEscape(args[0]) + "/waves"
-		return c.awaitPreview(cmd, waves, *key, map[string]any{"services": *services})
+		body := map[string]any{}
+		if cmd.Flags().Changed("services") {
+			body["services"] = *services
+		}
+		return c.awaitPreview(cmd, waves, *key, body)
 	}
 	return cmd
 }

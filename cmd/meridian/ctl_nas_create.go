@@ -46,7 +46,7 @@ func (c *ctl) createNAS() *cobra.Command {
 
 // Descriptions of the flags that several nas commands have.
 const (
-	coaUsage     = "`address:port` where the NAS accepts CoA and Disconnect requests; for a prefix, only :port"
+	coaUsage     = "`address:port` where the NAS accepts CoA and Disconnect requests, or only :port at its own address"
 	serviceUsage = "the `service` of its sessions, as offerings name it (default: each subscription's main service)"
 	callsUsage   = "the `service` of sessions whose Called-Station-Id is a telephone number"
 )

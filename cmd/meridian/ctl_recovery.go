@@ -49,13 +49,18 @@ func (c *ctl) recovery() *cobra.Command {
 func (c *ctl) releaseHold() *cobra.Command {
 	var in restored.HoldRelease
 	cmd := &cobra.Command{Use: "release", Short: "Release one kind of what is on hold after a restore", Args: cobra.NoArgs,
-		Example: examples("ctl recovery release --dir .demo --kind messages --discard")}
+		Example: examples("ctl recovery release --dir .demo --kind messages")}
 	f := cmd.Flags()
 	f.StringVar(&in.Kind, "kind", "", "the `kind`, as meridian ctl recovery holds lists it")
-	f.BoolVar(&in.Discard, "discard", false, "first drop the messages, campaigns, webhooks or reports that may have been sent already")
+	discard := f.Bool("discard", true, "first drop the messages, campaigns, webhooks or reports that may have been sent already")
 	f.BoolVar(&in.Force, "force", false, "release cards although the gateways were not checked, or payments are not booked")
 	mustMark(cmd, "kind")
-	c.write(cmd, restored.HoldsPath+"/release", func() any { return in })
+	c.write(cmd, restored.HoldsPath+"/release", func() any {
+		if f.Changed("discard") {
+			in.Discard = discard
+		}
+		return in
+	})
 	return cmd
 }
 
@@ -104,14 +109,14 @@ func (c *ctl) finishRecovery() *cobra.Command {
 	cmd := &cobra.Command{Use: "finish", Short: "Confirm the number series, release all holds and review the findings", Args: cobra.NoArgs,
 		Long: "Enter the lost payments first. The command checks the card gateways if that is still needed, and then does all of\n" +
 			"the rest or none of it.",
-		Example: examples("ctl recovery finish --dir .demo --last default/invoice=101 --no-other-documents --discard")}
+		Example: examples("ctl recovery finish --dir .demo --last default/invoice=101 --no-other-documents")}
 	f := cmd.Flags()
 	last := f.StringToInt64("last", nil, "the last number that a series issued before the restore, as `ENTITY/KIND=NUMBER`, or ENTITY/KIND/YEAR=NUMBER")
 	force := f.Bool("force", false, "release cards although the gateways were not checked, or payments are not booked")
 	body := map[string]any{
 		"force":              force,
 		"no_other_documents": f.Bool("no-other-documents", false, "the series that --last does not name have lost no document"),
-		"discard":            f.Bool("discard", false, "first drop the messages, campaigns, webhooks and reports that may have been sent already"),
+		"discard":            f.Bool("discard", true, "first drop the messages, campaigns, webhooks and reports that may have been sent already"),
 	}
 	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
 		series := []map[string]any{}

@@ -3,11 +3,8 @@ package network
 import (
 	"cmp"
 	"crypto/rand"
-	"net"
-	"net/netip"
 	"slices"
 	"strconv"
-	"strings"
 
 	"meridian/central/access"
 	"meridian/central/office/console"
@@ -65,15 +62,6 @@ func vendorOptions(current string) []web.Option {
 // defaultCoA is the port of RFC 5176.
 const defaultCoA = ":3799"
 
-// coaOf returns the form's CoA address. A port alone is completed with the address of a single NAS.
-func coaOf(f *web.Form) string {
-	port, onlyPort := strings.CutPrefix(f.Get("coa"), ":")
-	if addr, err := netip.ParseAddr(f.Get("address")); onlyPort && err == nil {
-		return net.JoinHostPort(addr.String(), port)
-	}
-	return f.Get("coa")
-}
-
 func addNASPage(r *console.Request) error {
 	region, f := r.Param("name"), r.Form
 	if _, err := regionFilter(r, region); err != nil {
@@ -94,7 +82,7 @@ func addNASPage(r *console.Request) error {
 	}
 	if r.Submitted() && f.Require(r, "id", "address", "vendor") && valid && r.Submit("/v1/nas", map[string]string{
 		"id": id, "region": region, "address": f.Get("address"), "vendor": f.Get("vendor"), "secret": secret,
-		"coa": coaOf(f), "service": f.Get("service"), "calls": f.Get("calls"),
+		"coa": f.Get("coa"), "service": f.Get("service"), "calls": f.Get("calls"),
 	}, nil) && saveDiameter(r, id, diameter) && saveName(r, id, name) {
 		passSecret(r, id, secret)
 		return r.Redirect(connectPath(id), web.T(r,
@@ -138,7 +126,7 @@ func changeNAS(r *console.Request, n NAS) bool {
 	secret := f.Values.Get("secret")
 	if secret != "" || f.Get("address") != n.Address || f.Get("vendor") != n.Vendor || f.Get("coa") != n.CoA {
 		if !r.Submit("/v1/nas/change", map[string]string{"nas": n.ID, "address": f.Get("address"),
-			"vendor": f.Get("vendor"), "secret": secret, "coa": coaOf(f)}, nil) {
+			"vendor": f.Get("vendor"), "secret": secret, "coa": f.Get("coa")}, nil) {
 			return false
 		}
 		// If the second write is refused, the form comes back without the secret, and must not repeat this key.

@@ -26,7 +26,7 @@ type Announcement struct {
 	StartedAt *time.Time          `doc:"The default is now. A later time makes it planned work." json:"started_at,omitempty"`
 	Scope     *impact.OutageScope `doc:"An update without it keeps the scope." form:"-" json:"scope,omitempty"`
 	Customers []string            `doc:"Logins, account numbers or ids of customers." json:"customers,omitempty" maxItems:"10000"`
-	Notify    *bool               `doc:"Send the text. The default is true for a new outage that is planned or has a scope." json:"notify,omitempty"`
+	Notify    *bool               `doc:"Send the text. The default is true for a new outage, and false for an update." json:"notify,omitempty"`
 }
 
 func checkText(faults *fault.Collector, field string, text *string, required bool) {
@@ -89,7 +89,7 @@ func (s *service) apply(
 	if err != nil {
 		return o, err
 	}
-	tell := kind == "announced" && (o.Scope != nil || o.PlannedUntil != nil)
+	tell := kind == "announced"
 	o.Title, o.Notice, o.UpdatedAt = in.Title, in.Notice, now
 	o.History = append(o.History, Step{At: now, Kind: kind, Author: c.User.Login, Text: in.Text})
 	if err := s.publish(ctx, tx, &o, change{was: was.Regions, listed: listed, tell: *cmp.Or(in.Notify, &tell)}); err != nil {

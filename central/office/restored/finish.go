@@ -14,7 +14,7 @@ const finishPath = "/v1/recovery/finish"
 type finishRequest struct {
 	Series  []hold.LastNumber `doc:"The last number of each series that has lost documents." json:"series,omitempty" maxItems:"1000"`
 	NoOther bool              `doc:"No other series has lost a document." json:"no_other_documents,omitempty"`
-	Discard bool              `doc:"First drop the messages, campaigns, webhooks and reports that may have been sent." json:"discard,omitempty"`
+	Discard *bool             `doc:"First drop the messages, campaigns, webhooks and reports that may have been sent. The default is true." json:"discard,omitempty"`
 	Force   bool              `doc:"Release cards although the gateways were not checked." json:"force,omitempty"`
 }
 
@@ -41,7 +41,10 @@ func (s service) finish(ctx context.Context, tx store.Tx, c *api.Call, in finish
 		if !state.Holds(name) {
 			continue
 		}
-		one := HoldRelease{Kind: string(name), Discard: in.Discard && canDiscard(s.Holds.Of(name)), Force: in.Force}
+		one := HoldRelease{Kind: string(name), Force: in.Force}
+		if canDiscard(s.Holds.Of(name)) {
+			one.Discard = in.Discard
+		}
 		released, err := s.release(ctx, tx, c, one)
 		if err != nil {
 			return out, err

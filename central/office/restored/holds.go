@@ -1,6 +1,7 @@
 package restored
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -69,7 +70,7 @@ func sumMissing(ctx context.Context, tx store.Tx) ([]missingMoney, error) {
 // HoldRelease asks to end a hold.
 type HoldRelease struct {
 	Kind    string `enum:"cards,vouchers,payouts,background,collections,messages,campaigns,webhooks,reports,mailbox,credit_checks,exports" json:"kind"`
-	Discard bool   `doc:"First drop what may have been sent already. For messages, campaigns, webhooks and reports." json:"discard,omitempty"`
+	Discard *bool  `doc:"First drop what may have been sent already. The default is true for messages, campaigns, webhooks and reports." json:"discard,omitempty"`
 	Force   bool   `doc:"Release cards although the gateways were not checked, or payments are not booked." json:"force,omitempty"`
 }
 
@@ -185,6 +186,7 @@ func waiting(ctx context.Context, tx store.Tx, kinds []hold.Kind, restoredAt tim
 func (s service) release(ctx context.Context, tx store.Tx, c *api.Call, in HoldRelease) (ReleasedHold, error) {
 	name, out := hold.Name(in.Kind), ReleasedHold{HoldRelease: in}
 	kinds := s.Holds.Of(name)
+	discard := *cmp.Or(in.Discard, new(canDiscard(kinds)))
 	state, err := s.Holds.Load(ctx, tx)
 	switch c.Object = "recovery/" + in.Kind; {
 	case err != nil:
@@ -193,7 +195,7 @@ func (s service) release(ctx context.Context, tx store.Tx, c *api.Call, in HoldR
 		return out, fault.New(fault.Conflict, "kind", in.Kind, "this kind is not held", "choose one from the list of holds")
 	case state.Unsaved:
 		return out, fault.New(fault.Conflict, "", "", "the centre has only just noticed the restore", "try again in a moment")
-	case in.Discard && !canDiscard(kinds):
+	case discard && !canDiscard(kinds):
 		return out, fault.Bad("discard", "", "this kind has nothing to discard", "release it without discard")
 	}
 	for _, k := range kinds {
@@ -202,7 +204,7 @@ func (s service) release(ctx context.Context, tx store.Tx, c *api.Call, in HoldR
 				return out, err
 			}
 		}
-		if k.Discard != nil && in.Discard {
+		if k.Discard != nil && discard {
 			n, err := k.Discard(ctx, tx, state.RestoredAt)
 			if err != nil {
 				return out, err

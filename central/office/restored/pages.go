@@ -194,9 +194,10 @@ func releasePage(r *console.Request) error {
 	if !h.Held() {
 		return r.Redirect(home, "")
 	}
+	in := web.Bind(r, f, HoldRelease{Kind: h.Kind, Discard: new(f.Checked("discard"))})
 	if !r.Submitted() {
-		f.Fill(HoldRelease{Discard: h.CanDiscard})
-	} else if blockUsed(r) && r.Submit(HoldsPath+"/release", web.Bind(r, f, HoldRelease{Kind: h.Kind}), nil) {
+		f.Fill(HoldRelease{Discard: &h.CanDiscard})
+	} else if blockUsed(r) && r.Submit(HoldsPath+"/release", in, nil) {
 		return r.Redirect(home, web.T(r, "The hold was released."))
 	}
 	w := wordsOf(h.Kind)

@@ -46,7 +46,7 @@ func page(r *console.Request) error {
 		if err := r.Get("/v1/installation", &installation); err != nil {
 			return err
 		}
-		shown := EmergencyLimits{Region: r.Query("region"), Currency: installation.Currency, Days: defaultDays, Customers: true}
+		shown := EmergencyLimits{Region: r.Query("region"), Currency: installation.Currency, Days: defaultDays}
 		for _, l := range list.Items {
 			if l.Region == shown.Region {
 				shown = l

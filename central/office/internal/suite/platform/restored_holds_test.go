@@ -52,7 +52,7 @@ func TestARestoreIsNoticedHeldAndReleased(t *testing.T) {
 	c.Want("0", c.Number(`SELECT count(*) FROM invitations`))
 	c.Contains(c.Page(finance, page).Text(), "On hold after a restore", "Debt collection", "The centre lost 9 entries")
 	finance.Refused(http.StatusForbidden, http.MethodPost, release, restored.HoldRelease{Kind: "payouts"})
-	c.Refused(http.StatusBadRequest, http.MethodPost, release, restored.HoldRelease{Kind: "payouts", Discard: true})
+	c.Refused(http.StatusBadRequest, http.MethodPost, release, restored.HoldRelease{Kind: "payouts", Discard: new(true)})
 	c.Refused(http.StatusBadRequest, http.MethodPost, release, restored.HoldRelease{Kind: "all"})
 	for _, name := range hold.Names() {
 		form := page + "/release/" + string(name)

@@ -142,7 +142,10 @@ func (s *service) changeable(ctx context.Context, tx store.Tx, id string, t *Pro
 	}
 	was := termsOf(f)
 	t.Applies, t.PartPeriod = cmp.Or(t.Applies, was.Applies), cmp.Or(t.PartPeriod, was.PartPeriod)
-	if t.Periods = cmp.Or(t.Periods, was.Periods); t.Percent+t.Amount == "" {
+	if t.Periods == nil || *t.Periods == 0 {
+		t.Periods = was.Periods
+	}
+	if t.Percent+t.Amount == "" {
 		t.Percent, t.Amount = was.Percent, was.Amount
 	}
 	if t.TermMonths == 0 && t.ExitFee == "" {
@@ -153,7 +156,7 @@ func (s *service) changeable(ctx context.Context, tx store.Tx, id string, t *Pro
 		return nil, err
 	}
 	var c fault.Collector
-	c.Need(p.Percent == percentOf(f.rule()) && p.Amount == f.rule().Amount && t.Periods == was.Periods &&
+	c.Need(p.Percent == percentOf(f.rule()) && p.Amount == f.rule().Amount && t.periods() == was.periods() &&
 		t.Applies == was.Applies && t.PartPeriod == was.PartPeriod,
 		"percent", t.Percent, web.Mark("the discount of a launched promotion cannot change"), web.Mark("launch a new promotion"))
 	c.Need(minterm.Of(p.Term) == minterm.Of(f.rule().Term), "term_months", "",

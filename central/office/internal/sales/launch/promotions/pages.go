@@ -59,9 +59,9 @@ func (p *OfferedPromotion) gives(ctx context.Context) string {
 	case p.Applies == onSetup:
 		parts = append(parts, web.T(ctx, "Setup fees"))
 	case p.PartPeriod == string(tariff.PartExtra):
-		parts = append(parts, web.N(ctx, p.Periods, "for {n} full period", "for {n} full periods"))
-	case p.Periods > 0:
-		parts = append(parts, web.N(ctx, p.Periods, "for {n} period", "for {n} periods"))
+		parts = append(parts, web.N(ctx, p.periods(), "for {n} full period", "for {n} full periods"))
+	case p.periods() > 0:
+		parts = append(parts, web.N(ctx, p.periods(), "for {n} period", "for {n} periods"))
 	}
 	return web.Join(ctx, parts...)
 }
@@ -197,6 +197,9 @@ func formPage(r *console.Request) error {
 	in := web.Bind(r, f, PromotionRequest{})
 	in.Segments, in.Regions = commaList(f.Get("segments")), commaList(f.Get("regions"))
 	in.Plans = f.List("plans")
+	if f.Values.Has("periods") && f.Get("periods") == "" { // staff have cleared it
+		in.Periods = new(0)
+	}
 	var review PromotionReview
 	switch {
 	case !r.Submitted():
@@ -236,7 +239,7 @@ func (v *formView) prefill(r *console.Request) error {
 	if v.id == "" {
 		var empty offerings.Content
 		err := r.Get("/v1/catalog/template", &empty)
-		v.form.Fill(PromotionTerms{Periods: 3, From: cmp.Or(empty.Form, &offerings.Form{}).ValidFrom})
+		v.form.Fill(PromotionTerms{Periods: new(defaultPeriods), From: cmp.Or(empty.Form, &offerings.Form{}).ValidFrom})
 		return err
 	}
 	var p OfferedPromotion

@@ -33,7 +33,7 @@ type PromotionTerms struct {
 
 	Percent    string `doc:"The percentage off each charge." example:"50" form:"decimal" json:"percent,omitempty" maxLength:"20"`
 	Amount     string `doc:"The amount off each charge." form:"decimal" json:"amount,omitempty" maxLength:"40"`
-	Periods    int    `doc:"How many periods of each fee are discounted. Absent means all." example:"3" json:"periods,omitempty" maximum:"120" minimum:"0"`
+	Periods    *int   `doc:"How many periods of each fee are discounted, or 0 for all. The default is 3." example:"3" json:"periods,omitempty" maximum:"120" minimum:"0"`
 	PartPeriod string `doc:"Whether a first partial period comes on top of them, which is the default." enum:"extra,counts" json:"part_period,omitempty"`
 	Applies    string `doc:"The default is the recurring fees." enum:"fees,setup,both" json:"applies,omitempty"`
 
@@ -80,7 +80,8 @@ func termsOf(f *found) PromotionTerms {
 	x := p.Offer
 	t := PromotionTerms{
 		Name: p.Name, Names: p.Names, Plans: db.Column(f.plans, func(o *tariff.Offering) string { return o.ID }),
-		Amount: unlessZero(p.Amount), Periods: p.Periods, PartPeriod: string(cmp.Or(p.PartPeriod, tariff.PartCounts)), Applies: onBoth,
+		Amount: unlessZero(p.Amount), Periods: new(p.Periods),
+		PartPeriod: string(cmp.Or(p.PartPeriod, tariff.PartCounts)), Applies: onBoth,
 		To: string(x.To), Segments: x.Segments, Regions: x.Regions, Code: x.Code, From: day(x.From), Until: day(x.Until), Budget: unlessZero(x.Budget),
 		TermMonths: p.Term.Months, ExitFee: unlessZero(p.Term.ExitFee), Declining: p.Term.Declining,
 	}
@@ -113,6 +114,11 @@ func charges(o *tariff.Offering, applies string) (names []string) {
 	return names
 }
 
+// defaultPeriods ends a promotion for which nobody has asked that it lasts.
+const defaultPeriods = 3
+
+func (t *PromotionTerms) periods() int { return *cmp.Or(t.Periods, new(defaultPeriods)) }
+
 // rule returns the terms as a promotion of a plan.
 func (t *PromotionTerms) rule(id string, o *tariff.Offering) (tariff.Promotion, error) {
 	var c fault.Collector
@@ -137,7 +143,7 @@ func (t *PromotionTerms) rule(id string, o *tariff.Offering) (tariff.Promotion, 
 		web.Mark("this is not a percentage"), web.Mark("write a number up to 100"))
 	p := tariff.Promotion{
 		ID: id, Name: strings.TrimSpace(t.Name), Names: t.Names, Kind: tariff.Discount, Applies: charges(o, t.Applies),
-		Percent: tariff.Percent(percent), Amount: sum("amount", t.Amount), Periods: t.Periods,
+		Percent: tariff.Percent(percent), Amount: sum("amount", t.Amount), Periods: t.periods(),
 		Term: tariff.Term{Months: t.TermMonths, ExitFee: sum("exit_fee", t.ExitFee), Declining: t.Declining &&
 			t.ExitFee != ""},
 		Offer: &tariff.Offer{
@@ -147,7 +153,7 @@ func (t *PromotionTerms) rule(id string, o *tariff.Offering) (tariff.Promotion, 
 	}
 	if t.Applies == onSetup {
 		p.Periods = 1
-	} else if t.Periods > 0 && t.PartPeriod != string(tariff.PartCounts) {
+	} else if p.Periods > 0 && t.PartPeriod != string(tariff.PartCounts) {
 		p.PartPeriod = tariff.PartExtra
 	}
 	x := p.Offer

@@ -28,20 +28,14 @@ func loadForecast(r *console.Request) (v *forecastView, err error) {
 	return v, err
 }
 
-// smallestWave is the number of services up to which the form proposes no trial wave.
-const smallestWave = 200
-
 func forecastPage(r *console.Request) error {
 	v, err := loadForecast(r)
 	if err != nil {
 		return err
 	}
 	var wave mass.MassChange
-	if size := v.States[retire.Planned]; !r.Submitted() {
-		if len(v.Results) == 0 {
-			size = min(size, max(size/10, smallestWave))
-		}
-		r.Form.Fill(retire.NextWaveRequest{Services: min(size, mass.MaxRows)})
+	if !r.Submitted() {
+		r.Form.Fill(retire.NextWaveRequest{Services: new(v.DefaultWave())})
 	} else if r.Submit(web.Path(retire.Route, v.ID, "waves"), web.Bind(r, r.Form, retire.NextWaveRequest{}), &wave) {
 		return r.Redirect(web.Path(listPath, wave.ID), "")
 	}

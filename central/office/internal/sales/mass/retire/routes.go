@@ -36,7 +36,19 @@ type OverruleRequest struct {
 // NextWaveRequest asks for the preview of a wave.
 type NextWaveRequest struct {
 	ID       string `json:"-" path:"id"`
-	Services int64  `doc:"Default: all that are planned." json:"services,omitempty" maximum:"200000" minimum:"0"`
+	Services *int64 `doc:"0 for all that are planned. The default is all, except that a first wave has a tenth of them, and at least 200." json:"services,omitempty" maximum:"200000" minimum:"0"`
+}
+
+// smallestTrial is the number of services up to which a retirement has no trial wave.
+const smallestTrial = 200
+
+// DefaultWave returns the size of the next wave. The first is a trial, so that a mistake reaches few customers.
+func (f *ForecastReport) DefaultWave() int64 {
+	size := f.States[Planned]
+	if len(f.Results) == 0 {
+		size = min(size, max(size/10, smallestTrial))
+	}
+	return min(size, mass.MaxRows)
 }
 
 func (s *service) routes() {
@@ -179,7 +191,14 @@ func (s *service) addWave(
 	if err != nil {
 		return wave, err
 	}
-	size := int(cmp.Or(in.Services, mass.MaxRows))
+	if in.Services == nil {
+		shown, err := s.report(ctx, tx, call, byID{ID: f.ID})
+		if err != nil {
+			return wave, err
+		}
+		in.Services = new(shown.DefaultWave())
+	}
+	size := int(cmp.Or(*in.Services, mass.MaxRows))
 	ids, err := db.Values[string](ctx, tx, "choose a wave", `SELECT subscription FROM `+rowsWithState+`
 		WHERE state = 'planned' AND run = $2 ORDER BY md5(account), `+mass.AfterAddOns+`, subscription LIMIT $3`,
 		f.ID, f.Run, size+len(taken))
