@@ -35,10 +35,6 @@ type ratesResponse struct {
 	Rates []rateBody `json:"rates"`
 }
 
-type taxReportResponse struct {
-	Taxes []taxBody `json:"taxes"`
-}
-
 type partnersResponse struct {
 	Partners []partnerBody `json:"partners"`
 }

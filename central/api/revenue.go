@@ -56,13 +56,6 @@ func taxesOf(list []revenue.Tax) []taxBody {
 	return out
 }
 
-// getTaxReport tells the tax in what was charged from one day on and before another.
-func (a *API) getTaxReport(r *http.Request) (any, error) {
-	q := r.URL.Query()
-	list, err := a.Revenue.Taxes(r.Context(), q.Get("from"), q.Get("to"))
-	return map[string]any{"taxes": taxesOf(list)}, err
-}
-
 // rateBody is a rate of a tax code. Of several from one day the newest holds.
 type rateBody struct {
 	Code     string `json:"code"`

@@ -26,10 +26,8 @@ profile: {session_limit: 1, interim: 60s}, overrun: owed}`
 	if len(rates) != 1 || rates[0].(map[string]any)["code"] != "STD" || rates[0].(map[string]any)["set_at"] == nil {
 		t.Errorf("the table: %v", rates)
 	}
-	for path, want := range map[string]string{"/v1/taxes/report": "map[taxes:[]]", "/v1/partners": "map[partners:[]]"} {
-		if got := fmt.Sprint(c.get(200, path+"?from=2026-11-01&to=2026-12-01")); got != want {
-			t.Errorf("%s before anything was charged: %s", path, got)
-		}
-		c.get(400, path+"?from=2026-11-01&to=2026-11-01")
+	if got := fmt.Sprint(c.get(200, "/v1/partners?from=2026-11-01&to=2026-12-01")); got != "map[partners:[]]" {
+		t.Errorf("the partners before anything was charged: %s", got)
 	}
+	c.get(400, "/v1/partners?from=2026-11-01&to=2026-11-01")
 }

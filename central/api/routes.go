@@ -137,7 +137,6 @@ func (a *API) companyRoutes() {
 	a.get(Op{Path: "/v1/reviews", Permission: access.BooksRead, And: money, Scope: National}, a.getReviews)
 	a.get(Op{Path: "/v1/usage", Permission: access.BooksRead, And: money, Scope: ByRef, Refs: region}, a.getUsage)
 	a.get(Op{Path: "/v1/partners", Permission: access.BooksRead, And: money, Scope: National}, a.getPartners)
-	a.get(Op{Path: "/v1/taxes/report", Permission: access.BooksRead, And: money, Scope: National}, a.getTaxReport)
 	a.get(Op{Path: "/v1/operators", Permission: access.StaffRead, Scope: National}, a.getOperators)
 	a.get(Op{Path: "/v1/audit", Permission: access.AuditRead, Scope: National}, a.getAudit)
 }

@@ -58,8 +58,8 @@ type Deps struct {
 	Ledger      func(store.Tx) ledger.Store
 	Orders      func(store.Tx) orders.Store
 	Payments    func(store.Tx) payments.Store
-	// Rates gives the rates of a version's tax codes at an instant, Unix microseconds.
-	Rates func(ctx context.Context, tx store.Tx, o *tariff.Offering, at int64) (map[string]tariff.Percent, error)
+	// Rates gives the rates of a version's tax codes at an instant, Unix microseconds, and its default code.
+	Rates func(ctx context.Context, tx store.Tx, o *tariff.Offering, at int64) (map[string]tariff.Percent, string, error)
 	// Again computes a correction's price another time.
 	Again func(ctx context.Context, tx store.Tx, c *rerating.Correction, e *journal.Entry) (money.Amount, error)
 }
@@ -140,7 +140,7 @@ func (s *Service) entry(ctx context.Context, tx store.Tx, p ledger.Place, l why.
 	}
 	for i, v := range q.Versions {
 		if i == 0 && rec.Entry.Offering == "" || v.ID == rec.Entry.Offering && v.Version == rec.Entry.Version {
-			if q.Taxes, err = s.Rates(ctx, tx, v.Offering, rec.Entry.At); err != nil {
+			if q.Taxes, q.DefaultTax, err = s.Rates(ctx, tx, v.Offering, rec.Entry.At); err != nil {
 				return why.Answer{}, err
 			}
 		}

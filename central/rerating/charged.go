@@ -63,6 +63,21 @@ func (x *run) charged(c *Correction, rec *Record, by []replay.Difference, first 
 	return out
 }
 
+// billByComponent divides what the customer owes more among the components, if the offering taxes them differently.
+// The part that the operator bears is billed to nobody.
+func (c *Correction) billByComponent(o *tariff.Offering) {
+	mixed := slices.ContainsFunc(o.Usage, func(u tariff.Usage) bool { return u.Tax != o.Usage[0].Tax })
+	if !mixed || len(c.Charged) < 2 {
+		return
+	}
+	absorbed := c.Absorbed
+	for i := range c.Charged {
+		part := within(c.Charged[i].Amount, absorbed)
+		c.Charged[i].Billed = c.Charged[i].Amount - part
+		absorbed -= part
+	}
+}
+
 // having is the version by which a component is counted: v where it has it, else the corrected or the
 // wrong one, or another that has rated usage which hangs on theirs.
 func (x *run) having(component string, v *Version) *tariff.Offering {

@@ -439,6 +439,7 @@ func (x *run) correction(rec *Record, earlier, made []Correction, price money.Am
 	c.Units = x.units(rec, units, made)
 	c.Offering, c.Version, c.Run, c.At = x.Offering, x.Corrected, x.id, x.now.UnixMicro()
 	c.Charged = x.charged(&c, rec, by, len(earlier) == 0)
+	c.billByComponent(x.new.Offering)
 	x.report.Records += records
 	return c, true
 }

@@ -19,6 +19,10 @@ type Charged struct {
 	Component string
 	Amount    money.Amount
 	At        int64 // Unix microseconds
+
+	// Billed is the component's part of what the customer owes more. It is set if a correction needs an invoice line for
+	// each of its components.
+	Billed money.Amount `json:",omitempty"`
 }
 
 // place is where a sum of one batch belongs.

@@ -120,6 +120,9 @@ func (v *version) day(at int64) int32 {
 
 // Service keeps the sums. It is safe for concurrent use.
 type Service struct {
+	// LoadDefaultTax is set by the office, which keeps that setting, while the server starts.
+	LoadDefaultTax func(context.Context, store.Tx) (DefaultTax, error)
+
 	runner  store.Runner
 	stores  func(store.Tx) Store
 	catalog func(store.Tx) catalog.Store

@@ -83,6 +83,7 @@ func (s *Service) SetTaxTx(ctx context.Context, tx store.Tx, code, percent, from
 	var c fault.Collector
 	c.Need(tariff.TaxCode(code), "code", code, "not a valid tax code",
 		"use 1 to 32 ASCII characters other than space and %, such as STD")
+	c.Need(code != NoTax, "code", code, "this word asks for no tax", "choose another code, such as ZERO")
 	ppm, err := sheet.ParsePercent(percent)
 	c.Need(err == nil && tariff.Percent(ppm) <= tariff.Hundred, "percent", percent, "not a valid tax rate", "write a percentage from 0% to 100%, such as 20%")
 	r.Percent = tariff.Percent(ppm)
@@ -174,53 +175,6 @@ func (t told) list() []Tax {
 	return out
 }
 
-// Taxes tells the tax in what was charged from one day on and before another.
-func (s *Service) Taxes(ctx context.Context, from, to string) ([]Tax, error) {
-	first, end, err := days(from, to)
-	if err != nil {
-		return nil, err
-	}
-	return store.Read(ctx, s.runner, "revenue.taxes", func(ctx context.Context, tx store.Tx) ([]Tax, error) {
-		rates, err := s.taxes(ctx, tx)
-		if err != nil {
-			return nil, err
-		}
-		cuts := []int32{first, end} // a rate holds within two of them
-		for _, list := range rates {
-			for _, r := range list {
-				if r.From > first && r.From < end {
-					cuts = append(cuts, r.From)
-				}
-			}
-		}
-		slices.Sort(cuts)
-		cuts = slices.Compact(cuts)
-		sums := told{}
-		for i, day := range cuts[1:] {
-			list, err := s.between(ctx, tx, cuts[i], day)
-			if err != nil {
-				return nil, err
-			}
-			for k := range list {
-				x := &list[k]
-				v, err := s.version(ctx, tx, versionID{x.Offering, x.Version})
-				if err != nil {
-					return nil, err
-				}
-				if v == nil {
-					continue
-				}
-				if n := v.component(x.Component); n >= 0 {
-					if err := sums.add(rates, v.components[n].tax, cuts[i], x.Unit, x.Amount); err != nil {
-						return nil, tooMuch(err)
-					}
-				}
-			}
-		}
-		return sums.list(), nil
-	})
-}
-
 // TaxesOfTx tells the tax in what entries and corrections have charged.
 func (s *Service) TaxesOfTx(ctx context.Context, tx store.Tx, records []ledger.Record, corrected []Charged) ([]Tax, error) {
 	all := sums{}
@@ -230,9 +184,14 @@ func (s *Service) TaxesOfTx(ctx context.Context, tx store.Tx, records []ledger.R
 	if err := s.gatherCorrections(ctx, tx, corrected, all); err != nil {
 		return nil, err
 	}
+	usual, err := s.DefaultTaxTx(ctx, tx)
+	if err != nil {
+		return nil, err
+	}
+	codeOf := func(p place) string { return usual.OfPrice(p.version.id, p.version.components[p.component].tax) }
 	taxed := false
 	for p := range all {
-		taxed = taxed || p.version.components[p.component].tax != ""
+		taxed = taxed || codeOf(p) != ""
 	}
 	if !taxed {
 		return nil, nil
@@ -243,34 +202,41 @@ func (s *Service) TaxesOfTx(ctx context.Context, tx store.Tx, records []ledger.R
 	}
 	out := told{}
 	for p, amount := range all {
-		if err := out.add(rates, p.version.components[p.component].tax, p.day, p.version.currency, amount); err != nil {
+		if err := out.add(rates, codeOf(p), p.day, p.version.currency, amount); err != nil {
 			return nil, tooMuch(err)
 		}
 	}
 	return out.list(), nil
 }
 
-// RatesTx gives the rates of a version's tax codes at an instant, Unix microseconds.
-func (s *Service) RatesTx(ctx context.Context, tx store.Tx, o *tariff.Offering, at int64) (map[string]tariff.Percent, error) {
+// RatesTx returns the rates of a version's tax codes at an instant in Unix microseconds, and the code of its prices
+// that name none.
+func (s *Service) RatesTx(
+	ctx context.Context, tx store.Tx, o *tariff.Offering, at int64,
+) (percents map[string]tariff.Percent, defaultCode string, _ error) {
 	v, err := newVersion(o)
 	if err != nil {
-		return nil, err
+		return nil, "", err
+	}
+	usual, err := s.DefaultTaxTx(ctx, tx)
+	if err != nil {
+		return nil, "", err
 	}
 	var rates taxes
-	out := map[string]tariff.Percent{}
+	percents = map[string]tariff.Percent{}
 	for i := range v.components {
-		code := v.components[i].tax
+		code := usual.OfPrice(o.ID, v.components[i].tax)
 		if code == "" {
 			continue
 		}
 		if rates == nil {
 			if rates, err = s.taxes(ctx, tx); err != nil {
-				return nil, err
+				return nil, "", err
 			}
 		}
 		if percent, ok := rates.on(code, v.day(at)); ok {
-			out[code] = percent
+			percents[code] = percent
 		}
 	}
-	return out, nil
+	return percents, usual.OfPrice(o.ID, ""), nil
 }

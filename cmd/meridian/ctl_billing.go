@@ -63,18 +63,22 @@ func (v timeOrNow) Set(text string) error {
 func (c *ctl) billingRun() *cobra.Command {
 	var until, key string
 	var cycles, preview, wait bool
-	cmd := &cobra.Command{Use: "run", Short: "Bill every account up to an instant", Args: cobra.NoArgs,
-		Long: "Asks the regions to close their open usage records, and issues an invoice to every account with unbilled charges,\n" +
-			"also in the middle of its cycle. No charge is billed twice, so it is safe to repeat. An invoice that differs much\n" +
-			"from the previous cycle is held as a draft. With --wait, the exit status is 1 if the run stopped early or could\n" +
-			"not bill an account.",
-		Example: examples("ctl billing run --dir .demo --cycles --preview --wait", "ctl billing run --dir .demo --until now --wait"),
+	cmd := &cobra.Command{Use: "run", Short: "Bill the cycles that have ended, or every account up to an instant", Args: cobra.NoArgs,
+		Long: "Asks the regions to close their open usage records, and issues an invoice to every account whose cycle has ended.\n" +
+			"With --until, it also bills accounts in the middle of their cycle. No charge is billed twice, so it is safe to\n" +
+			"repeat. An invoice that differs much from the previous cycle is held as a draft. With --wait, the exit status is 1\n" +
+			"if the run stopped early or could not bill an account.",
+		Example: examples("ctl billing run --dir .demo --preview --wait", "ctl billing run --dir .demo --until now --wait"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			client, err := c.client()
 			if err != nil {
 				return err
 			}
-			answer, err := client.Send(cmd.Context(), billingRuns, newKey(key), map[string]any{"until": until, "cycles": cycles, "preview": preview})
+			body := map[string]any{"until": until, "preview": preview}
+			if cmd.Flags().Changed("cycles") {
+				body["cycles"] = cycles
+			}
+			answer, err := client.Send(cmd.Context(), billingRuns, newKey(key), body)
 			if err != nil || !wait {
 				return c.print(cmd, answer, err)
 			}
@@ -82,7 +86,7 @@ func (c *ctl) billingRun() *cobra.Command {
 		}}
 	c.untilFlag(cmd, &until)
 	f := cmd.Flags()
-	f.BoolVar(&cycles, "cycles", false, "bill each account only up to the end of its last cycle, as a scheduled run does")
+	f.BoolVar(&cycles, "cycles", false, "bill each account only up to the end of its last cycle (default: on, unless --until is given)")
 	f.BoolVar(&preview, "preview", false, "issue nothing; meridian ctl billing accounts then lists the amounts")
 	f.BoolVar(&wait, "wait", false, "wait until the run has ended")
 	f.StringVar(&key, "key", "", keyUsage)
@@ -180,7 +184,7 @@ func (c *ctl) billingProForma() *cobra.Command {
 	f := cmd.Flags()
 	f.String("amount", "", "the `amount` to pay, with tax")
 	f.String("description", "", "the `text` of the line (default: Prepayment)")
-	f.String("tax-code", "", "the tax `code` (default: that of the account's offering)")
+	f.String("tax-code", "", "the tax `code`, or none (default: that of the account's offering, or else the default tax)")
 	return c.billingPost(cmd, "/v1/accounts/%s/pro-formas", func(*apiclient.Client, string) (any, error) { return changedFlags(cmd), nil })
 }
 

@@ -45,11 +45,11 @@ func (c *ctl) creditLimit() *cobra.Command {
 	}
 	cmd := &cobra.Command{Use: "limit [ACCOUNT]", Short: "Set an account's credit limit, and make it postpaid",
 		Long: "Sets how far the balance may go below zero. A region that is offline applies the change when it is back.",
-		Example: examples("ctl credit limit acc000003 --dir .demo --amount 100.00 --kind usage",
+		Example: examples("ctl credit limit acc000003 --dir .demo --amount 100.00",
 			"ctl credit limit --dir .demo --login user000003 --class trusted")}
 	cmd.Flags().StringVar(&b.Amount, "amount", "", "the limit as a `decimal` (default: that of the credit class)")
 	cmd.Flags().StringVar(&b.Class, "class", "", classUsage)
-	cmd.Flags().StringVar(&b.Kind, "kind", "", "the `kind` of limit: usage leaves fees out of it, fixed counts them (default fixed)")
+	cmd.Flags().StringVar(&b.Kind, "kind", "", "the `kind` of limit: usage leaves fees out of it, fixed counts them (default: the account's, or usage)")
 	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
 		if cmd.Flags().Changed("amount") && b.Amount == "" {
 			return exitcode.Misuse("--amount is empty: give a decimal, or leave the flag out for the limit of the credit class")
@@ -135,7 +135,7 @@ func (c *ctl) adjustment(name, kind, short, example string) *cobra.Command {
 	f.StringVar(&b.Reason, "reason", "", "`text` that says why")
 	f.StringVar(&b.Description, "description", "", "`text` for the customer (default: the reason)")
 	if kind != "write_off" {
-		f.StringVar(&b.TaxCode, "tax-code", "", "the tax `code` of the invoice line")
+		f.StringVar(&b.TaxCode, "tax-code", "", "the tax `code` of the invoice line, or none (default: the default tax)")
 	}
 	mustMark(cmd, "amount")
 	mustMark(cmd, "reason")

@@ -80,7 +80,7 @@ func (c *ctl) previewMassChange() *cobra.Command {
 		"percent", "a discount's `number` of percent",
 		"amount", "`amount` for each row",
 		"currency", "`code` of the amount's currency; the default is the installation's",
-		"tax-code", "`code` of a credit or a charge; the default is the default tax",
+		"tax-code", "`code` of a credit or a charge, or none; the default is the default tax",
 		"until", "a discount's last `day`, or the day on which a pause ends",
 		"kind", "a credit limit's `kind`: fixed or usage",
 		"branch", "`id` of the acquired branch, for catch_up and convert_bars",

@@ -102,10 +102,10 @@ func (c *ctl) taxes() *cobra.Command {
 	c.write(set, "/v1/taxes", func() any { return t })
 	mustMark(set, "code")
 	mustMark(set, "percent")
-	report := c.spanReport("tax report", "Report the tax included in charges",
-		"Prints one line for each tax code, rate and currency. Prices include tax: at 20%, it is a sixth of the charge. Tax is\n"+
-			"calculated once, on the period's total. Days are those of the offering's time zone. Usage that a region has not\n"+
-			"sent yet is not included.",
+	report := c.spanReport("tax report", "Report the invoiced tax by the days of the charges",
+		"Prints one line for each tax code, rate and currency. A line of an invoice counts on its first day, and a note or a\n"+
+			"hotspot card on its own date. Charges that are not invoiced yet are not included. For the tax by the dates of the\n"+
+			"invoices, use the Tax report of the books.",
 		"/v1/taxes/report", "taxes", []string{"code", "percent", "currency", "charged", "tax", "net"})
 	report.Use = "report"
 	return group("tax", "Set tax rates and report tax", set, c.show("list", "List tax codes with the history of their rates", "tax list --dir .demo", 0, "/v1/taxes"), report)

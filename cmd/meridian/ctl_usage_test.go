@@ -147,10 +147,6 @@ func TestExportedUsageIsRatedToWhatWasCharged(t *testing.T) {
 	if code := run([]string{"ctl", "tax", "set", "--code", "STD", "--percent", "20%", "--url", server.URL, "--token", token}, &out, &errs); code != 0 || !strings.Contains(out.String(), `"percent": "20%"`) {
 		t.Errorf("tax set: exit %d: %s%s", code, &out, &errs)
 	}
-	out.Reset()
-	if code := run([]string{"ctl", "tax", "report", "--csv", "--month", "2026-09", "--url", server.URL, "--token", token}, &out, &errs); code != 0 || out.String() != "code,percent,currency,charged,tax,net\n" {
-		t.Errorf("tax report: exit %d: %s%s", code, &out, &errs)
-	}
 	if code := run([]string{"rate", "--tariff", sheet, "--usage", file, "--tax", "STD"}, &out, &errs); code != 2 {
 		t.Errorf("a tax without a rate: exit %d", code)
 	}

@@ -9,7 +9,7 @@ import (
 	"meridian/internal/tariff"
 )
 
-// withDueDates has a usage limit of 50.00 and a fee of 60.00 on the 5th of each month, under scheduled billing.
+// withDueDates has a usage limit of 50.00 and a fee of 60.00 on the 5th of each month, and the setting of due dates.
 func withDueDates(t *testing.T) *region {
 	r := regionAt(t, dayOf2027(1, 5), usageLease(50*eur), sixtyEvery(tariff.Month, 1))
 	r.setJSON(feed.SettingDueDates, feed.SettingDueDates, feed.DueDates{IsolationDays: 60})
@@ -59,4 +59,23 @@ func TestUsageLimitIgnoresDueDatesBelowItsLevel(t *testing.T) {
 	r.s.Level = command.LevelDueDates - 1
 	r.passTo(dayOf2027(3, 5))
 	r.want("service", r.blocked(), feed.BlockedOverLimit)
+}
+
+func TestUsageLimitFollowsDueDatesWithoutASetting(t *testing.T) {
+	for name, c := range map[string]struct {
+		below   bool
+		blocked string
+	}{
+		"at its level":    {},
+		"below its level": {below: true, blocked: feed.BlockedOverLimit},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := regionAt(t, dayOf2027(1, 5), usageLease(50*eur), sixtyEvery(tariff.Month, 1))
+			if c.below {
+				r.s.Level = command.LevelPunctual - 1
+			}
+			r.passTo(dayOf2027(3, 5))
+			r.want("service after the third fee", r.blocked(), c.blocked)
+		})
+	}
 }

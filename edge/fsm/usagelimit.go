@@ -107,11 +107,14 @@ func (s *State) applyUsageLimit(l *feed.Lease) (becameOverdue bool) {
 	return becameOverdue
 }
 
-// dueDates reports false unless usage limits follow due dates, which needs scheduled billing.
+// dueDates reports false unless usage limits follow due dates.
 func (s *State) dueDates() (rule feed.DueDates, ok bool) {
-	value, scheduled := s.Setting(feed.SettingDueDates, feed.SettingDueDates)
-	if !scheduled || s.Level < command.LevelDueDates {
+	if s.Level < command.LevelDueDates {
 		return rule, false
+	}
+	value, sent := s.Setting(feed.SettingDueDates, feed.SettingDueDates)
+	if !sent {
+		return feed.DueDates{IsolationDays: feed.DefaultIsolationDays}, s.Level >= command.LevelPunctual
 	}
 	err := json.Unmarshal([]byte(value), &rule)
 	return rule, err == nil

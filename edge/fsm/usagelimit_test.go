@@ -27,13 +27,20 @@ func usageLease(limit int64) feed.Lease {
 	return feed.Lease{Granted: limit, CreditLimit: limit, Postpaid: true, UsageLimit: true}
 }
 
+// overdueLease is a usage limit that leaves out only the fees of two periods.
+func overdueLease(limit int64) feed.Lease {
+	lease := usageLease(limit)
+	lease.Overdue = true
+	return lease
+}
+
 func TestUsageLimitLeavesOutTwoPeriods(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		months int
 	}{{"monthly", 1}, {"quarterly", 3}, {"yearly", 12}} {
 		t.Run(c.name, func(t *testing.T) {
-			r := regionAt(t, dayOf2027(1, 5), usageLease(50*eur), sixtyEvery(tariff.Month, c.months))
+			r := regionAt(t, dayOf2027(1, 5), overdueLease(50*eur), sixtyEvery(tariff.Month, c.months))
 			r.ok(&command.SetMode{Mode: command.Isolated})
 			third := dayOf2027(time.Month(1+2*c.months), 5)
 			r.passTo(third - 1)
@@ -50,7 +57,7 @@ func TestUsageLimitLeavesOutTwoPeriods(t *testing.T) {
 }
 
 func TestUsageLimitCountsDailyFeesByMonth(t *testing.T) {
-	r := regionAt(t, dayOf2027(1, 1), usageLease(50*eur), sixtyEvery(tariff.Day, 1))
+	r := regionAt(t, dayOf2027(1, 1), overdueLease(50*eur), sixtyEvery(tariff.Day, 1))
 	r.passTo(dayOf2027(3, 1) - 1)
 	r.want("service until the end of February", r.blocked(), "")
 	r.passTo(dayOf2027(3, 1))
@@ -58,7 +65,7 @@ func TestUsageLimitCountsDailyFeesByMonth(t *testing.T) {
 }
 
 func TestUsageLimitFollowsTheCentre(t *testing.T) {
-	lease := usageLease(50 * eur)
+	lease := overdueLease(50 * eur)
 	lease.Granted += 20 * eur
 	r := regionAt(t, dayOf2027(1, 5), lease, sixtyEvery(tariff.Month, 1))
 	r.want("paid from own money", r.sum(journal.KindRecurring), 20*eur)
@@ -76,7 +83,7 @@ func TestUsageLimitFollowsTheCentre(t *testing.T) {
 }
 
 func TestUsageLimitTakesOverUnpaidFees(t *testing.T) {
-	lease := usageLease(50 * eur)
+	lease := overdueLease(50 * eur)
 	lease.FeesUncounted, lease.FeesCleared = 500*eur, 400*eur // from another region
 	r := regionAt(t, dayOf2027(1, 5), lease, sixtyEvery(tariff.Month, 1))
 	r.passTo(dayOf2027(2, 5))

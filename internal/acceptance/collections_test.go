@@ -95,7 +95,7 @@ func newDebtorSite(t *testing.T) *debtorSite {
 	d.api.Post("/v1/accounts", `{"id":"a-anna","customer":"c-anna","currency":"EUR"}`, nil)
 	d.api.Post("/v1/accounts/a-anna/billing-profile", `{"term_days":0}`, nil)
 	d.api.Post("/v1/subscriptions", `{"account":"a-anna","home":"main","login":"anna","password":"first","offering":"home"}`, nil)
-	d.api.Post("/v1/accounts/a-anna/credit-limit", `{"amount":"50.00"}`, nil)
+	d.api.Post("/v1/accounts/a-anna/credit-limit", `{"amount":"50.00","kind":"fixed"}`, nil)
 	return d
 }
 

@@ -25,7 +25,7 @@ func TestBrowserWorkingDays(t *testing.T) {
 		s.api.Post("/v1/customers", map[string]any{"id": login, "kind": "individual", "name": name}, nil)
 		s.api.Post("/v1/accounts", map[string]any{"id": login, "customer": login, "currency": "EUR"}, nil)
 		if login == "omar" {
-			s.api.Post("/v1/accounts/omar/credit-limit", `{"amount":"200.00"}`, nil)
+			s.api.Post("/v1/accounts/omar/credit-limit", `{"amount":"200.00","kind":"fixed"}`, nil)
 		}
 		s.api.Post("/v1/subscriptions", map[string]any{
 			"id": login, "account": login, "home": "main", "login": login, "password": "first", "offering": "home",

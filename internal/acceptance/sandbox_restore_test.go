@@ -54,7 +54,7 @@ func addPostpaid(t *testing.T, api *officetest.Client) {
 		"document":{"number":"PX4471902"},"tax_number":"TN8830155"}`, nil)
 	api.Post("/v1/accounts", `{"id":"a1","customer":"c1","currency":"EUR"}`, nil)
 	api.Post("/v1/subscriptions", `{"account":"a1","home":"main","login":"u1","password":"u1-password","offering":"daily"}`, nil)
-	api.Post("/v1/accounts/a1/credit-limit", `{"amount":"500.00"}`, nil)
+	api.Post("/v1/accounts/a1/credit-limit", `{"amount":"500.00","kind":"fixed"}`, nil)
 	var preview struct {
 		Total string
 		Until time.Time

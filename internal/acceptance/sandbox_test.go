@@ -87,7 +87,7 @@ func (s *sandboxSite) subscribe(login, offering, deposit string) {
 	s.api.Post("/v1/customers", map[string]any{"id": login, "kind": "individual", "name": login, "emails": []string{login + "@example.org"}}, nil)
 	s.api.Post("/v1/accounts", map[string]any{"id": login, "customer": login, "currency": "EUR"}, nil)
 	if deposit == "" {
-		s.api.Post("/v1/accounts/"+login+"/credit-limit", `{"amount":"200.00"}`, nil)
+		s.api.Post("/v1/accounts/"+login+"/credit-limit", `{"amount":"200.00","kind":"fixed"}`, nil)
 	} else {
 		s.api.Post("/v1/deposits", map[string]any{"account": login, "amount": deposit, "method": "cash"}, nil)
 	}

@@ -48,7 +48,7 @@ func TestDeepTerminationSettlesAccounts(t *testing.T) {
 		d.api.Post("/v1/accounts", map[string]string{"id": id, "customer": id, "currency": "EUR"}, nil)
 	}
 	d.api.Post("/v1/deposits", `{"account":"anna","amount":"100.00","method":"bank"}`, nil)
-	d.api.Post("/v1/accounts/boris/credit-limit", `{"amount":"200.00"}`, nil)
+	d.api.Post("/v1/accounts/boris/credit-limit", `{"amount":"200.00","kind":"fixed"}`, nil)
 	for id, account := range map[string]string{"anna": "anna", "boris": "boris", "boris2": "boris"} {
 		d.api.Post("/v1/subscriptions", map[string]string{
 			"id": id, "account": account, "home": "main", "login": id, "password": "first", "offering": "fixed",

@@ -30,6 +30,8 @@ type Question struct {
 	Names    map[string]string         // of balances, by bucket
 	Taxes    map[string]tariff.Percent // rates of tax codes at the entry's time; nil = not known here
 	Order    *Order                    // that it answers or that debited
+
+	DefaultTax string // the tax code of the prices that name none
 }
 
 // Order is what an operator ordered.

@@ -18,6 +18,9 @@ func (x *explain) shares() (text string) {
 	}
 	tell := func(component string, sum money.Amount) {
 		tax, shares := v.Earning(component)
+		if tax == "" {
+			tax = x.q.DefaultTax
+		}
 		if percent, ok := x.q.Taxes[tax]; ok && tax != "" {
 			part := money.Amount(percent.Included(int64(sum)))
 			x.a.Taxes = append(x.a.Taxes, Tax{Code: tax, Component: component, Percent: percent.Text(), Charged: sum.String(), Amount: part.String()})

@@ -46,13 +46,14 @@ func Register(env *feature.Env, documents *invoices.Service) *Service {
 	env.Jobs.Register(jobs.Kind{Name: creditsJob, Run: s.issueCredits})
 	documents.OnOpen(s.issueGoodwill)
 	env.Core.Payments.LimitPayout = s.limitPayout
+	env.Core.Revenue.LoadDefaultTax = loadDefaultTax
 	env.Core.Changes.Subscribe(s.checkNetSales)
 	env.Core.Changes.Subscribe(s.checkCarriedByOrders)
 	env.Core.Changes.Subscribe(s.checkCreditChanges)
 	env.Core.Changes.Subscribe(s.watchTerminations)
 	loop.Start(env, loop.Loop{Name: "start scheduled billing runs", Every: time.Second,
 		Step: s.scheduleEachMinute(s.Schedule), Next: s.nextSchedule})
-	loop.Start(env, loop.Loop{Name: "tell regions whether billing is scheduled", Every: time.Hour, AtOnce: true,
+	loop.Start(env, loop.Loop{Name: "tell regions how limits follow due dates", Every: time.Hour, AtOnce: true,
 		RealTime: true, Step: s.repairDueDates})
 	s.runRoutes()
 	s.accountRoutes()

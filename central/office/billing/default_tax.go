@@ -14,6 +14,7 @@ import (
 	"meridian/central/office/entities"
 	"meridian/central/office/internal/platform/settings"
 	"meridian/central/office/invoices"
+	"meridian/central/revenue"
 	"meridian/central/store"
 	"meridian/internal/sheet"
 	"meridian/internal/tariff"
@@ -22,35 +23,32 @@ import (
 // usualTaxCode is the code of the default rate, unless the request names another.
 const usualTaxCode = "VAT"
 
-// defaultTax is the installation's answer to the question which tax it charges.
-type defaultTax struct {
-	Code   string   `json:"code"`   // empty if it charges none
-	Except []string `json:"except"` // offerings that are older than the answer, and keep their results
-}
-
-// codeOf returns the tax code of an offering's price: the one that it names, or else the default one.
-func (d *defaultTax) codeOf(offering, named string) string {
-	if d == nil || named != "" || offering == "" || slices.Contains(d.Except, offering) {
-		return named
-	}
-	return d.Code
-}
-
 // DefaultTaxCode returns the tax code of new offerings, or "" if there is none.
 func DefaultTaxCode(ctx context.Context, tx store.Tx) (string, error) {
 	d, err := loadDefaultTax(ctx, tx)
-	if d == nil {
-		return "", err
-	}
 	return d.Code, err
 }
 
-// loadDefaultTax returns nil until the question is answered.
-func loadDefaultTax(ctx context.Context, tx store.Tx) (*defaultTax, error) {
-	return settings.Load[*defaultTax](ctx, tx, settingRow(defaultTaxSetting), nil)
+func loadDefaultTax(ctx context.Context, tx store.Tx) (revenue.DefaultTax, error) {
+	return settings.Load(ctx, tx, settingRow(defaultTaxSetting), revenue.DefaultTax{})
 }
 
-// DefaultTax is the tax of offerings that name no tax code.
+func isSaved(ctx context.Context, tx store.Tx, setting string) (bool, error) {
+	text, err := settingRow(setting).Read(ctx, tx)
+	return len(text) > 0, err
+}
+
+// startsSchedule reports whether scheduled billing is the default of a first setting of the tax. It is not once there
+// is a subscription, whose older cycles it would bill at once, or after staff have saved the billing settings.
+func startsSchedule(ctx context.Context, tx store.Tx) (bool, error) {
+	saved, err := isSaved(ctx, tx, runSettings)
+	if err != nil || saved {
+		return false, err
+	}
+	return db.Value[bool](ctx, tx, "look for a subscription", `SELECT NOT EXISTS (SELECT 1 FROM published.subscriptions)`)
+}
+
+// DefaultTax is the tax of offerings and adjustments that name no tax code.
 type DefaultTax struct {
 	Set      bool   `doc:"The country and the rate have been given." json:"set"`
 	Country  string `doc:"Of the default legal entity." json:"country,omitempty"`
@@ -58,6 +56,8 @@ type DefaultTax struct {
 	Percent  string `doc:"The code's shared rate today." json:"percent,omitempty"`
 	Invoiced bool   `doc:"The installation has issued a document." json:"invoiced"`
 	Missing  bool   `doc:"Nothing is set, and the installation's first invoice could have no tax." json:"missing"`
+
+	StartsSchedule bool `doc:"Setting the tax turns scheduled billing on, unless the request says otherwise." json:"starts_schedule,omitempty"`
 }
 
 func (s *Service) defaultTax(ctx context.Context, tx store.Tx) (out DefaultTax, _ error) {
@@ -69,7 +69,16 @@ func (s *Service) defaultTax(ctx context.Context, tx store.Tx) (out DefaultTax, 
 	if err != nil {
 		return out, err
 	}
-	if out.Set, out.Country = t.fallback != nil, seller.Address.Country; out.Set && t.fallback.Code != "" {
+	out.Country = seller.Address.Country
+	if out.Set, err = isSaved(ctx, tx, defaultTaxSetting); err != nil {
+		return out, err
+	}
+	if !out.Set {
+		if out.StartsSchedule, err = startsSchedule(ctx, tx); err != nil {
+			return out, err
+		}
+	}
+	if t.fallback.Code != "" {
 		percent, err := t.rate("", t.fallback.Code, s.invoices.Today())
 		if err != nil {
 			return out, err
@@ -108,7 +117,9 @@ type defaultTaxRequest struct {
 	Country  string `doc:"ISO 3166-1 alpha-2, such as DE. It becomes the default legal entity's." json:"country" maxLength:"20"`
 	Percent  string `doc:"Such as 20 or 9.975. With 0, no tax is charged by default." form:"decimal" json:"percent" maxLength:"30"`
 	Code     string `doc:"The default is VAT." json:"code,omitempty" maxLength:"100"`
-	Existing bool   `doc:"Also tax the published offerings that name no tax code. Issued invoices never change." json:"existing,omitempty"`
+	Existing *bool  `doc:"Also tax the published offerings that name no tax code. The default is true until a document is issued." json:"existing,omitempty"`
+
+	Scheduled *bool `doc:"Turn scheduled billing on or off. A new installation turns it on by default." json:"scheduled,omitempty"`
 }
 
 func (s *Service) setDefaultTax(ctx context.Context, tx store.Tx, c *api.Call, in defaultTaxRequest) (out DefaultTax, err error) {
@@ -121,13 +132,26 @@ func (s *Service) setDefaultTax(ctx context.Context, tx store.Tx, c *api.Call, i
 	if err != nil || tariff.Percent(ppm) > tariff.Hundred {
 		return out, fault.Bad("percent", in.Percent, "not a valid tax rate", "write a percentage from 0 to 100, such as 20 or 9.975")
 	}
-	if t.fallback != nil && t.fallback.Code != "" {
+	if t.fallback.Code != "" {
 		return out, fault.New(fault.Conflict, "percent", in.Percent, "the default tax is already set", "set a new rate for the tax code "+t.fallback.Code)
+	}
+	before, err := s.defaultTax(ctx, tx)
+	if err != nil {
+		return out, err
+	}
+	in.Existing = cmp.Or(in.Existing, new(!before.Invoiced))
+	if in.Scheduled == nil && before.StartsSchedule {
+		in.Scheduled = new(true)
+	}
+	if in.Scheduled != nil {
+		if _, err := s.changeSettings(ctx, tx, billingSettingsChange{Scheduled: in.Scheduled}); err != nil {
+			return out, err
+		}
 	}
 	if err := entities.SetCountry(ctx, tx, in.Country); err != nil {
 		return out, err
 	}
-	var d defaultTax
+	var d revenue.DefaultTax
 	if ppm > 0 {
 		d.Code = cmp.Or(in.Code, usualTaxCode)
 		switch known, missing := t.rate("", d.Code, s.invoices.Today()); {
@@ -136,7 +160,7 @@ func (s *Service) setDefaultTax(ctx context.Context, tx store.Tx, c *api.Call, i
 		case known != tariff.Percent(ppm):
 			err = fault.New(fault.Conflict, "code", d.Code, "this tax code has the rate "+known.Text(), "give that rate, or another code")
 		}
-		if err == nil && !in.Existing {
+		if err == nil && !*in.Existing {
 			d.Except, err = s.uncodedOfferings(ctx, tx)
 		}
 		if err != nil {

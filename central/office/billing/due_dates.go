@@ -8,14 +8,9 @@ import (
 	"meridian/internal/feed"
 )
 
-const defaultIsolationDays = 60
-
-// sendDueDates lets the regions' usage limits follow due dates while billing is scheduled. It writes only a change.
+// sendDueDates tells the regions how their usage limits follow due dates. It writes only a change.
 func (s *Service) sendDueDates(ctx context.Context, tx store.Tx, set Settings) error {
 	ref := regionsettings.Ref{Kind: feed.SettingDueDates, Key: feed.SettingDueDates}
-	if !set.Scheduled {
-		return regionsettings.Delete(ctx, s.env, tx, ref)
-	}
 	sent, err := regionsettings.Get[feed.DueDates](ctx, tx, ref)
 	if err != nil {
 		return err
@@ -27,9 +22,12 @@ func (s *Service) sendDueDates(ctx context.Context, tx store.Tx, set Settings) e
 	return regionsettings.Put(ctx, s.env, tx, ref, rule)
 }
 
-// repairDueDates sends the settings that a server of release 0.4.0 or earlier has saved.
+// repairDueDates sends the settings that a server of release 0.5.0 or earlier has saved.
 func (s *Service) repairDueDates(ctx context.Context) error {
 	return s.env.DB.Do(ctx, "billing.due_dates", func(ctx context.Context, tx store.Tx) error {
+		if saved, err := isSaved(ctx, tx, runSettings); err != nil || !saved {
+			return err
+		}
 		set, err := loadSettings(ctx, tx)
 		if err != nil {
 			return err

@@ -193,12 +193,17 @@ func (s *Service) giveGoodwill(ctx context.Context, tx store.Tx, c *losttime.Cre
 	if err != nil {
 		return err
 	}
+	tax, err := loadDefaultTax(ctx, tx)
+	if err != nil {
+		return err
+	}
 	for _, f := range fees {
 		if f.line.Invoice != timeline.PaidElsewhere || f.credit <= 0 {
 			continue
 		}
 		credit := postpaid.Unbilled{ID: s.env.NewID(), Account: c.Account, Amount: -f.credit}
-		credit.TaxCode, _ = f.payer.Plan.Earning(f.line.Part)
+		named, _ := f.payer.Plan.Earning(f.line.Part)
+		credit.TaxCode = tax.OfPrice(f.payer.Plan.ID, named)
 		credit.Description = outageReason(s.inLanguage(ctx, v.Language), []*lostFee{f})
 		if err := postpaid.BookGoodwill(ctx, tx, s.env, &credit, c.Currency); err != nil {
 			return err

@@ -6,7 +6,6 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/access"
-	"meridian/central/api"
 	"meridian/central/office/console"
 	"meridian/central/office/entities"
 	"meridian/internal/format/taxdoc"
@@ -103,8 +102,7 @@ func bankFields(r *console.Request) templ.Component {
 		f.Hidden("bank.bic", "bank.bik", "bank.correspondent_account"))
 }
 
-// startDefaultTax fills in the form. Scheduled billing is offered only before the first subscription, because it would
-// bill older cycles at once.
+// startDefaultTax fills in the form with the defaults of its route.
 func startDefaultTax(r *console.Request, seller entities.Entity) error {
 	f := r.Form
 	var d DefaultTax
@@ -120,8 +118,7 @@ func startDefaultTax(r *console.Request, seller entities.Entity) error {
 		f.Fill(seller.Details())
 		f.Set("name", "")
 	}
-	var subscriptions api.List[struct{}]
-	if !d.Set && r.Get("/v1/subscriptions?limit=1", &subscriptions) == nil && len(subscriptions.Items) == 0 {
+	if d.StartsSchedule {
 		f.Set("new", "true")
 		f.Set("scheduled", "true")
 	}
@@ -149,8 +146,9 @@ func saveDefaultTax(r *console.Request, seller entities.Entity) bool {
 			return false
 		}
 	}
-	if f.Checked("new") && !r.Submit("/v1/billing/settings", billingSettingsChange{Scheduled: new(f.Checked("scheduled"))}, nil) {
-		return false
+	in := defaultTaxRequest{Existing: new(f.Checked("existing"))}
+	if f.Checked("new") {
+		in.Scheduled = new(f.Checked("scheduled"))
 	}
-	return r.Submit(defaultTaxRoute, web.Bind(r, f, defaultTaxRequest{}), nil)
+	return r.Submit(defaultTaxRoute, web.Bind(r, f, in), nil)
 }

@@ -131,7 +131,7 @@ func newRunPage(r *console.Request) error {
 		f.Set("scope", r.Query("scope"))
 	}
 	if r.Submitted() && f.Require(r, "scope") {
-		in := billingRunRequest{Until: r.Query("instant"), Cycles: f.Get("scope") == "cycles", Preview: f.Checked("preview")}
+		in := billingRunRequest{Until: r.Query("instant"), Cycles: new(f.Get("scope") == "cycles"), Preview: f.Checked("preview")}
 		if until := f.Time(r, "until"); !until.IsZero() {
 			in.Until = until.Format(time.RFC3339)
 		}
@@ -142,7 +142,7 @@ func newRunPage(r *console.Request) error {
 			}
 			return r.Render(title, runsHeader(r, title), missingTaxNotice(r),
 				formCard(f.Confirm(web.Confirmation{Label: web.T(r, "Issue invoices"), Cancel: runsPath}),
-					web.Facts(web.Fact{Label: web.T(r, "What to bill"), Value: web.Text(runTitle(r, &Run{Until: until, Cycles: in.Cycles}))}),
+					web.Facts(web.Fact{Label: web.T(r, "What to bill"), Value: web.Text(runTitle(r, &Run{Until: until, Cycles: *in.Cycles}))}),
 					web.Notice(web.Warn, "",
 						web.T(r, "Every account with something to bill gets an invoice. An issued invoice can be corrected only with a credit note."))))
 		}

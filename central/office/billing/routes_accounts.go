@@ -124,7 +124,7 @@ type proFormaRequest struct {
 	ID          string `json:"-" path:"id"`
 	Amount      string `doc:"What to pay, with tax." json:"amount" maxLength:"30"`
 	Description string `doc:"The text of the line. The default is Prepayment, in the account's language." json:"description,omitempty" maxLength:"200"`
-	TaxCode     string `doc:"The default is that of the account's offering." json:"tax_code,omitempty" maxLength:"32"`
+	TaxCode     string `doc:"none for no tax. The default is that of the account's offering, or else the default tax." json:"tax_code,omitempty" maxLength:"32"`
 }
 
 func (s *Service) accountRoutes() {
@@ -387,16 +387,19 @@ func (s *Service) proForma(ctx context.Context, tx store.Tx, c *api.Call, in pro
 	if err != nil {
 		return Billed{}, err
 	}
-	line := invoices.Line{Kind: invoices.LineManual, Quantity: 1, Amount: amount, TaxCode: in.TaxCode,
+	line := invoices.Line{Kind: invoices.LineManual, Quantity: 1, Amount: amount,
 		Description: cmp.Or(strings.TrimSpace(in.Description), web.Plain(web.T(s.inLanguage(ctx, v.Language), "Prepayment")))}
-	if line.TaxCode == "" {
-		if line.TaxCode, err = s.usualTaxCode(ctx, tx, a); err != nil {
-			return Billed{}, err
-		}
-	}
 	tax, err := s.loadTax(ctx, tx)
 	if err != nil {
 		return Billed{}, err
+	}
+	plan, err := s.oldestOffering(ctx, tx, a)
+	if err != nil {
+		return Billed{}, err
+	}
+	line.TaxCode = tax.fallback.OfRequest(in.TaxCode)
+	if in.TaxCode == "" && plan != nil {
+		line.TaxCode = tax.fallback.OfPrice(plan.ID, plan.taxCode)
 	}
 	if err := tax.apply(&line, a, v.Date); err != nil {
 		return Billed{}, err
@@ -406,16 +409,13 @@ func (s *Service) proForma(ctx context.Context, tx store.Tx, c *api.Call, in pro
 	return billedOf(a, v), err
 }
 
-// usualTaxCode is the tax code of the account's oldest service.
-func (s *Service) usualTaxCode(ctx context.Context, tx store.Tx, a *account) (string, error) {
+// oldestOffering returns the offering of the account's oldest service, or nil.
+func (s *Service) oldestOffering(ctx context.Context, tx store.Tx, a *account) (*offering, error) {
 	ids, err := db.Values[string](ctx, tx, "read an account's offering", `SELECT offering FROM published.subscriptions
 		WHERE account = $1 ORDER BY terminated, created_at LIMIT 1`, a.ID)
 	if err != nil || len(ids) == 0 {
-		return "", err
+		return nil, err
 	}
 	found, err := s.loadOfferings(ctx, tx, ids)
-	if o := found[ids[0]]; o != nil {
-		return o.taxCode, nil
-	}
-	return "", err
+	return found[ids[0]], err
 }

@@ -83,7 +83,7 @@ type RunException struct {
 
 type billingRunRequest struct {
 	Until   string `doc:"An instant in RFC 3339, or now, which is the default." json:"until,omitempty" maxLength:"50"`
-	Cycles  bool   `doc:"Bill only cycles that have ended, as a scheduled run does." json:"cycles,omitempty"`
+	Cycles  *bool  `doc:"Bill only cycles that have ended, as a scheduled run does. The default is true unless until is given." json:"cycles,omitempty"`
 	Preview bool   `doc:"Issue nothing, and list what would be issued." json:"preview,omitempty"`
 }
 
@@ -132,7 +132,8 @@ func (s *Service) startRun(ctx context.Context, tx store.Tx, c *api.Call, in bil
 	if err != nil {
 		return Run{}, err
 	}
-	id, err := s.start(ctx, tx, runRow{Until: until, Cycles: in.Cycles, Preview: in.Preview})
+	cycles := *cmp.Or(in.Cycles, new(in.Until == ""))
+	id, err := s.start(ctx, tx, runRow{Until: until, Cycles: cycles, Preview: in.Preview})
 	if err != nil {
 		return Run{}, err
 	}

@@ -10,6 +10,7 @@ import (
 	"meridian/central/office/internal/platform/settings"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
+	"meridian/internal/feed"
 	"meridian/internal/money"
 )
 
@@ -48,7 +49,7 @@ func settingRow(name string) settings.Row {
 
 func loadSettings(ctx context.Context, tx store.Tx) (Settings, error) {
 	defaults := Settings{WaitDays: 3, TermDays: invoices.DefaultTermDays, OutlierFactor: 3, OutlierMinimum: "50.00"}
-	defaults.IsolationDays = defaultIsolationDays
+	defaults.IsolationDays = feed.DefaultIsolationDays
 	return settings.Load(ctx, tx, settingRow(runSettings), defaults)
 }
 
@@ -82,11 +83,19 @@ func nationalOp(path, id, summary string, need access.Permission) api.Op {
 }
 
 func (s *Service) setSettings(ctx context.Context, tx store.Tx, c *api.Call, in billingSettingsChange) (Settings, error) {
+	before, err := loadSettings(ctx, tx)
+	if err != nil {
+		return before, err
+	}
+	c.Object, c.Before = "billing/settings", before
+	return s.changeSettings(ctx, tx, in)
+}
+
+func (s *Service) changeSettings(ctx context.Context, tx store.Tx, in billingSettingsChange) (Settings, error) {
 	out, err := loadSettings(ctx, tx)
 	if err != nil {
 		return out, err
 	}
-	c.Object, c.Before = "billing/settings", out
 	settings.Change(&out.Scheduled, in.Scheduled)
 	settings.Change(&out.WaitDays, in.WaitDays)
 	settings.Change(&out.TermDays, in.TermDays)

@@ -17,6 +17,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/settings"
 	"meridian/central/office/invoices"
+	"meridian/central/revenue"
 	"meridian/central/store"
 	"meridian/internal/feed"
 	"meridian/internal/sheet"
@@ -43,7 +44,7 @@ type taxRules struct {
 // taxTable finds the rate of a charge.
 type taxTable struct {
 	taxRules
-	fallback *defaultTax // nil until it is set
+	fallback revenue.DefaultTax
 	shared   []rate
 	byCode   map[[2]string][]rate // by entity and code
 }
@@ -94,7 +95,7 @@ func (t *taxTable) rate(entity, code string, day time.Time) (tariff.Percent, err
 
 // apply sets a line's tax by its code and day.
 func (t *taxTable) apply(l *invoices.Line, a *account, day time.Time) (err error) {
-	l.TaxCode = t.fallback.codeOf(l.Offering, l.TaxCode)
+	l.TaxCode = t.fallback.OfPrice(l.Offering, l.TaxCode)
 	l.NetPrice, l.Exemption = slices.Contains(t.Net, l.Offering), a.Exemption
 	if l.Exemption == "" {
 		l.TaxRate, err = t.rate(a.seller, l.TaxCode, day)
@@ -148,6 +149,7 @@ func (s *Service) setEntityRate(ctx context.Context, tx store.Tx, c *api.Call, i
 		"not a valid tax rate", "write a percentage from 0 to 100, such as 20 or 9.975")
 	faults.Need(in.Code == "" || tariff.TaxCode(in.Code), "code", in.Code, "not a valid tax code",
 		"use 1 to 32 ASCII characters other than space and %, such as STD")
+	faults.Need(in.Remove || in.Code != revenue.NoTax, "code", in.Code, "this word asks for no tax", "choose another code, such as ZERO")
 	faults.Need(in.From == "" || isDate(in.From), "from", in.From, "not a valid date", "write a date such as 2027-01-01")
 	faults.Need(in.Remove || len(rules.Rates) < maxTaxRules, "code", in.Code,
 		"the table holds at most "+strconv.Itoa(maxTaxRules)+" rates", "remove rates that no longer apply")

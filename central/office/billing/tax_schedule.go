@@ -41,9 +41,7 @@ func LoadTaxSchedule(ctx context.Context, tx store.Tx, env *feature.Env) (*TaxSc
 	}
 	sellers, err := entities.All(ctx, tx)
 	out := &TaxSchedule{Sellers: map[string]string{}, Net: t.Net, table: t}
-	if t.fallback != nil {
-		out.DefaultCode, out.Except = t.fallback.Code, t.fallback.Except
-	}
+	out.DefaultCode, out.Except = t.fallback.Code, t.fallback.Except
 	for _, e := range sellers {
 		for _, region := range e.Regions {
 			out.Sellers[region] = e.ID
@@ -75,7 +73,7 @@ func (t *taxTable) spans(entity, code string) (out []TaxSpan) {
 
 // Included returns the rate that an offering's list price includes on a day, as the default legal entity sells it.
 func (t *TaxSchedule) Included(offering, code string, day time.Time) tariff.Percent {
-	percent, err := t.table.rate(entities.DefaultID, t.table.fallback.codeOf(offering, code), day)
+	percent, err := t.table.rate(entities.DefaultID, t.table.fallback.OfPrice(offering, code), day)
 	if err != nil || slices.Contains(t.Net, offering) {
 		return 0
 	}

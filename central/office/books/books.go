@@ -64,6 +64,9 @@ func RegisterWithMonthEnd(env *feature.Env, unbilled monthend.Unbilled, figures 
 	api.Get(env.API, op("journal", "list-journal-lines", "List the journal's lines", access.BooksRead), s.journal)
 	api.Get(env.API, op("receivables", "list-receivables", "List open invoices by account and age", access.BooksRead), s.receivables)
 	api.Get(env.API, op("tax", "get-invoiced-tax", "Get the invoiced tax by legal entity and rate", access.BooksRead), s.tax)
+	charged := op("", "get-tax-report", "Sum the invoiced tax by the days of the charges", access.BooksRead)
+	charged.Path = "/v1/taxes/report"
+	api.Get(env.API, charged, s.chargedTax)
 	api.Get(env.API, op("branches", "get-branch-results", "Get revenue and cash by legal entity and region", access.BooksRead), s.branches)
 	api.Get(env.API, op("summary", "get-summary-journal", "Get a period's summary journal for an accounting program", access.BooksRead), s.summary)
 	readtx.Get(env, op("accounts", "list-book-accounts", "List the accounts with their mapping", access.BooksRead), s.accounts)

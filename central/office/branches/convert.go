@@ -251,8 +251,8 @@ func fees(o *tariff.Offering) (sum money.Amount) {
 	return sum
 }
 
-// credit converts an account's credit. In Meridian a lasting limit makes an account postpaid. One without a limit gets
-// a limit on usage only, which no fee uses while it pays on time. Credit with an end date becomes a promised payment.
+// credit converts an account's credit. In Meridian a lasting limit makes an account postpaid. The limit is on usage
+// only, so no fee uses it while the account pays on time. Credit with an end date becomes a promised payment.
 func (l *loader) credit(u *unit) buckets.Credit {
 	extracted := l.pack.Branch.ExtractedAt
 	switch {
@@ -270,7 +270,7 @@ func (l *loader) credit(u *unit) buckets.Credit {
 		}
 		return buckets.Credit{Promised: int64(u.CreditLimit)}
 	case u.CreditLimit != 0 && !u.Unlimited:
-		return buckets.Credit{Postpaid: true, Limit: int64(u.CreditLimit)}
+		return buckets.Credit{Postpaid: true, UsageOnly: true, Limit: int64(u.CreditLimit)}
 	}
 	var due, charged money.Amount
 	metered := false

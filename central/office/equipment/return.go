@@ -22,7 +22,7 @@ type Return struct {
 	Rental    string `json:"-" path:"id"`
 	Condition string `enum:"returned,damaged,lost" json:"condition"`
 	Charge    string `doc:"For damage or loss, with tax, and at most the deposit. The default is the deposit for a lost item, otherwise none." form:"decimal" json:"charge,omitempty" maxLength:"30"`
-	TaxCode   string `doc:"Of the charge. The default is no tax." json:"tax_code,omitempty" maxLength:"32"`
+	TaxCode   string `doc:"Of the charge; none for no tax. The default is the default tax." json:"tax_code,omitempty" maxLength:"32"`
 }
 
 // charge validates the request, and returns the part of the deposit that the customer loses.

@@ -3,6 +3,7 @@ package invoices
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"meridian/central/access"
@@ -34,7 +35,7 @@ type DebitNoteRequest struct {
 	ID      string `json:"-" path:"id"`
 	Reason  string `doc:"Printed as the note's line." json:"reason"`
 	Amount  string `doc:"With tax." json:"amount"`
-	TaxLike *int   `doc:"The invoice's line whose tax applies, or 0 for none. The default is its first line." json:"tax_like_line,omitempty"`
+	TaxLike *int   `doc:"The invoice's line whose tax applies, or 0 for none. The default is its first line that is subject to tax." json:"tax_like_line,omitempty"`
 }
 
 // InvoiceWriteOff asks to write off an invoice.
@@ -112,7 +113,8 @@ func (s *Service) debit(ctx context.Context, tx store.Tx, c *api.Call, in DebitN
 	if err != nil {
 		return InvoiceSummary{}, err
 	}
-	if d.TaxLike = min(len(v.Lines), 1); in.TaxLike != nil {
+	d.TaxLike = 1 + slices.IndexFunc(v.Lines, func(l Line) bool { return l.TaxCategory != TaxOutside })
+	if in.TaxLike != nil {
 		d.TaxLike = *in.TaxLike
 	}
 	note, err := DebitNote(v, d)

@@ -7,7 +7,7 @@ const LineRates = `(SELECT invoice, account, subscription, kind, offering, compo
 
 // LineTaxes is a subquery for reports: each line with its days, its amounts, and its tax rate in millionths.
 const LineTaxes = `(SELECT invoice, account, subscription, kind, offering, component, period_from, period_to,
-	net, tax, tax_rate, net_price FROM invoice_lines)`
+	net, tax, tax_code, tax_rate, net_price FROM invoice_lines)`
 
 // ChargedFees is a subquery for reports: the fees that a refund can reduce.
 const ChargedFees = `(SELECT account, subscription, offering, component, day, first_at, period_end

@@ -41,6 +41,13 @@ func Refunds(ctx context.Context, tx store.Tx, accounts []string) ([]Refund, err
 	return readRefunds(ctx, tx, accounts, false)
 }
 
+// refundedOfComponent is what the correction c gives back of the component of the row r. It is NULL unless the
+// correction is billed by component.
+const refundedOfComponent = `SELECT sum(CASE WHEN x.part -> 'charged' ->> 'Component' = r.component
+		THEN 0 - (x.part -> 'charged' ->> 'Billed')::INT8 ELSE 0 END)::INT8 AS refunded
+	FROM jsonb_array_elements(c.refunds::JSONB) AS x (part)
+	WHERE r.component <> '' AND x.part -> 'charged' ->> 'Billed' IS NOT NULL`
+
 // readRefunds also returns, if billed is set, the refunds on documents that name no invoice. Where a refund may belong to
 // several charges, the newest takes as much as it can.
 func readRefunds(ctx context.Context, tx store.Tx, accounts []string, billed bool) ([]Refund, error) {
@@ -57,10 +64,12 @@ func readRefunds(ctx context.Context, tx store.Tx, accounts []string, billed boo
 			WHERE r.kind = 'fee_refund' AND `+same+` AND f.kind = 'fee' AND f.component = r.component
 				AND f.day <= r.day AND f.first_at <= r.last_at AND f.period_end > r.period_start
 			UNION ALL SELECT u.invoice, max(u.day), max(u.first_at), max(u.first_at), sum(k.refunded)::INT8 FROM (
-					SELECT c.refunded - c.owed AS refunded, to_timestamp(coalesce(e.at_us::FLOAT8 * 0.000001, c.session_start::FLOAT8)) AS used_at
+					SELECT coalesce(p.refunded, c.refunded - c.owed) AS refunded,
+						to_timestamp(coalesce(e.at_us::FLOAT8 * 0.000001, c.session_start::FLOAT8)) AS used_at
 					FROM corrections AS c LEFT JOIN ledger_entries AS e ON e.region = c.region AND e.epoch = c.epoch AND e.seq = c.seq
+					CROSS JOIN LATERAL (`+refundedOfComponent+`) AS p
 					WHERE r.kind = 'correction' AND c.account = r.account AND c.subscription = r.subscription
-					AND c.offering = r.offering AND c.refunded > c.owed
+					AND c.offering = r.offering AND coalesce(p.refunded, c.refunded - c.owed) > 0
 						AND to_timestamp(c.at_us::FLOAT8 * 0.000001) BETWEEN r.first_at AND r.last_at + INTERVAL '1 second' OFFSET 0) AS k
 				LEFT JOIN (SELECT f.invoice, f.day, f.first_at, lead(f.first_at) OVER (ORDER BY f.first_at, f.invoice DESC) AS next_at
 					FROM daily_charges AS f WHERE `+same+` AND f.kind = 'usage') AS u ON u.first_at <= k.used_at

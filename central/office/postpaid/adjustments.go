@@ -37,7 +37,7 @@ type adjustmentRequest struct {
 	Amount      string `doc:"A decimal above zero, with tax." json:"amount"`
 	Reason      string `doc:"Why it is booked. Leave personal data out." json:"reason" maxLength:"250"`
 	Description string `doc:"The text for the customer's statement and invoice. The default is the reason." json:"description,omitempty" maxLength:"250"`
-	TaxCode     string `doc:"Of a charge or a credit." json:"tax_code,omitempty" maxLength:"32"`
+	TaxCode     string `doc:"Of a charge or a credit; none for no tax. The default is the default tax." json:"tax_code,omitempty" maxLength:"32"`
 }
 
 // check validates the request against the account's balance, and returns the amount.
@@ -83,6 +83,13 @@ func (s service) adjust(ctx context.Context, tx store.Tx, c *api.Call, in adjust
 	}
 	if err != nil {
 		return ManualAdjustment{}, err
+	}
+	if in.Kind != string(payments.WriteOff) {
+		tax, err := s.Core.Revenue.DefaultTaxTx(ctx, tx)
+		if err != nil {
+			return ManualAdjustment{}, err
+		}
+		in.TaxCode = tax.OfRequest(in.TaxCode)
 	}
 	out := ManualAdjustment{ID: s.NewID(), Account: in.Account, Kind: in.Kind, Amount: amount.String(), Currency: string(b.Currency), Reason: in.Reason,
 		Description: cmp.Or(strings.TrimSpace(in.Description), in.Reason), TaxCode: in.TaxCode,

@@ -1,6 +1,7 @@
 package postpaid
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -39,6 +40,9 @@ const (
 	fixedLimit = "fixed" // fees and usage count against it
 	usageLimit = "usage" // fees do not, while the account pays on time
 )
+
+// defaultKind is the kind of a new limit for which nobody names one.
+func (c AccountCredit) defaultKind() string { return cmp.Or(c.Kind, usageLimit) }
 
 // account is what decisions about an account's credit depend on.
 type account struct {
@@ -147,7 +151,7 @@ type limitRequest struct {
 	Account string `json:"-" path:"id"`
 	Amount  string `doc:"The limit as a decimal. The default is that of the credit class." json:"amount,omitempty" minLength:"1"`
 	Class   string `doc:"A new credit class for the account." json:"class,omitempty" maxLength:"40"`
-	Kind    string `doc:"With usage, fees do not count against the limit. The default is fixed." enum:"fixed,usage" json:"kind,omitempty"`
+	Kind    string `doc:"With usage, fees do not count against the limit. A postpaid account keeps its kind by default, and any other gets usage." enum:"fixed,usage" json:"kind,omitempty"`
 }
 
 func (s service) setLimit(ctx context.Context, tx store.Tx, c *api.Call, in limitRequest) (AccountCredit, error) {
@@ -164,7 +168,8 @@ func (s service) setLimit(ctx context.Context, tx store.Tx, c *api.Call, in limi
 	if err != nil {
 		return AccountCredit{}, err
 	}
-	limit := payments.CreditLimit{Account: in.Account, Amount: amount, Postpaid: true, UsageOnly: in.Kind == usageLimit}
+	kind := cmp.Or(in.Kind, a.public(s.Now()).defaultKind())
+	limit := payments.CreditLimit{Account: in.Account, Amount: amount, Postpaid: true, UsageOnly: kind == usageLimit}
 	if err := s.Core.Payments.SetCreditLimitTx(ctx, tx, limit); err != nil {
 		return AccountCredit{}, err
 	}

@@ -61,7 +61,7 @@ func limitPage(v view) error {
 	f, c, title := v.Form, v.credit, web.T(v, "Account type and credit limit")
 	if !v.Submitted() {
 		f.Set("mode", "postpaid")
-		f.Set("kind", cmp.Or(c.Kind, usageLimit))
+		f.Set("kind", c.defaultKind())
 		if f.Set("class", c.Class.ID); c.Postpaid {
 			f.Set("amount", c.CreditLimit)
 		}
@@ -99,7 +99,7 @@ func submitLimit(v view, title string, class CreditClass) (bool, error) {
 	f, postpaid := v.Form, v.Form.Get("mode") == "postpaid"
 	route, in, limit := "prepaid", map[string]string{"class": f.Get("class")}, money.Amount(0)
 	if postpaid {
-		in["kind"] = cmp.Or(f.Get("kind"), v.credit.Kind, usageLimit)
+		in["kind"] = cmp.Or(f.Get("kind"), v.credit.defaultKind())
 		if route, limit = "credit-limit", amountOf(class.Limit); f.Get("amount") != "" {
 			limit = v.typedAmount(func(text string, c money.Currency) (money.Amount, error) { return parseAmount("amount", text, c) })
 			in["amount"] = limit.String()

@@ -26,12 +26,13 @@ func (s service) warnOfLongTerms(ctx context.Context, tx store.Tx, account strin
 		return "", nil
 	}
 	ref := regionsettings.Ref{Kind: feed.SettingDueDates, Key: feed.SettingDueDates}
-	scheduled, err := regionsettings.Get[feed.DueDates](ctx, tx, ref)
+	sent, err := regionsettings.Get[feed.DueDates](ctx, tx, ref)
 	if err != nil {
 		return "", err
 	}
-	if scheduled == nil {
-		return web.Mark("A third unpaid fee can stop the service before an invoice is due. Turn on scheduled billing, or raise the limit."), nil
+	level := uint64(regionlevel.DueDates)
+	if sent == nil {
+		level = regionlevel.Punctual
 	}
 	cash, err := buckets.Read(ctx, s.DB.Buckets(tx), []string{buckets.CashID(account)})
 	if err != nil {
@@ -40,7 +41,7 @@ func (s service) warnOfLongTerms(ctx context.Context, tx store.Tx, account strin
 	if len(cash) == 0 || cash[0].Home == "" {
 		return "", nil
 	}
-	upgraded, err := regionlevel.Reached(ctx, tx, s.Env, cash[0].Home, regionlevel.DueDates)
+	upgraded, err := regionlevel.Reached(ctx, tx, s.Env, cash[0].Home, level)
 	if err != nil {
 		return "", err
 	}

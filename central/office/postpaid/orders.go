@@ -21,7 +21,8 @@ func AssignClass(ctx context.Context, tx store.Tx, account, class string, replac
 	return n > 0, err
 }
 
-// BookCharge books a manual charge for the account's next invoice. It checks no permission.
+// BookCharge books a manual charge for the account's next invoice. An empty tax code is the default one. It
+// checks no permission.
 func BookCharge(ctx context.Context, tx store.Tx, env *feature.Env, account string, amount money.Amount, text, taxCode string) error {
 	user, _ := access.PrincipalFrom(ctx)
 	_, err := service{Env: env}.adjust(ctx, tx, &api.Call{User: user},

@@ -130,7 +130,10 @@ type correctionRow struct {
 	Unit                   money.Currency
 	Amount                 money.Amount // what the customer owes more; negative for a refund
 	Refunds                []struct {
-		Charged *struct{ Component string } `json:"charged"`
+		Charged *struct {
+			Component string
+			Billed    money.Amount
+		} `json:"charged"`
 	}
 }
 
@@ -151,6 +154,19 @@ func (r *correctionRow) component() (name string) {
 	return name
 }
 
+// parts divides the correction's amount among its invoice lines, by component.
+func (r *correctionRow) parts() map[string]money.Amount {
+	parts, rest := map[string]money.Amount{}, r.Amount
+	for _, x := range r.Refunds {
+		if x.Charged != nil {
+			parts[x.Charged.Component] += x.Charged.Billed
+			rest -= x.Charged.Billed
+		}
+	}
+	parts[r.component()] += rest
+	return parts
+}
+
 // foldCorrections adds corrections to a batch, each on the day on which it was made.
 func (c *tariffs) foldCorrections(ctx context.Context, tx store.Tx, b *batch, rows []correctionRow) error {
 	for i := range rows {
@@ -160,8 +176,10 @@ func (c *tariffs) foldCorrections(ctx context.Context, tx store.Tx, b *batch, ro
 			return err
 		}
 		at := time.UnixMicro(r.AtUS).Unix()
-		b.charge(Charge{Account: r.Account, Day: t.day(at), Subscription: r.Subscription, Kind: Correction,
-			Offering: r.Offering, Component: r.component(), Currency: r.Unit}, t, piece{at: at, amount: r.Amount}, at, at)
+		for component, amount := range r.parts() {
+			b.charge(Charge{Account: r.Account, Day: t.day(at), Subscription: r.Subscription, Kind: Correction,
+				Offering: r.Offering, Component: component, Currency: r.Unit}, t, piece{at: at, amount: amount}, at, at)
+		}
 	}
 	return nil
 }

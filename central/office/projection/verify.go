@@ -82,7 +82,11 @@ func (d *digest) hash(at time.Time, texts ...string) uint64 {
 func weighted(hash uint64, n int64) uint64 { return (hash | 1) * uint64(n) } //nolint:gosec // arithmetic modulo 2⁶⁴
 
 func (d *digest) addCharge(c *Charge, amount int64) {
-	d.charges[c.Account] += weighted(d.hash(c.Day, c.Subscription, string(c.Kind), c.Offering, c.Component, string(c.Currency)), amount)
+	component := c.Component
+	if c.Kind == Correction { // a server of release 0.5.0 does not divide a correction among its components
+		component = ""
+	}
+	d.charges[c.Account] += weighted(d.hash(c.Day, c.Subscription, string(c.Kind), c.Offering, component, string(c.Currency)), amount)
 }
 
 func (d *digest) addTraffic(k trafficKey, t traffic, sign int64) {

@@ -10,7 +10,6 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/fault"
-	"meridian/central/office/billing"
 	"meridian/central/office/calendar"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/giveaway"
@@ -133,12 +132,9 @@ func (s *Service) chargeFee(ctx context.Context, tx store.Tx, subscription strin
 	if err != nil {
 		return err
 	}
-	code, err := billing.DefaultTaxCode(ctx, tx)
-	if err != nil {
-		return err
-	}
+	var code string
 	if len(plan.Recurring) > 0 {
-		code = cmp.Or(plan.Recurring[0].Tax, code)
+		code = plan.Recurring[0].Tax
 	}
 	words := web.WithLocale(ctx, web.Locale{Language: fee.Language, Zone: time.UTC, Catalogs: []*web.Catalog{s.texts}})
 	return postpaid.BookCharge(ctx, tx, s.env, sub.Account, fee.Amount, web.T(words, "Fee for leaving early"), code)

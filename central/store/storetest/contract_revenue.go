@@ -150,9 +150,6 @@ func testRevenue(t *testing.T, open Opener) {
 	if _, err := w.Revenue.Partners(w.Ctx, "2052-02-20", ""); !fault.Is(err, fault.TooLarge) {
 		t.Errorf("huge days: %v", err)
 	}
-	if _, err := w.Revenue.Taxes(w.Ctx, "2052-02-20", ""); !fault.Is(err, fault.TooLarge) {
-		t.Errorf("the tax of huge days: %v", err)
-	}
 	if got, err = w.Revenue.Partners(w.Ctx, "2052-02-21", "2052-02-22"); err != nil || len(got) != 1 || got[0].Charged != 4e18 || got[0].Part != 32e17 {
 		t.Errorf("a huge day: %+v, %v", got, err)
 	}

@@ -75,22 +75,7 @@ func testTaxes(t *testing.T, open Opener) {
 	}
 	e := NewEdge("north")
 	e.Add(Epoch(), fee(journal.KindRecurring, 24_000_000, start), fee(journal.KindCredit, 6_000_000, start+1))
-	tell := func(when, from, to string, want ...revenue.Tax) {
-		t.Helper()
-		got, err := w.Revenue.Taxes(w.Ctx, from, to)
-		w.must(err)
-		if len(got) != len(want) {
-			t.Fatalf("%s: %+v", when, got)
-		}
-		for i := range want {
-			want[i].Code, want[i].Unit, want[i].Known = "STD", "EUR", true
-			if got[i] != want[i] {
-				t.Errorf("%s: %+v, want %+v", when, got[i], want[i])
-			}
-		}
-	}
 	w.Ingest(e, e.All())
-	tell("a fee", "", "", revenue.Tax{Percent: 200_000, Charged: 18_000_000, Tax: 3_000_000})
 	n := uint64(len(e.Raw))
 	for i := range uint32(60) {
 		u := Usage("u1", 1)
@@ -100,9 +85,10 @@ func testTaxes(t *testing.T, open Opener) {
 	}
 	e.Add(fee(journal.KindRecurring, 5_000_000, start+2*86400e6))
 	w.Ingest(e, e.Batch(n+1, uint64(len(e.Raw))))
-	tell("tiny charges", "2026-11-22", "2026-11-23", revenue.Tax{Percent: 200_000, Charged: 60, Tax: 10})
-	all := []revenue.Tax{{Percent: 200_000, Charged: 18_000_060, Tax: 3_000_010}, {Percent: 250_000, Charged: 5_000_000, Tax: 1_000_000}}
-	tell("all", "", "", all...)
+	all := []revenue.Tax{
+		{Code: "STD", Percent: 200_000, Known: true, Unit: "EUR", Charged: 18_000_060, Tax: 3_000_010},
+		{Code: "STD", Percent: 250_000, Known: true, Unit: "EUR", Charged: 5_000_000, Tax: 1_000_000},
+	}
 	w.holds("V7")
 
 	s, err := w.Statement.Of(w.Ctx, "a-u1", 0, 0)

@@ -58,7 +58,7 @@ func (d *demo) postpaidJoins(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		limit := map[string]string{"amount": creditLimit.String()}
+		limit := map[string]string{"amount": creditLimit.String(), "kind": "fixed"} // the fee leaves little for usage
 		_, err = centre.Send(ctx, "/v1/accounts/"+url.PathEscape(id)+"/credit-limit", "demo-limit-"+id, limit)
 		return err
 	})

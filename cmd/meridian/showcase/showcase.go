@@ -247,7 +247,7 @@ func (b *builder) addLine(l line) string {
 		b.post("agent", "/v1/accounts/"+l.account()+"/payer", l.id, object{"payer": l.payer})
 	}
 	if l.creditLimit != "" {
-		b.post("finance", "/v1/accounts/"+l.account()+"/credit-limit", l.id, object{"amount": l.creditLimit})
+		b.post("finance", "/v1/accounts/"+l.account()+"/credit-limit", l.id, object{"amount": l.creditLimit, "kind": "fixed"})
 	}
 	payment := ""
 	if l.deposit != "" {

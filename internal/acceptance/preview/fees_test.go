@@ -71,7 +71,7 @@ func (w *feeWorld) open(id, limit string) {
 	w.must(w.c.Env.Core.Accounts.CreateCustomer(w.t.Context(), accounts.NewCustomer{ID: id, Kind: accounts.Individual, Name: id}))
 	w.must(w.c.Env.Core.Accounts.OpenAccount(w.t.Context(), accounts.NewAccount{ID: id, Customer: id, Currency: "EUR"}))
 	if limit != "" {
-		w.c.Post("/v1/accounts/"+id+"/credit-limit", map[string]string{"amount": limit}, nil)
+		w.c.Post("/v1/accounts/"+id+"/credit-limit", map[string]string{"amount": limit, "kind": "fixed"}, nil)
 	}
 }
 

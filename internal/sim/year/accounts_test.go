@@ -86,7 +86,7 @@ func (w *world) populate(n int) {
 		w.Post("/v1/customers", customer, nil)
 		w.Post("/v1/accounts", fields{"id": a.id, "customer": a.id}, nil)
 		if a.postpaid {
-			w.Post(a.path("credit-limit"), fields{"amount": limit}, nil)
+			w.Post(a.path("credit-limit"), fields{"amount": limit, "kind": "fixed"}, nil)
 		}
 		w.Post(a.path("billing-profile"), profile, nil)
 		w.Post("/v1/subscriptions", fields{

@@ -175,7 +175,8 @@ func (w *world) changeCredit(a *account, n int) {
 		w.try("promised payment", a.path("promised-payment"), fields{"amount": "25.00"}, nil)
 	default:
 		what := map[bool]string{false: "to postpaid", true: "new limit"}[a.postpaid]
-		a.postpaid = w.try(what, a.path("credit-limit"), fields{"amount": pick(w, []string{"0", "15", "60", "300"})}, nil) || a.postpaid
+		limit := fields{"amount": pick(w, []string{"0", "15", "60", "300"}), "kind": "fixed"}
+		a.postpaid = w.try(what, a.path("credit-limit"), limit, nil) || a.postpaid
 	}
 }
 

@@ -251,7 +251,7 @@ func (w *world) finish() {
 	w.wait(3 * time.Hour)
 	w.exchange()
 	w.settle()
-	w.Post("/v1/billing/runs", fields{}, nil)
+	w.Post("/v1/billing/runs", fields{"until": "now"}, nil)
 	w.finishRun()
 	w.settle()
 	sums := w.sums()

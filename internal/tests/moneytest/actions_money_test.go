@@ -1,6 +1,7 @@
 package moneytest
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 )
@@ -197,7 +198,11 @@ func debitInvoice(t *turn) string {
 	}
 	sum := t.upTo(1500 * t.coin)
 	t.post("/v1/invoices/"+d.id+"/debit-notes", object{"amount": sum, "reason": "too little"}, nil)
-	t.debitNote(sum, d.lines[0].rate, t.today+termDays)
+	var first rate // of a line that has tax
+	for _, l := range d.lines {
+		first = cmp.Or(first, l.rate)
+	}
+	t.debitNote(sum, first, t.today+termDays)
 	return fmt.Sprintf("debit %s on %s", sum, d)
 }
 
@@ -242,14 +247,24 @@ func (t *turn) adjust(kind string, sum amount, code string) {
 
 func goodwill(t *turn) string {
 	sum := t.upTo(11_900 * t.coin)
-	t.adjust("manual_credit", sum, "")
+	t.adjust("manual_credit", sum, noTax)
 	t.give(sum)
 	return "give goodwill of " + sum.String()
 }
 
 func manualCharge(t *turn) string {
 	sum := t.upTo(1500 * t.coin)
-	t.adjust("manual_charge", sum, "STD")
-	t.book(&charge{kind: manual, exact: sum, code: "STD", from: t.today})
-	return "charge " + sum.String() + " by hand"
+	asked, code := t.taxOfACharge()
+	t.adjust("manual_charge", sum, asked)
+	t.book(&charge{kind: manual, exact: sum, code: code, from: t.today})
+	return fmt.Sprintf("charge %s by hand, with the tax code %q", sum, asked)
+}
+
+// noTax is the code by which a request asks for no tax.
+const noTax = "none"
+
+// taxOfACharge returns the tax code that staff give, and the one that the charge must get. The default is STD.
+func (t *turn) taxOfACharge() (asked, code string) {
+	asked = oneOf(t.dice, "", "", "LOW", noTax)
+	return asked, map[string]string{"": "STD", "LOW": "LOW"}[asked]
 }

@@ -71,7 +71,7 @@ func TestLeaversStayInTheirEntitysBooks(t *testing.T) {
 func TestDeferralFollowsThePeriods(t *testing.T) {
 	t.Parallel()
 	s := newSandbox(t, time.Date(2028, time.January, 29, 12, 0, 0, 0, berlin()))
-	s.post("/v1/billing/tax/default", object{"country": "DE", "percent": "19", "code": "STD"})
+	s.post("/v1/billing/tax/default", object{"country": "DE", "percent": "19", "code": "STD", "scheduled": false})
 	for id, fee := range map[string]string{
 		"year":  "price: 435.54, every: year",
 		"month": "price: 73.78, every: month, anchor: calendar, proration: actual-days",

@@ -26,7 +26,11 @@ func (t *turn) grantLimit() {
 	if t.limit.tight {
 		t.limit.sum = oneOf[amount](t.dice, 100, 5000, 5000, 15_000) * t.coin
 	}
-	t.post(t.path("credit-limit"), object{"amount": t.limit.sum, "kind": map[bool]string{true: "usage", false: "fixed"}[t.limit.onUsage]}, nil)
+	request := object{"amount": t.limit.sum}
+	if !t.limit.onUsage {
+		request["kind"] = "fixed"
+	}
+	t.post(t.path("credit-limit"), request, nil)
 }
 
 func setLimit(t *turn) string {

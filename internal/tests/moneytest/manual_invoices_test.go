@@ -85,7 +85,7 @@ func taxOfLines(e *example) {
 func limitOnUsage(e *example) {
 	e.on("2027-01-01")
 	c := e.account("EUR")
-	e.post("/v1/accounts/"+c.id+"/credit-limit", object{"amount": "50.00", "kind": "usage"}, nil)
+	e.post("/v1/accounts/"+c.id+"/credit-limit", object{"amount": "50.00"}, nil)
 	e.post("/v1/accounts/"+c.id+"/billing-profile", object{"term_days": 30}, nil)
 	c.subscribe(c.id, e.plan("59.90"+refunded, usageAt("0.10 per MB")))
 	e.site.settle()

@@ -127,12 +127,13 @@ func massChangePlan(t *turn) string {
 
 func massAdjust(t *turn) string {
 	sum := t.upTo(1500 * t.coin)
-	request := object{"action": "credit", "amount": sum, "currency": t.code, "tax_code": ""}
+	request := object{"action": "credit", "amount": sum, "currency": t.code, "tax_code": noTax}
 	if t.dice.IntN(2) == 0 {
 		t.give(sum)
 	} else {
-		request["action"], request["tax_code"] = "charge", "STD"
-		t.book(&charge{kind: manual, exact: sum, code: "STD", from: t.today})
+		asked, code := t.taxOfACharge()
+		request["action"], request["tax_code"] = "charge", asked
+		t.book(&charge{kind: manual, exact: sum, code: code, from: t.today})
 	}
 	t.finishMass(t.mass(request, "accounts", t.id))
 	return fmt.Sprint(request["action"], " ", sum, " by a mass change")

@@ -25,7 +25,7 @@ func april(date, hour, minute int) time.Time {
 
 func newOutageWorld(t *testing.T) *world {
 	w := &world{sandbox: newSandbox(t, april(10, 6, 0)), regions: 1}
-	w.post("/v1/billing/tax/default", object{"country": "DE", "percent": "19", "code": "STD"})
+	w.post("/v1/billing/tax/default", object{"country": "DE", "percent": "19", "code": "STD", "scheduled": false})
 	w.post("/v1/offerings", outagePlan("home", monthlyFee))
 	w.peers = &peers{sandbox: w.sandbox, router: w.host}
 	w.post("/v1/nas", object{"id": "bng", "region": mainRegion, "address": w.host, "vendor": "generic",

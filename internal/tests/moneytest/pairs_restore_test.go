@@ -63,7 +63,7 @@ func TestEachActionSurvivesARestoreOfTheCentre(t *testing.T) {
 		time.Sleep(left) // the actions name days
 	}
 	w := &world{sandbox: newInstallation(t, "--zone", zone), regions: 1, now: time.Now().In(berlin())}
-	w.post("/v1/billing/tax/default", object{"country": "DE", "percent": "19", "code": "STD"})
+	w.post("/v1/billing/tax/default", object{"country": "DE", "percent": "19", "code": "STD", "scheduled": false})
 	w.post("/v1/nas", object{"id": "nas", "region": mainRegion, "address": w.host, "vendor": "generic", "secret": forecastSecret})
 	w.post("/v1/outages/compensation-rule", object{"per_day": "0.10", "minimum_minutes": 0, "planned_exempt": true})
 	var pairs []*pair

@@ -12,7 +12,7 @@ func TestSubscribersOfARebuiltRegion(t *testing.T) {
 	start := time.Date(2028, time.April, 16, 10, 0, 0, 0, time.UTC)
 	w := &world{sandbox: newSandbox(t, start), regions: 1, now: start}
 	w.connectThroughRelay()
-	w.post("/v1/billing/tax/default", object{"country": "DE", "percent": "19", "code": "STD"})
+	w.post("/v1/billing/tax/default", object{"country": "DE", "percent": "19", "code": "STD", "scheduled": false})
 	w.post("/v1/offerings", outagePlan("flat", monthlyFee))
 	for _, id := range []string{"daily", "short", "limit"} {
 		w.post("/v1/offerings", outagePlan(id, "price: 2.00, every: day"))
@@ -29,7 +29,7 @@ func TestSubscribersOfARebuiltRegion(t *testing.T) {
 		case "short":
 			c.pay("5.00", "")
 		case "limit":
-			c.post("/v1/accounts/limit/credit-limit", object{"amount": "50"}, nil)
+			c.post("/v1/accounts/limit/credit-limit", object{"amount": "50", "kind": "fixed"}, nil)
 		default:
 			c.pay("50.00", "")
 		}

@@ -102,7 +102,7 @@ func (c *customer) shortOfTheNextPlan() {
 func TestTheTimelineShowsWhatRegionsWillCharge(t *testing.T) {
 	t.Parallel()
 	s, end := newSandbox(t, time.Date(2027, time.January, 27, 10, 0, 0, 0, berlin())), time.Date(2027, time.February, 2, 0, 0, 0, 0, berlin())
-	s.post("/v1/billing/tax/default", object{"country": "DE", "percent": "19", "code": "STD"})
+	s.post("/v1/billing/tax/default", object{"country": "DE", "percent": "19", "code": "STD", "scheduled": false})
 	s.post("/v1/warnings/settings", object{"price_changes": true, "days_ahead": 3})
 	publish := func(plans ...[3]string) {
 		for _, p := range plans {

@@ -122,6 +122,7 @@ func newWorld(t *testing.T, c calendar) *world {
 		}
 		w.post("/v1/taxes", request)
 	}
+	w.post("/v1/billing/tax/default", object{"country": "DE", "percent": "19", "code": "STD"})
 	w.post("/v1/nas", object{"id": "hotspot", "region": mainRegion, "address": w.host, "vendor": "mikrotik", "secret": forecastSecret})
 	w.peers = newPeers(w.sandbox)
 	var cash []object
@@ -187,7 +188,7 @@ func (w *world) addSLAPolicy(money currency) {
 	}
 	var policy struct{ ID string }
 	c := w.client()
-	c.post("/v1/sla-policies", object{"name": money.code, "currency": money.code, "targets": targets,
+	c.post("/v1/sla-policies", object{"name": money.code, "currency": money.code, "targets": targets, "tax_code": noTax,
 		"calendar": object{"weekend": []string{}, "holidays": []string{}, "from_hour": 0, "until_hour": 24}}, &policy)
 	w.must(c.err)
 	w.slaPolicies[money.code] = policy.ID

@@ -94,8 +94,6 @@ func readPolicy(r *console.Request, id string) sla.Policy {
 	return p
 }
 
-func hasPenalty(t sla.Target) bool { return t.ResponsePenalty != "" || t.ResolutionPenalty != "" }
-
 func policyPage(r *console.Request) error {
 	policies, err := items[sla.Policy](r, policiesRoute)
 	if err != nil {
@@ -111,9 +109,7 @@ func policyPage(r *console.Request) error {
 		return err
 	}
 	if !r.Submitted() {
-		if p.TaxCode == "" && (p.ID == "" || !slices.ContainsFunc(p.Targets, hasPenalty)) {
-			p.TaxCode = taxes.Default // a policy whose penalties have no tax keeps that
-		}
+		p.TaxCode = cmp.Or(p.TaxCode, taxes.Default)
 		fillPolicy(f, p)
 	} else if r.Submit(policiesRoute, readPolicy(r, p.ID), nil) {
 		return r.Redirect(settingsPath, web.T(r, "The policy applies to tickets that are opened from now on."))

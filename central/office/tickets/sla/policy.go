@@ -30,7 +30,7 @@ type Policy struct {
 	Calendar   calendar.Calendar `json:"calendar"`
 	Targets    []Target          `doc:"One for each priority." json:"targets" maxItems:"4" nullable:"false"`
 	Currency   string            `doc:"Of the penalties. The default is the installation's." json:"currency,omitempty" maxLength:"3"`
-	TaxCode    string            `doc:"Of the credits for penalties." json:"tax_code,omitempty" maxLength:"32"`
+	TaxCode    string            `doc:"Of the credits for penalties; none for no tax. The default is the default tax." json:"tax_code,omitempty" maxLength:"32"`
 	EscalateTo string            `doc:"The login of the staff user who is assigned a ticket at a breach." json:"escalate_to,omitempty"`
 }
 

@@ -37,6 +37,8 @@ type account struct {
 	running  map[string]*line
 	commands map[string]string // the status of each order
 
+	usageLimit bool // its credit limit is on usage only
+
 	values map[[2]string]Value // by service and kind
 	sold   []Value             // see NewService
 }
@@ -54,6 +56,14 @@ type line struct {
 
 func (a *account) value(service, kind string) Value {
 	return a.values[[2]string{service, kind}].on(a.today)
+}
+
+// has reports whether Meridian has a value of the old system. Any limit on usage only stands for unlimited credit.
+func (a *account) has(e *entry, v Value) bool {
+	if e.Kind == Credit && v.Text == Unlimited {
+		return a.usageLimit
+	}
+	return a.value(e.Service, e.Kind) == v
 }
 
 func (a *account) set(service, kind string, v Value) { a.values[[2]string{service, kind}] = v }
@@ -161,9 +171,8 @@ func (s Service) readValues(ctx context.Context, tx store.Tx, a *account) error 
 	switch funds, err := s.Core.Payments.BalanceTx(ctx, tx, a.ID); {
 	case err != nil:
 		return err
-	case funds.UsageOnly:
-		a.set("", Credit, Value{Text: Unlimited})
 	case funds.Postpaid:
+		a.usageLimit = funds.UsageOnly
 		a.set("", Credit, Value{Text: funds.Limit.String()})
 	}
 	person, err := s.Customers.Masked(ctx, tx, a.Customer)

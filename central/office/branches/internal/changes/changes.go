@@ -24,7 +24,7 @@ const (
 	Status     = "status"      // Blocked, Paused, or empty
 	Discount   = "discount"    // see DiscountText
 	Term       = "term"        // only Until
-	Credit     = "credit"      // a fixed limit, Unlimited, or empty for prepaid
+	Credit     = "credit"      // a limit, Unlimited, or empty for prepaid
 	DaysToPay  = "days_to_pay"
 	Password   = "password" // a fingerprint, like all that follow
 	IPAddress  = "ip_address"

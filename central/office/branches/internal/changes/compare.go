@@ -158,7 +158,7 @@ func (a *account) agrees(e *entry) bool {
 	case personal(e.Kind) && here != *e.Seen: // staff have entered it, perhaps in another spelling
 		return true
 	}
-	return here == now
+	return a.has(e, now)
 }
 
 // asMoved reports whether Meridian's value is known to be the one with which the account moved. It then stands in for

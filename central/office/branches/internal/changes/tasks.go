@@ -83,7 +83,7 @@ func (a *account) item(r *record, e *entry) Item {
 		x.ByHand = web.Mark("its order has failed or was cancelled, so check that order, and correct the system that is wrong")
 	case e.Was.Text == unknown:
 		x.ByHand = web.Mark("no earlier extract is recorded, so check which system is right, and correct the other")
-	case !personal(e.Kind) && x.ByHand == "" && here != e.Was.on(a.today):
+	case !personal(e.Kind) && x.ByHand == "" && !a.has(e, e.Was.on(a.today)):
 		x.ByHand = web.Mark("it has changed in Meridian too, so check which system is right, and correct the other")
 	}
 	return x
@@ -169,7 +169,7 @@ func (x *Item) planCredit() {
 	case Unlimited:
 		x.add(mass.MassTerms{Action: mass.CreditLimit, Kind: "usage"})
 	default:
-		x.add(mass.MassTerms{Action: mass.CreditLimit, Kind: "fixed", Amount: x.Now.Text})
+		x.add(mass.MassTerms{Action: mass.CreditLimit, Amount: x.Now.Text})
 	}
 }
 

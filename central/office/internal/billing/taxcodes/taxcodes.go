@@ -12,6 +12,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/console"
+	"meridian/central/revenue"
 	"meridian/internal/web"
 )
 
@@ -44,7 +45,13 @@ func Load(r *console.Request) (List, error) {
 	locale := web.LocaleOf(r)
 	locale.Catalogs = []*web.Catalog{translations()}
 	today := locale.Now.In(locale.Zone).Format(time.DateOnly)
-	return List{Default: usual.Code, options: optionsOf(web.WithLocale(r, locale), taxes.Rates, today)}, nil
+	options := optionsOf(web.WithLocale(r, locale), taxes.Rates, today)
+	if usual.Code != "" { // an empty code would be the default one
+		options[len(options)-1].Value = revenue.NoTax
+	} else { // a list opens with its first choice
+		options = slices.Concat(options[len(options)-1:], options[:len(options)-1])
+	}
+	return List{Default: usual.Code, options: options}, nil
 }
 
 // optionsOf lists the codes by name, and then the empty one. A code shows its rate if that is the same for every legal
@@ -75,11 +82,9 @@ func optionsOf(ctx context.Context, rates []rate, today string) (options []web.O
 	return append(options, none)
 }
 
-// WithoutNone leaves out the choice of no tax if there is a default. It is for routes that read no code as the default.
+// WithoutNone leaves out the choice of no tax if there is a default. It is for routes that take only codes with a rate.
 func (l List) WithoutNone() List {
-	if l.Default != "" {
-		l.options = slices.DeleteFunc(slices.Clone(l.options), func(o web.Option) bool { return o.Value == "" })
-	}
+	l.options = slices.DeleteFunc(slices.Clone(l.options), func(o web.Option) bool { return o.Value == revenue.NoTax })
 	return l
 }
 

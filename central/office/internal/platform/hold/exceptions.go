@@ -17,7 +17,7 @@ var exceptions = sync.OnceValue(func() []string {
 
 		// Work that only records or withdraws what the regions do by themselves.
 		"follow mass changes", "hold the mass changes of disabled users", "withdraw held discounts",
-		"adopt the moves of 0.4.0", "sales.prices", "sales.renewals", "tell regions whether billing is scheduled",
+		"adopt the moves of 0.4.0", "sales.prices", "sales.renewals", "tell regions how limits follow due dates",
 		"tell the regions who gets no emergency credit", "take expired vouchers from the regions",
 		"take lost hotspot cards from the regions", "check the regions' staff grants", "branches.keep_logins",
 		"outages.tell", "work out viewers' states",

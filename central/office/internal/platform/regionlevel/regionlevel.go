@@ -21,6 +21,8 @@ const (
 	FirstDay = 9 // a subscription can begin on an earlier day
 	Stopped  = 9 // a contract that begins while its service is barred is paused
 	Retry    = 9 // an unpaid service restarts on the first day on which its money is enough
+
+	Punctual = 10 // a usage limit follows the flag Overdue without a setting
 )
 
 // wait bounds a question to a region.

@@ -1,10 +1,12 @@
 package mass
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
 	"meridian/central/office/notify"
+	"meridian/central/revenue"
 	"meridian/central/store"
 	"meridian/internal/money"
 )
@@ -20,7 +22,10 @@ func (w *worker) estimateAmount(_ context.Context, _ store.Tx, r *row) (err erro
 
 func (w *worker) adjust(ctx context.Context, tx store.Tx, r *row) error {
 	t := &w.Terms
-	in := fields{"kind": "manual_" + t.Action, "amount": t.Amount, "reason": t.Reason, "tax_code": t.TaxCode}
+	in := fields{"kind": "manual_" + t.Action, "amount": t.Amount, "reason": t.Reason}
+	if t.TaxCode != nil { // checkTerms has filled in the default, so an empty code is no tax
+		in["tax_code"] = cmp.Or(*t.TaxCode, revenue.NoTax)
+	}
 	return w.call(ctx, tx, "/v1/accounts/{id}/adjustments", r.Account, in, nil)
 }
 

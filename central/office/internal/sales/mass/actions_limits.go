@@ -39,27 +39,26 @@ func (w *worker) setLimit(ctx context.Context, tx store.Tx, r *row) error {
 	if err != nil {
 		return err
 	}
-	kind := "fixed"
-	if before.UsageOnly {
-		kind = "usage"
-	}
-	newKind := cmp.Or(w.Terms.Kind, kind)
+	sameKind := w.Terms.Kind == "" || (w.Terms.Kind == "usage") == before.UsageOnly
 	if !before.Postpaid {
 		if err := w.warn(r, web.Mark("the account is prepaid, and would become postpaid")); err != nil {
 			return err
 		}
-	} else if amount == before.Limit && newKind == kind {
+	} else if amount == before.Limit && sameKind {
 		return refuse(web.Mark("the account already has this limit"))
 	}
 	if err := w.spend(ctx, tx, r, access.PaymentsTake, amount-before.Limit); err != nil {
 		return err
 	}
 	var after postpaid.AccountCredit
-	in := fields{"amount": amount.String(), "kind": newKind}
+	in := fields{"amount": amount.String()}
+	if w.Terms.Kind != "" {
+		in["kind"] = w.Terms.Kind
+	}
 	if err := w.call(ctx, tx, "/v1/accounts/{id}/credit-limit", r.Account, in, &after); err != nil {
 		return err
 	}
-	if after.Warning != "" && newKind == "fixed" {
+	if after.Warning != "" && after.Kind == "fixed" {
 		return w.warn(r, web.Mark("the fixed limit is too small for the account's fees"))
 	}
 	r.Note = cmp.Or(r.Note, after.Warning)

@@ -39,7 +39,7 @@ type MassTerms struct {
 
 	CausedBy cause.Cause `doc:"Of a termination. Default: customer. operator waives exit fees." enum:"customer,operator,collections" json:"caused_by,omitempty"`
 
-	TaxCode *string `doc:"Of a credit or a charge. The default is the default tax." json:"tax_code,omitempty" maxLength:"32"`
+	TaxCode *string `doc:"Of a credit or a charge; none for no tax. The default is the default tax." json:"tax_code,omitempty" maxLength:"32"`
 	Force   bool    `doc:"Do not skip rows for a warning, such as a minimum term." json:"force,omitempty"`
 
 	Kind string `doc:"Of a credit limit. Without it or the amount, each account keeps its own." enum:"fixed,usage" json:"kind,omitempty"`
@@ -124,7 +124,7 @@ func (s *service) checkValues(ctx context.Context, tx store.Tx, t *MassTerms, no
 	case "discount":
 		_, err = t.discount().Terms(money.Currency(t.Currency), now)
 	case "credit", "charge":
-		if _, err = discounts.ParseAmount(t.Amount, money.Currency(t.Currency)); err == nil && t.TaxCode == nil {
+		if _, err = discounts.ParseAmount(t.Amount, money.Currency(t.Currency)); err == nil && (t.TaxCode == nil || *t.TaxCode == "") {
 			t.TaxCode = new("")
 			*t.TaxCode, err = billing.DefaultTaxCode(ctx, tx)
 		}

@@ -103,7 +103,7 @@ func (w *billingWorld) wantFormsOfferTheDefaultTax(finance officetest.User) {
 		w.Equal("the status of "+kind, got.Status, http.StatusSeeOther)
 	}
 	book("manual_charge", "11.90")
-	w.Post("/v1/accounts/"+bob.Account+"/adjustments", `{"kind":"manual_charge","amount":"5.00","reason":"no code"}`, nil)
+	w.Post("/v1/accounts/"+bob.Account+"/adjustments", `{"kind":"manual_charge","amount":"5.00","reason":"fine","tax_code":"none"}`, nil)
 	w.Post("/v1/accounts/"+bob.Account+"/invoices", `{}`, nil)
 	v := w.documents(bob.Account)[0]
 	w.Equal("the total and its tax", fmt.Sprint(v.Total, " ", v.Tax), "16.90 1.90")
@@ -122,7 +122,7 @@ func TestTheDefaultTaxLeavesOlderOfferingsAlone(t *testing.T) {
 	w.publishPlain("older")
 	w.Post(defaultTaxRoute, `{"country":"DE","percent":"0"}`, nil)
 	w.Lacks(w.Page(w.User("fay", access.Finance), "/console/billing/new-run").Text(), noTaxWarning)
-	w.Post(defaultTaxRoute, `{"country":"DE","percent":"19"}`, nil)
+	w.Post(defaultTaxRoute, `{"country":"DE","percent":"19","existing":false}`, nil)
 	w.publishPlain("newer")
 	w.settle(fee(ann, "03-01", "119.00", of("older")), fee(bob, "03-01", "119.00", of("newer")), watermark("03-02"))
 	w.setClock("03-02")

@@ -121,7 +121,7 @@ func watermark(text string) []journal.Entry {
 // run bills up to a time, or with "" up to now. Each option is a field of the request to set.
 func (w *billingWorld) run(until string, options ...string) billing.Run {
 	w.T.Helper()
-	in := map[string]any{}
+	in := map[string]any{"until": "now"}
 	if until != "" {
 		in["until"] = at(until)
 	}

@@ -73,7 +73,7 @@ func TestPostpaid(t *testing.T) {
 func testLimit(t *testing.T, w postpaidWorld) {
 	s := w.Subscriber("Lena Limit", "lena", "north", "10.00")
 	w.expect(t, s, "10.00, , 10.00")
-	w.Post(route(s, "credit-limit"), `{"amount":"100.00"}`, nil)
+	w.Post(route(s, "credit-limit"), `{"amount":"100.00","kind":"fixed"}`, nil)
 	w.expect(t, s, "10.00, 100.00, 110.00")
 	w.Post(route(s, "adjustments"), adjustment("manual_charge", "70"), nil)
 	w.expect(t, s, "-60.00, 100.00, 40.00")
@@ -104,7 +104,8 @@ func testSmallLimit(t *testing.T, w postpaidWorld) {
 	w.Get("/v1/subscriptions/"+s.Subscription, &sub)
 	fees := []tariff.Recurring{{Price: 59_900_000, Every: tariff.Period{Unit: tariff.Month, Count: 1}}}
 	for body, listed := range map[string]bool{
-		`{"amount":"59.89"}`: true, `{"amount":"59.90"}`: false, `{"amount":"50.00","kind":"usage"}`: false,
+		`{"amount":"59.89","kind":"fixed"}`: true, `{"amount":"59.90","kind":"fixed"}`: false,
+		`{"amount":"50.00","kind":"usage"}`: false,
 	} {
 		w.Post(route(s, "credit-limit"), body, nil)
 		report, err := store.Read(t.Context(), w.Env.DB, "test", func(ctx context.Context, tx store.Tx) (fixedlimit.Report, error) {
@@ -203,7 +204,7 @@ func testBilling(t *testing.T, w postpaidWorld) {
 	w.Post("/v1/taxes", `{"code":"STD","percent":"20%"}`, nil)
 	w.Post(route(s, "adjustments"), charge, nil)
 
-	w.Post(route(s, "credit-limit"), `{"amount":"50"}`, nil)
+	w.Post(route(s, "credit-limit"), `{"amount":"50","kind":"fixed"}`, nil)
 	w.Post("/v1/subscriptions", map[string]string{"account": s.Account, "home": "north", "login": "nina-2", "password": "secret", "offering": "metered"}, nil)
 	w.Post("/v1/billing/tax/net-prices", `{"offering":"metered","net":true}`, nil)
 	w.Refused(409, post, route(s, "prepaid"), `{}`)

@@ -199,7 +199,7 @@ func TestALaunchTellsSubscribersOnce(t *testing.T) {
 	mona, boss := c.User("mona", access.Marketer), c.User("boss", access.Admin)
 	mona.Refused(http.StatusConflict, http.MethodPost, "/v1/offerings/home/notice", `{}`)
 	account := c.Text(`SELECT account FROM subscriptions`)
-	c.Post("/v1/accounts/"+account+"/credit-limit", map[string]string{"amount": "21"}, nil)
+	c.Post("/v1/accounts/"+account+"/credit-limit", map[string]string{"amount": "21", "kind": "fixed"}, nil)
 	editor := c.Page(mona, "/console/catalog/drafts/new?from=home")
 	launch := c.SubmitPage(mona, "/console/catalog/drafts/new", formOf(editor, "recurring[0].price", "22")...).Header.Get("Location")
 	page := c.Page(mona, launch)

@@ -238,7 +238,7 @@ func TestDeepTheChecksOfThe24thMonthReadWhatThe2ndDid(t *testing.T) {
 	t.Parallel()
 	const customers = 200
 	w := fixture.StartAt(t, at("2025-02-02 12:00"))
-	w.Post("/v1/billing/tax/default", body{"country": "DE", "percent": "19", "code": "STD"}, nil)
+	w.Post("/v1/billing/tax/default", body{"country": "DE", "percent": "19", "code": "STD", "scheduled": false}, nil)
 	fill := func(first, last int) {
 		fillMonths(w, customers, first, last)
 		w.Tx(func(ctx context.Context, tx store.Tx) error {

@@ -104,7 +104,7 @@ func laterChanges(f *branch) {
 	m := f.massChange(f.Client, `"action":"catch_up","branch":"later"`)
 	f.Equal("rows", m.Rows, "map[done:1 skipped:10]")
 	f.Contains(f.Page(admin, "/console/mass-changes/"+m.ID).Text(), "extract is complete")
-	f.Want("200.00 fixed 150.00 fixed", f.limitOf(made["there"].Account), f.limitOf(made["both"].Account))
+	f.Want("200.00 usage 150.00 usage", f.limitOf(made["there"].Account), f.limitOf(made["both"].Account))
 
 	setLimit("there", "100") // an applied change does not come back
 	setLimit("both", "200")
@@ -123,6 +123,7 @@ func (f *branch) limitOf(account string) string {
 func massLimits(f *branch, fixed, prepaid string) {
 	f.Post("/v1/roles", `{"name":"lender","permissions":["customers:read","money:read","credit:write","payments:take"],
 		"limits":{"payments:take":"50"}}`, nil)
+	f.Post("/v1/accounts/"+fixed+"/credit-limit", `{"amount":"100","kind":"fixed"}`, nil)
 	lender := f.User("lender", "lender")
 	request := fmt.Sprintf(`"action":"credit_limit","list":"accounts","ids":[%q,%q],`, fixed, prepaid)
 	for _, c := range []struct{ terms, note, limit string }{

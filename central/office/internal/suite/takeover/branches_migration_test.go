@@ -164,7 +164,8 @@ func dirtyRows(f *branch) {
 	f.Equal("an account moves whole or not at all", f.query(`SELECT count(*) FROM subscriptions WHERE login = 'half'`), 0)
 	f.Equal("charges with one id", total(wave, "charges"), "2/2 30.00/30.00")
 	made := f.accounts(wave)
-	f.Contains(f.Do("GET", "/v1/accounts/"+made["firm"].Account+"/credit", "", nil).Body, `"postpaid":true`, `"balance":"-30.00"`, `"available":"70.00"`)
+	f.Contains(f.Do("GET", "/v1/accounts/"+made["firm"].Account+"/credit", "", nil).Body, `"postpaid":true`, `"balance":"-30.00"`,
+		`"kind":"usage"`, `"available":"100.00"`)
 	f.Equal("a closed account", f.balance(made["left"].Account), "7.00")
 	f.Equal("the last fee pays to the end of February",
 		f.query(`SELECT paid_until FROM subscriptions WHERE login = 'firm' AND barred`), fee.AddDate(0, 0, 29).Unix())

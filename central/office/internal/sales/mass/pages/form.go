@@ -12,6 +12,7 @@ import (
 	"meridian/central/office/internal/customers/customers/idfile"
 	"meridian/central/office/internal/sales/mass"
 	"meridian/central/office/termination"
+	"meridian/central/revenue"
 	"meridian/internal/web"
 )
 
@@ -92,6 +93,9 @@ func termInputs(r *console.Request, a *mass.Action, earlier string) (inputs []te
 	}
 	f := r.Form
 	if t := before.Terms; !r.Submitted() {
+		if t.TaxCode != nil && *t.TaxCode == "" && taxes.Default != "" {
+			t.TaxCode = new(revenue.NoTax)
+		}
 		f.Fill(mass.MassTerms{When: mass.Now, Cause: "other", Amount: t.Amount, Currency: t.Currency, Tag: t.Tag,
 			TaxCode: cmp.Or(t.TaxCode, &taxes.Default), Branch: r.Query("branch"), Only: r.Query("only")})
 	}
