@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"syscall"
 	"time"
 
 	"meridian/edge/command"
@@ -74,15 +75,33 @@ func (s *Store) keepDisk() {
 	}
 }
 
+// failIfUnusable makes a failure of the disk's layer of what no operation has met yet, and reports whether it did.
+// Every failure thus ends in reopen, which gives up leadership and stops the member.
+func (s *Store) failIfUnusable(now disk.State) bool {
+	var err error
+	switch {
+	case now.Cause == disk.Failed, now.Cause == disk.Full:
+		err = now.Err
+	case now.Cause == disk.Reserve && s.CurrentAt().IsZero():
+		// Raft applies the log only after it has appended to it, so the replica would stay at its last snapshot.
+		err = fmt.Errorf("%w: %w", disk.ErrReserve, syscall.ENOSPC)
+	default:
+		err = s.lock.Lost()
+	}
+	return err != nil && s.disk.Do(disk.Write, s.cfg.Raft.Dir, func() error { return err }) != nil
+}
+
 // lookAtDisk notes the disk's cause, logs when it changes, and gives leadership up
 // when another node can do better.
 func (s *Store) lookAtDisk() {
 	now := s.disk.State()
+	if s.failIfUnusable(now) {
+		return
+	}
 	if before := disk.Cause(s.cause.Swap(uint32(now.Cause))); before != now.Cause {
 		s.cfg.Logger.Warn("disk", "state", now.Cause.String(), "before", before.String(), "free_bytes", now.FreeBytes,
 			"error", now.Err, "remedy", now.Cause.Remedy())
 	}
-	s.haltBelowReserve(now.Cause)
 	low := now.Cause == disk.Low || now.Cause == disk.Reserve
 	s.limitRetention(low)
 	s.freeAcked(low, now.FreeBytes)
@@ -125,7 +144,10 @@ func (s *Store) reopen() {
 	var last string
 	damaged := 0 // times in a row that the log was
 	for wait := probeFirst; pause(s.diskCtx, wait) && s.Damage() == nil; wait = min(2*wait, probeMost) {
-		err := s.disk.Probe()
+		err := s.lock.Lost() // from an empty directory the member would start without its votes and its log
+		if err == nil {
+			err = s.disk.Probe()
+		}
 		if err == nil && hurt != nil {
 			if err = s.heal(s.diskCtx, hurt, 0); errors.Is(err, ErrDamaged) {
 				s.damage.CompareAndSwap(nil, &err)

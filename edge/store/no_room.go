@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"syscall"
 	"time"
 
 	"meridian/replication/disk"
@@ -31,15 +30,6 @@ func (s *Store) ShortOfDisk() error {
 func (s *Store) noteRefusal(r forward.Result) {
 	if r.Code == forward.CodeBusy && strings.HasPrefix(r.Detail, ErrDiskLow.Error()) {
 		s.leaderLow.Store(new(time.Now()))
-	}
-}
-
-// haltBelowReserve stops a member that was started with less than the reserve free. Raft applies the
-// log only after it has appended to it, so the replica would stay at its last snapshot.
-func (s *Store) haltBelowReserve(cause disk.Cause) {
-	if cause == disk.Reserve && s.CurrentAt().IsZero() {
-		// keepDisk gets the error from the layer.
-		_ = s.disk.Do(disk.Write, s.cfg.Raft.Dir, func() error { return fmt.Errorf("%w: %w", disk.ErrReserve, syscall.ENOSPC) })
 	}
 }
 

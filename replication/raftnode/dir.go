@@ -85,6 +85,17 @@ func LockDir(dir string) (*Lock, error) {
 // Close releases the directory.
 func (l *Lock) Close() error { return l.f.Close() }
 
+// Lost returns why the directory no longer has the node's files, or nil. Files that are open can be written after
+// they were deleted, or after their volume was detached, so no write need fail.
+func (l *Lock) Lost() error {
+	for _, name := range [...]string{nodeFile, logDir} {
+		if _, err := os.Stat(filepath.Join(l.dir, name)); err != nil {
+			return fmt.Errorf("raftnode: the data directory has lost its files: %w", err)
+		}
+	}
+	return nil
+}
+
 // readInfo reads node.json and proves the ring against it.
 func readInfo(dir string, ring *seal.Ring) (nodeInfo, error) {
 	path := filepath.Join(dir, nodeFile)
