@@ -39,7 +39,7 @@ func describedMetrics() []metrics.Metric {
 		{Name: "subscriptions", Help: "Subscriptions that this region serves.", Kind: metrics.Gauge},
 		{Name: "reservations", Help: "Active reservations of money or units.", Kind: metrics.Gauge},
 		{Name: "leases", Help: "Buckets on which this region holds a lease.", Kind: metrics.Gauge},
-		{Name: "lease_headroom", Help: "Amount still available in all leases, by unit (micro-units of a currency, bytes, seconds, events).", Kind: metrics.Gauge, Labels: []string{"unit"}},
+		{Name: "lease_headroom", Help: "Amount still available in all leases, by unit (bytes, seconds, events). Money is left out.", Kind: metrics.Gauge, Labels: []string{"unit"}},
 		{Name: "leases_wanting", Help: "Leases that are empty and waiting for a grant from the centre.", Kind: metrics.Gauge},
 		{Name: "overrun_micro_total", Help: "Usage that no balance could pay, in micro-units."},
 		{Name: "overrun_worst_micro", Help: "Largest overrun of one session, in micro-units.", Kind: metrics.Gauge},
@@ -132,7 +132,7 @@ func (n *Node) samples() []metrics.Sample {
 		a.add("reservations", float64(counts.Reservations))
 		a.add("leases", float64(counts.Leases))
 		a.add("leases_wanting", float64(counts.LeasesWanting))
-		for _, h := range s.Headroom() {
+		for _, h := range withoutMoney(s.Headroom()) {
 			amount, _ := h.Amount.Float64()
 			a.add("lease_headroom", amount, string(h.Unit))
 		}

@@ -82,24 +82,24 @@ func TestMetricsAreDocumented(t *testing.T) {
 	}
 }
 
-// giveLease has the region hold a lease: 5 EUR of a bucket.
+// giveLease has the region hold a lease: 5 MB of a bucket.
 func giveLease(t *testing.T, n *Node) {
 	t.Helper()
-	body, err := feed.Encode(&feed.Lease{Bucket: "a/cash", Account: "a", Unit: "EUR", Epoch: 1, Granted: 5_000_000})
+	body, err := feed.Encode(&feed.Lease{Bucket: "a/data", Account: "a", Unit: "bytes", Epoch: 1, Granted: 5_000_000})
 	if err != nil {
 		t.Fatal(err)
 	}
 	n.found(t.Context())
 	for _, c := range []command.Command{
 		&command.OpenEpoch{Meta: n.meta(), Epoch: 1},
-		&command.Feed{Meta: n.meta(), Rows: []feed.Row{{Number: 1, Kind: feed.KindLease, ID: "a/cash", Version: 1, Body: body}}},
+		&command.Feed{Meta: n.meta(), Rows: []feed.Row{{Number: 1, Kind: feed.KindLease, ID: "a/data", Version: 1, Body: body}}},
 	} {
 		if res, err := n.store.Do(t.Context(), c); err != nil || res.Code != command.OK {
 			t.Fatalf("%T: code %d, %v", c, res.Code, err)
 		}
 	}
 	s := n.Status()
-	if len(s.Headroom) != 1 || s.Headroom[0].Unit != "EUR" || s.Headroom[0].Amount.Int64() != 5_000_000 {
+	if len(s.Headroom) != 1 || s.Headroom[0].Unit != "bytes" || s.Headroom[0].Amount.Int64() != 5_000_000 {
 		t.Errorf("the headroom is %+v", s.Headroom)
 	}
 }

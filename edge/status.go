@@ -3,6 +3,7 @@ package edge
 import (
 	"bytes"
 	"cmp"
+	"crypto/sha256"
 	_ "embed"
 	"html/template"
 	"maps"
@@ -15,12 +16,13 @@ import (
 
 	"meridian/edge/fsm"
 	"meridian/internal/money"
+	"meridian/internal/setting/grant"
 	"meridian/internal/zones"
 	"meridian/ops/alarm"
 )
 
 // Status is the node's own view of itself and its region. It names no subscriber
-// and holds no secret: everybody may read it.
+// and holds no secret: everybody may read it, but for the money in Headroom.
 type Status struct {
 	Cluster     string    `json:"cluster"`
 	Region      string    `json:"region"`
@@ -253,12 +255,16 @@ func headroom(h fsm.Headroom) string {
 // getStatus answers JSON, or a page to who prefers one.
 func (n *Node) getStatus(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Vary", "Accept")
+	status := n.Status()
+	if !n.seesMoney(r) {
+		status.Headroom = withoutMoney(status.Headroom)
+	}
 	if !wantsHTML(r) {
-		n.answer(w, n.Status())
+		n.answer(w, status)
 		return
 	}
 	var b bytes.Buffer
-	if err := n.page.Execute(&b, n.Status()); err != nil {
+	if err := n.page.Execute(&b, status); err != nil {
 		n.logger.Error("status page", "error", err)
 		n.refuse(w, http.StatusInternalServerError, httpError{"internal", "the status page cannot be rendered", "ask for it as JSON: GET /status?format=json"})
 		return
@@ -271,6 +277,21 @@ func (n *Node) getStatus(w http.ResponseWriter, r *http.Request) {
 	if _, err := b.WriteTo(w); err != nil {
 		n.logger.Debug("answer was not delivered", "error", err)
 	}
+}
+
+// seesMoney reports whether a request to an open route has the token of a user who may read money.
+func (n *Node) seesMoney(r *http.Request) bool {
+	token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
+	if !ok || token == "" {
+		return false
+	}
+	caller, err := n.authenticate(r, sha256.Sum256([]byte(token)), nil)
+	return err == nil && caller.Can(grant.MoneyRead)
+}
+
+// withoutMoney leaves the sums of customers' money out, for a reader without a token.
+func withoutMoney(list []fsm.Headroom) []fsm.Headroom {
+	return slices.DeleteFunc(list, func(h fsm.Headroom) bool { return h.Unit.IsMoney() })
 }
 
 // wantsHTML prefers JSON unless HTML is asked for by ?format=html or ranks higher
