@@ -46,6 +46,8 @@ var unchargedCauses = [...]struct{ prefix, reason, message string }{
 	{"no number is called", "destination", "The offering prices calls, and the NAS sent no called number."},
 	{"no such time", "bad_time", "The times in the accounting are impossible: check the clock of the NAS."},
 	{"the price of so much", "bad_counters", "The counters are too large to be real: check the NAS."},
+	{journal.DetailBadCounters, "bad_counters", "The counters are too large to be real: check the NAS."},
+	{journal.DetailBadTime, "bad_time", "The times in the accounting are impossible: check the clock of the NAS."},
 	{"older than closed sessions", "too_late", "The accounting is older than the region remembers closed sessions."},
 	{"usage of a session that was closed", "too_late", "The usage was reported too long after the session was closed."},
 	{"the session was closed", "too_late", "The usage was reported too long after the session was closed."},

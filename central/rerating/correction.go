@@ -185,7 +185,7 @@ func Collect(entries []ledger.Record) []Record {
 	at := map[cut]int{}
 	for i := range entries {
 		e := entries[i].Entry
-		if e == nil || e.Kind == journal.KindQuarantine && e.IsFreeUsage() {
+		if e == nil || e.Kind == journal.KindQuarantine && e.IsFreeUsage() || e.IsImplausible() {
 			continue
 		}
 		place := entries[i].Place()

@@ -145,7 +145,7 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 		s.leaveAddresses(sess)
 	}
 	before, owed, cuts := sess.Meter, sess.OverrunTotal, sess.Cuts
-	d := s.advanceSession(sess, r)
+	d := s.advanceSession(sess, c, r)
 	sess.Seen = max(sess.Seen, s.seconds())
 	if s.takesAddress(sess.FramedIP, c) {
 		fill(&sess.FramedIP, c.FramedIP)
@@ -258,23 +258,6 @@ func (s *State) look(sess *Session) {
 	} else if sub.underCap(sess) {
 		s.switchProfile(sub, sess, o)
 	}
-}
-
-// speed is what the session's line can carry: twice what its offering allows, for
-// bursts.
-func (s *State) speed(sess *Session) session.Speed {
-	return s.lineOf(s.subscriptionOf(sess), sess.Service)
-}
-
-func (s *State) lineOf(sub *Subscription, service string) session.Speed {
-	if sub == nil {
-		return session.Speed{}
-	}
-	o := s.inForce(sub, s.seconds()).of(service)
-	if o == nil {
-		return session.Speed{}
-	}
-	return session.Speed{In: uint64(o.up) / 8 * 2, Out: uint64(o.down) / 8 * 2}
 }
 
 func fill(field *string, value string) {
@@ -391,6 +374,7 @@ func (s *State) close(sess *Session, cause uint32, final bool) {
 	}
 	s.beforeSession(sess)
 	s.dropCreditEffect(sess)
+	s.refuseHeld(sess)
 	sess.Open, sess.Final, sess.Cause = false, final, cause
 	s.unindexOpen(sess)
 	s.closed.add(sess)

@@ -31,6 +31,7 @@ func TestUsageBeyondAnyPriceIsQuarantined(t *testing.T) {
 			t.Fatal(err)
 		}
 		r := newRegion(t, 100*eur, o)
+		r.s.Level = command.LevelPlausible - 1 // from then on the line's speed refuses it first
 		r.acct(command.Start, "s", t0, 0, 0)
 		r.acct(command.Interim, "s", t0, 60, 1)
 		r.acct(command.Interim, "s", t0, 120, 1+more)

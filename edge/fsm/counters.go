@@ -16,52 +16,74 @@ const doubtsRecord = "doubts/"
 type counterResets struct {
 	counter uint64
 	counter.Resets
+	guard counter.Guard // zero below command.LevelPlausible
+}
+
+// counterState returns what a session remembers of one of its counters.
+func (sess *Session) counterState(number uint64) counterResets {
+	if sess.remarks != nil {
+		for _, x := range sess.remarks.resets {
+			if x.counter == number {
+				return x
+			}
+		}
+	}
+	return counterResets{counter: number}
+}
+
+func (sess *Session) keepCounterState(x counterResets) {
+	if x == sess.counterState(x.counter) {
+		return
+	}
+	m := sess.remark()
+	if i := slices.IndexFunc(m.resets, func(o counterResets) bool { return o.counter == x.counter }); i >= 0 {
+		m.resets[i] = x
+	} else {
+		m.resets = append(m.resets, x)
+	}
 }
 
 // advanceSession counts a report on a session's meter. The report of a session with legs is the sum of theirs.
-func (s *State) advanceSession(sess *Session, r session.Report) session.Delta {
+func (s *State) advanceSession(sess *Session, c *command.Accounting, r session.Report) session.Delta {
 	if sess.legs() != nil && s.Level >= command.LevelRouters {
 		return sess.Meter.Advance(sess.Key.Start, r, s.speed(sess))
 	}
-	return s.advance(sess, &sess.Meter, 0, sess.Key.NAS, r)
+	return s.advance(sess, &sess.Meter, 0, c, r)
 }
 
 // advance counts a report on the meter of a session, or on that of a leg with a counter of this number.
-func (s *State) advance(sess *Session, m *session.Meter, number uint64, nas string, r session.Report) session.Delta {
-	known := counter.Session{Start: sess.Key.Start, Meter: *m, Speed: s.speed(sess), Gigawords: sess.gigawords}
-	var resets counter.Resets
-	i := -1
-	if sess.remarks != nil {
-		if i = slices.IndexFunc(sess.remarks.resets, func(x counterResets) bool { return x.counter == number }); i >= 0 {
-			resets = sess.remarks.resets[i].Resets
-		}
-	}
-	d := s.countBytes(m, known, &resets, nas, r)
-	sess.gigawords = sess.gigawords || r.Giga && s.Level >= command.LevelRouters
-	if i >= 0 {
-		sess.remarks.resets[i].Resets = resets
-	} else if resets != (counter.Resets{}) {
-		sess.remark().resets = append(sess.remark().resets, counterResets{number, resets})
-	}
+func (s *State) advance(
+	sess *Session, m *session.Meter, number uint64, c *command.Accounting, r session.Report,
+) session.Delta {
+	x := sess.counterState(number)
+	d, refused := s.countBytes(sess, m, &x, c.NAS, r, s.arrival(c, sess.Seen))
+	sess.gigawords = sess.gigawords || r.Giga && s.Level >= command.LevelRouters && refused == session.Delta{}
+	sess.keepCounterState(x)
+	s.refuse(sess, sess.Meter, refused)
 	return d
 }
 
-// countBytes is session.Meter.Advance by the rules of the region's level.
+// countBytes is session.Meter.Advance by the rules of the region's level. The caller records what it has refused.
 func (s *State) countBytes(
-	m *session.Meter, known counter.Session, x *counter.Resets, nas string, r session.Report,
-) session.Delta {
-	doubtful := false
-	if s.Level >= command.LevelRouters {
-		r, doubtful = x.Read(known, r)
+	sess *Session, m *session.Meter, x *counterResets, nas string, r session.Report, at counter.Arrival,
+) (d, refused session.Delta) {
+	known := counter.Session{Start: sess.Key.Start, Meter: *m, Speed: s.speed(sess), Gigawords: sess.gigawords}
+	read := counter.Reading{Report: r}
+	switch {
+	case s.Level >= command.LevelPlausible:
+		known.Speed = s.fastestSince(s.subscriptionOf(sess), sess.Service, known.Start, m.Event)
+		read = x.guard.Read(known, &x.Resets, r, at)
+	case s.Level >= command.LevelRouters:
+		read.Report, read.Doubtful = x.Read(known, r)
 	}
-	d := m.Advance(known.Start, r, known.Speed)
-	if doubtful {
+	d = m.Advance(known.Start, read.Report, known.Speed)
+	if read.Doubtful {
 		s.putRecord(doubtsRecord+nas, strconv.FormatUint(s.DoubtfulCounters(nas)+1, 10))
 	}
-	if doubtful || d.Outcome == session.Implausible {
+	if read.Doubtful || d.Outcome == session.Implausible {
 		s.Anomalies++
 	}
-	return d
+	return d, read.Refused
 }
 
 // DoubtfulCounters is how many reports of a NAS had a byte counter that went down or was missing.

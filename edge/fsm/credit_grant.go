@@ -53,12 +53,13 @@ func (s *State) plausible(sess *Session, g *command.CreditGroup, began int64) se
 	if d.Seconds > max(passed, x.granted.Seconds, s.seconds()-began-sess.Meter.Seconds)+session.StartTolerance {
 		d.Seconds = passed
 	}
-	most := uint64(x.granted.Bytes) + uint64(min(passed, mostGrantedSeconds)+session.StartTolerance)*session.MaxOctetsPerSecond
-	if max(d.In, d.Out) > most || max(sess.Meter.In+d.In, sess.Meter.Out+d.Out) > session.MaxOctets {
+	if s.wildCredit(sess, d, passed) || max(sess.Meter.In+d.In, sess.Meter.Out+d.Out) > session.MaxOctets {
 		d.In, d.Out = 0, 0
 	}
 	x.reported = s.seconds()
-	if d.Seconds != g.Seconds || d.In != g.In || d.Out != g.Out {
+	if s.Level >= command.LevelPlausible {
+		s.refuse(sess, sess.Meter, session.Delta{In: g.In - d.In, Out: g.Out - d.Out, Seconds: g.Seconds - d.Seconds})
+	} else if d.Seconds != g.Seconds || d.In != g.In || d.Out != g.Out {
 		s.Anomalies++
 		s.emit(journal.Entry{
 			Kind: journal.KindQuarantine, Account: sess.Account, Subscription: sess.Subscription, Session: sess.Key,

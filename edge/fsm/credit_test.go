@@ -2,7 +2,6 @@ package fsm
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -141,7 +140,15 @@ func TestCreditCases(t *testing.T) {
 			r.asks(ccr(ccT, "c", 1, talks(71_582_788, 0)), "ok")
 			r.spent(61*oneCent, 0)
 			r.want("anomalies", r.s.Anomalies, 1)
-			r.want("raw value", slices.ContainsFunc(r.entries, func(e journal.Entry) bool { return strings.Contains(e.Detail, "71582788 s") }), true)
+			r.want("refused", r.refused(), "[0MB 71582727s]")
+		}},
+		{"more than the line carries", 100 * money.Micro, func(r *region) {
+			r.asks(ccr(ccI, "d", 0, surfs(1, 0, megabyte)), "ok: 1 MB")
+			r.tick(60)
+			r.asks(ccr(ccU, "d", 1, surfs(1, 900_000*megabyte, megabyte)), "ok: 1 MB")
+			r.asks(ccr(ccT, "d", 2, surfs(1, megabyte, 0)), "ok")
+			r.spent(oneCent, 0)
+			r.want("refused", r.refused(), "[900000MB 0s]")
 		}},
 		{"absurd volume", 100 * money.Micro, func(r *region) {
 			r.asks(ccr(ccI, "d", 0, surfs(1, 0, megabyte)), "ok: 1 MB")

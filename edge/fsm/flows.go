@@ -119,6 +119,11 @@ func (s *State) takeFlow(nas string, u *command.FlowUsage, t *journal.FlowTotals
 	case sub == nil:
 		journal.AddCount(&t.Unattributed, bytes)
 		return
+	case s.wildFlows(sub, nas, u):
+		s.Anomalies++
+		journal.AddCount(&t.Dropped, 1)
+		s.quarantineFlow(nas, sub, u, journal.DetailBadCounters)
+		return
 	}
 	journal.AddCount(&t.Bytes, bytes)
 	if u.Fixed {

@@ -33,6 +33,9 @@ func (s *State) applyDetailed(nas *NAS, c *command.Accounting, r session.Report)
 	if sess == nil && t == nil {
 		sess, t, dated = s.relocate(c, r)
 	}
+	if sess == nil && t == nil {
+		sess, dated = s.followCounters(c, r)
+	}
 	switch {
 	case sess == nil && t == nil, sess != nil && t == nil && s.startsAgain(sess, c, dated):
 		return s.begin(nas, c, r, "")
@@ -58,7 +61,8 @@ func (s *State) applyDetailed(nas *NAS, c *command.Accounting, r session.Report)
 			return res
 		}
 	}
-	return s.report(sess, nas, c, dated)
+	s.followStopStart(sess, c, dated)
+	return s.report(sess, nas, c, s.plausibleTime(sess, c, dated))
 }
 
 func (s *State) expired(event int64) bool { return event < s.seconds()-s.Policy.TombstoneLife }

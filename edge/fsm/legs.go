@@ -192,12 +192,15 @@ func (s *State) reportLeg(sess *Session, l *leg, c *command.Accounting, r sessio
 	}
 	r.Seconds = max(r.Seconds, 0)
 	r.Event = sess.Key.Start + r.Seconds
+	if !resumed {
+		r = s.plausibleTime(sess, c, r)
+	}
 	if l.ended && r.Seconds > l.meter.Seconds && hasCounted(r, l.meter) && c.Status != command.Start { // the device has come back
 		resumed = true
 	}
 	heard := sess.Key.Start + l.meter.Seconds
 	overtaken := r.Seconds < l.meter.Seconds && s.Level >= command.LevelRouters
-	d := s.advance(sess, &l.meter, l.counter, l.key.NAS, r)
+	d := s.advance(sess, &l.meter, l.counter, c, r)
 	for _, o := range legs {
 		if o.counter == l.counter {
 			o.meter, o.ended = l.meter, o.ended || resumed

@@ -135,7 +135,7 @@ func (v *version) profiles() {
 }
 
 // fastest is the greater of two speeds; 0 is no limit.
-func fastest(a, b int64) int64 {
+func fastest[T int64 | uint64](a, b T) T {
 	if a == 0 || b == 0 {
 		return 0
 	}

@@ -47,7 +47,9 @@ func (s *State) relocate(c *command.Accounting, r session.Report) (best *Session
 	}
 	if s.tombs.live > 0 {
 		s.tombs.each(verify.TombstoneKey(c.NAS, c.SessionID), func(x *tombstone) {
-			if m := x.meter(); (!x.sale || s.Level >= command.LevelLines) && (repeats(m, r) || beside(int64(x.start), m, r) && ended(m, r)) {
+			m := x.meter()
+			again := repeats(m, r) || beside(int64(x.start), m, r) && ended(m, r) || s.stopsAgain(c, m, r)
+			if again && (!x.sale || s.Level >= command.LevelLines) {
 				t, r.Seconds, r.Event = x, m.Seconds, m.Event
 			}
 		})

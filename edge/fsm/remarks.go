@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"meridian/edge/command"
+	"meridian/edge/internal/counter"
 	"meridian/edge/session"
 	"meridian/internal/canon"
 	"meridian/internal/journal"
@@ -15,7 +16,15 @@ type remarks struct {
 	journal.Remarks // of its next usage record
 	resets          []counterResets
 	unreachable     bool // a Disconnect has failed
+	badTime         bool // an impossible session time is recorded
 }
+
+// Flags of remarks in a dump. Below command.LevelPlausible only the first is set.
+const (
+	remarkUnreachable = 1 << iota
+	remarkBadTime
+	remarkGuards // follow each counter's resets
+)
 
 // remark returns the session's remarks for writing.
 func (sess *Session) remark() *remarks {
@@ -73,26 +82,56 @@ func (s *State) noteUnbounded(sess *Session, d session.Delta) bool {
 
 func (x *remarks) append(w *canon.Writer) {
 	w.String(x.Append("", 0))
-	w.Bool(x.unreachable)
+	var flags byte
+	if x.unreachable {
+		flags |= remarkUnreachable
+	}
+	if x.badTime {
+		flags |= remarkBadTime
+	}
+	if slices.ContainsFunc(x.resets, func(r counterResets) bool { return r.guard != counter.Guard{} }) {
+		flags |= remarkGuards
+	}
+	w.Byte(flags)
 	w.Uvarint(uint64(len(x.resets)))
 	for _, r := range x.resets {
 		for _, v := range [...]uint64{r.counter, r.In.Base, r.In.Low, r.Out.Base, r.Out.Low} {
 			w.Uvarint(v)
 		}
+		if flags&remarkGuards != 0 {
+			appendWatch(w, r.guard.In)
+			appendWatch(w, r.guard.Out)
+		}
 	}
+}
+
+func appendWatch(w *canon.Writer, x counter.Watch) {
+	w.Varint(x.Waited)
+	w.Uvarint(x.High)
+	w.Uvarint(x.Skipped)
+	w.Bool(x.Held)
+	w.Bool(x.Fast)
+}
+
+func readWatch(r *canon.Reader) counter.Watch {
+	return counter.Watch{Waited: r.Varint(), High: r.Uvarint(), Skipped: r.Uvarint(), Held: r.Bool(), Fast: r.Bool()}
 }
 
 func (x *remarks) read(r *canon.Reader) {
 	record := journal.Entry{Ref: r.String(), Usage: &journal.UsageRecord{}}
-	x.Remarks, x.unreachable = record.Remarks(), r.Bool()
-	if x.Append("", 0) != record.Ref {
-		r.Fail("the remarks %q of a session are not known", record.Ref)
+	flags := r.Byte()
+	x.Remarks, x.unreachable, x.badTime = record.Remarks(), flags&remarkUnreachable != 0, flags&remarkBadTime != 0
+	if x.Append("", 0) != record.Ref || flags >= remarkGuards<<1 {
+		r.Fail("the remarks %q of a session, with flags %d, are not known", record.Ref, flags)
 	}
 	x.resets = make([]counterResets, r.Count(5))
 	for i := range x.resets {
 		c := &x.resets[i]
 		for _, p := range [...]*uint64{&c.counter, &c.In.Base, &c.In.Low, &c.Out.Base, &c.Out.Low} {
 			*p = r.Uvarint()
+		}
+		if flags&remarkGuards != 0 {
+			c.guard = counter.Guard{In: readWatch(r), Out: readWatch(r)}
 		}
 	}
 }

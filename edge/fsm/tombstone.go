@@ -201,8 +201,11 @@ func (s *State) findTombstone(c *command.Accounting, r session.Report, whole *Se
 func (s *State) late(t tombstone, c *command.Accounting, r session.Report) command.Result {
 	m, start := t.meter(), int64(t.start)
 	before := m
-	speed := s.lineOf(s.logins.get(s.loginOf(c)), s.nas[c.NAS].gives(c.Called))
-	d := s.countBytes(&m, counter.Session{Start: start, Meter: m, Speed: speed}, &counter.Resets{}, c.NAS, r)
+	key := journal.SessionKey{NAS: c.NAS, ID: c.SessionID, Start: start}
+	sess := &Session{Key: key, Service: s.nas[c.NAS].gives(c.Called), FramedIP: c.FramedIP}
+	sess.Account, sess.Subscription = s.ownerOfRecord(c)
+	d, refused := s.countBytes(sess, &m, &counterResets{}, c.NAS, r, counter.Arrival{Alone: true})
+	s.refuse(sess, m, refused)
 	t.setHour(max(t.hour(), s.forgottenAfter(m.Event)))
 	if !t.count(m) {
 		s.quarantine(c, "the session was closed, and its counters are beyond what is remembered of one")
@@ -215,15 +218,14 @@ func (s *State) late(t tombstone, c *command.Accounting, r session.Report) comma
 		}
 		return command.Result{}
 	}
-	key := journal.SessionKey{NAS: c.NAS, ID: c.SessionID, Start: start}
 	e := journal.Entry{
+		Account: sess.Account, Subscription: sess.Subscription,
 		Kind: journal.KindQuarantine, Detail: "usage of a session that was closed, reported later than it is charged", Session: key,
 		Usage: &journal.UsageRecord{
 			From: before.Event, To: max(r.Event, before.Event), InOctets: d.In, OutOctets: d.Out, Seconds: d.Seconds,
 			CumulativeIn: m.In, CumulativeOut: m.Out, CumulativeSeconds: m.Seconds, FramedIP: c.FramedIP, CallingStation: c.CallingStation, NASPort: c.NASPort,
 		},
 	}
-	e.Account, e.Subscription = s.ownerOfRecord(c)
 	if c.Details.InGarden {
 		e.Detail = journal.DetailGarden
 	}

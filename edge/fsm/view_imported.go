@@ -23,6 +23,7 @@ const (
 	ImportUnknown                 // no subscription has its login
 	ImportNoService               // the offering does not price such usage
 	ImportDestination             // the offering has no price for the number
+	ImportBadCounters             // it has more bytes than the line can carry
 	ImportOtherSource             // see State.ChargedLive
 
 	// These are of a Holder. A later one says more about a record than an earlier one.
@@ -73,6 +74,9 @@ func (s *State) CheckImport(c *command.Accounting, maxAge int64) ImportCheck {
 	}
 	if !then.reaches(called) {
 		return ImportDestination
+	}
+	if s.wildRecord(sub, service, c) {
+		return ImportBadCounters
 	}
 	return ImportOK
 }

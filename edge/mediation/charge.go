@@ -210,6 +210,10 @@ func explain(check fsm.ImportCheck, rec *cdr.Record, who fsm.Holder) *cdr.Proble
 	case fsm.ImportDestination:
 		return problem(cdr.Destination, cdr.Called, fmt.Sprintf("the subscriber's plan had no price for %q then",
 			rec.Called), "correct the number, or discard the row")
+	case fsm.ImportBadCounters:
+		return problem(cdr.Invalid, cdr.Seconds,
+			"the record has more bytes than the subscriber's line can carry in its time",
+			"correct its bytes or seconds, or discard the row")
 	}
 	return nil
 }

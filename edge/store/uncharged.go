@@ -63,7 +63,7 @@ func (s *Store) LastUncharged() *journal.Entry {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	for _, e := range slices.Backward(u.entries) {
-		if !e.Session.OfFlows() {
+		if !e.Session.OfFlows() || e.IsImplausible() {
 			return e
 		}
 	}

@@ -64,6 +64,7 @@ type Config struct {
 	Transfers   bool          // accounts send each other money, customers bring others, packs are sold
 	Pauses      bool          // subscriptions are paused and resumed
 	Details     bool          // requests have command.Details, as those of edge/aaa do from level 6 on
+	Garbled     bool          // some Interim-Updates come first with garbage in their Gigawords
 	Level       uint64        // feature level of the regions; 0 = the highest
 	Faults      Faults
 	Habits      Habits

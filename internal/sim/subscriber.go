@@ -218,6 +218,7 @@ func (p *subscriber) report(status command.Status) {
 		NAS: p.region.nas, SessionID: p.session.ID, Login: p.login, Status: status, Event: w.unix(),
 		Seconds: w.unix() - p.session.Start, In: p.in, Out: p.out, Giga: true, Called: p.called,
 	}
+	p.garble(c)
 	if w.cfg.Habits != (Habits{}) {
 		p.reportByWire(c, w.audit.sent(p.session, c))
 		return

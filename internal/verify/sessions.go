@@ -87,6 +87,9 @@ func (w *walk) usage(e *journal.Entry) {
 		if e.Kind != journal.KindQuarantine {
 			v.fail("%s: usage record of session %s has number 0: they are numbered from 1", w.here(), e.Session)
 		}
+		if e.IsImplausible() { // its counters are the session's, without what was refused
+			now.add(Counters{In: u.InOctets, Out: u.OutOctets, Seconds: u.Seconds})
+		}
 		s.quarantined.raise(now)
 		s.late = true
 		return

@@ -132,7 +132,8 @@ func (s *scan) readQuarantine(ctx context.Context, l ledger, after int64, sessio
 			bytes = volume(e.Usage.CumulativeIn, e.Usage.CumulativeOut) - volume(record.Usage.CumulativeIn, record.Usage.CumulativeOut)
 			seconds = e.Usage.CumulativeSeconds - record.Usage.CumulativeSeconds
 		}
-		if bytes <= 0 && seconds <= 0 || e.IsFreeUsage() || e.Session.OfFlows() { // flowGap has flows that nobody owns
+		// flowGap has the flows that nobody owns.
+		if bytes <= 0 && seconds <= 0 || e.IsFreeUsage() || e.IsImplausible() || e.Session.OfFlows() {
 			continue
 		}
 		q, known := sessions[e.Session]

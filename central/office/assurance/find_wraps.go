@@ -15,18 +15,29 @@ const counterWrap = 1 << 32
 
 // falseWraps finds the sessions that were charged for such a wrap. It reads the records only of those that end at a
 // whole number of wraps, or have a day with a price for half a wrap.
-func (s *scan) falseWraps(ctx context.Context) (found []finding, _ error) {
+func (s *scan) falseWraps(ctx context.Context) ([]finding, error) {
+	const suspect = `greatest(n.bytes_in, n.bytes_out) >= $2::INT8 AND ` + chargedDay + `
+		AND (c.amount > 0 AND 2 * c.quantity >= $2::INT8 OR greatest(n.bytes_in, n.bytes_out) % $2::INT8 = 0))`
+	return s.overchargedSessions(ctx, suspect, counterWrap, falselyWrapped)
+}
+
+// chargedDay begins a condition on a day c with charges for the bytes of the session n. Its user closes the bracket.
+const chargedDay = `EXISTS (SELECT 1 FROM daily_charges AS c
+	WHERE c.account = n.account AND c.subscription = n.subscription AND c.kind = 'usage' AND c.unit = 'bytes'
+		AND c.day BETWEEN (n.started_at - INTERVAL '24 hours')::DATE AND (n.last_seen + INTERVAL '24 hours')::DATE`
+
+// overchargedSessions prices the bytes that are too many in the records of some sessions. suspect is the condition on
+// such a session n, in which $2 is size.
+func (s *scan) overchargedSessions(
+	ctx context.Context, suspect string, size int64, tooMany func(*journal.Entry) int64,
+) (found []finding, _ error) {
 	sessions, err := query[struct {
 		Subscription, Account, Customer, Region, NAS, SessionID string
 		Currency                                                money.Currency
 		StartedAt                                               time.Time
 	}](ctx, s, `SELECT n.subscription, n.account, n.region, n.nas, n.session_id, n.started_at, a.customer, a.currency
 		FROM network_sessions AS n JOIN published.accounts AS a ON a.id = n.account
-		WHERE greatest(n.bytes_in, n.bytes_out) >= $1::INT8 AND n.session_id NOT LIKE $2 AND EXISTS (SELECT 1 FROM daily_charges AS c
-			WHERE c.account = n.account AND c.subscription = n.subscription AND c.kind = 'usage' AND c.unit = 'bytes'
-				AND c.day BETWEEN (n.started_at - INTERVAL '24 hours')::DATE AND (n.last_seen + INTERVAL '24 hours')::DATE
-				AND (c.amount > 0 AND 2 * c.quantity >= $1::INT8 OR greatest(n.bytes_in, n.bytes_out) % $1::INT8 = 0))`,
-		counterWrap, journal.FlowsPrefix+"%")
+		WHERE n.session_id NOT LIKE $1 AND `+suspect, journal.FlowsPrefix+"%", size)
 	if err != nil {
 		return nil, err
 	}
@@ -45,9 +56,9 @@ func (s *scan) falseWraps(ctx context.Context) (found []finding, _ error) {
 			if err != nil {
 				return nil, fmt.Errorf("a usage record of session %s: %w", key, err)
 			}
-			if bytes := falselyWrapped(&e); bytes > 0 {
+			if bytes := tooMany(&e); bytes > 0 {
 				f.Bytes += bytes
-				f.Amount += scale(priceOf(e.Usage), bytes, volume(e.Usage.InOctets, e.Usage.OutOctets))
+				f.Amount += scale(priceOf(e.Usage), bytes, int64(min(e.Usage.InOctets+e.Usage.OutOctets, mostBytes)))
 			}
 		}
 		if f.Amount = rounded(f.Amount, f.Currency); f.Bytes > 0 {

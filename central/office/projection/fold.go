@@ -191,7 +191,7 @@ func (b *batch) addFee(e *journal.Entry, t *terms, amount money.Amount) {
 // addSession merges a usage record into its session. Counters are cumulative, so they only rise,
 // and the newest record gives the attributes.
 func (b *batch) addSession(e *journal.Entry) {
-	if e.Session.NAS == journal.SoldNAS || inOtherSession(e) {
+	if e.Session.NAS == journal.SoldNAS || inOtherSession(e) || e.IsImplausible() {
 		return
 	}
 	u := e.Usage

@@ -1,6 +1,7 @@
 // Package counter reads the byte counters of RADIUS accounting. A counter that goes down has either wrapped at 32 bits
 // or been reset, and an absent one is zero. Of these readings it takes the smaller, unless the session's history makes
-// a wrap likely. See docs/network/sessions.md.
+// a wrap likely. A counter that rises by more than the line can carry is not believed.
+// See docs/network/sessions.md.
 package counter
 
 import (
@@ -22,6 +23,9 @@ type Reset struct {
 	Low  uint64 // one more than the last value that was too low; 0 if the last one was in order
 }
 
+// last is the NAS's own counter at a session's total.
+func (x Reset) last(total uint64) uint64 { return total - min(x.Base, total) }
+
 // Resets has both directions.
 type Resets struct{ In, Out Reset }
 
@@ -33,13 +37,17 @@ type Session struct {
 	Gigawords bool // it has sent them, so it never wraps
 }
 
+// secondsOf is the session time of a report, by its date if it has none.
+func (s Session) secondsOf(r session.Report) int64 {
+	if r.Seconds < 0 {
+		return max(r.Event-s.Start, 0)
+	}
+	return r.Seconds
+}
+
 // Read returns the report with the session's totals in 64 bits, and whether it has chosen the smaller of two readings.
 func (x *Resets) Read(s Session, r session.Report) (_ session.Report, doubtful bool) {
-	seconds := r.Seconds
-	if seconds < 0 {
-		seconds = max(r.Event-s.Start, 0)
-	}
-	at := interval{before: s.Meter.Seconds, elapsed: seconds - s.Meter.Seconds, short: !r.Giga}
+	at := interval{before: s.Meter.Seconds, elapsed: s.secondsOf(r) - s.Meter.Seconds, short: !r.Giga}
 	in := direction{interval: at, Reset: &x.In, total: s.Meter.In, sent: r.In, speed: s.Speed.In}
 	out := direction{interval: at, Reset: &x.Out, total: s.Meter.Out, sent: r.Out, speed: s.Speed.Out}
 	wraps := !r.Giga && !s.Gigawords && in.allowsWrap() && out.allowsWrap() // a reset takes both down
@@ -63,7 +71,7 @@ type direction struct {
 }
 
 // last is the NAS's own counter as it was last taken.
-func (d *direction) last() uint64 { return d.total - min(d.Base, d.total) }
+func (d *direction) last() uint64 { return d.Reset.last(d.total) }
 
 // value is the NAS's counter now, if it has not wrapped again.
 func (d *direction) value() uint64 {

@@ -88,7 +88,7 @@ func (w *assuranceWorld) defects() []string {
 	w.line("heavy", "metered")
 	w.pay("heavy", "60")
 	usage := w.session("heavy", "s1", 0, 14, 88*gb)
-	usage.Usage.CumulativeSeconds *= 10
+	usage.Usage.Seconds, usage.Usage.CumulativeSeconds = 36_000, 36_000
 	w.charge(usage, 50*money.Micro)
 	w.quarantine(usage, 90*gb)
 	w.quarantine(usage, 96*gb)
