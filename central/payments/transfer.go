@@ -14,6 +14,11 @@ import (
 // operator's id.
 const transferred = "order/"
 
+// IsInternal reports whether a payment's key is that of money which the centre has moved by itself.
+func IsInternal(key string) bool {
+	return strings.HasPrefix(key, transferred) || strings.HasPrefix(key, moving) || strings.HasPrefix(key, "write-off/")
+}
+
 // ReceiveTx credits an account what another has sent it by an order that its home carried out:
 // once, and promotions give nothing for it.
 func (s *Service) ReceiveTx(ctx context.Context, tx store.Tx, o *orders.Order) error {

@@ -28,7 +28,7 @@ type CaseEvidence struct {
 	Since     *time.Time `json:"since,omitempty"`
 	Count     int64      `doc:"Of the days, sessions, payments or other items behind the finding." json:"count,omitempty"`
 	Bytes     int64      `json:"bytes,omitempty"`
-	Documents string     `db:"-" doc:"The numbers of the invoices, or the ids of payouts or journals, separated by commas." json:"documents,omitempty"`
+	Documents string     `db:"-" doc:"The numbers of the invoices, or the ids of payments, payouts or journals, separated by commas." json:"documents,omitempty"`
 	Traffic   *NASBytes  `db:"-" json:"traffic,omitempty"`
 
 	Subscription string `db:"-" doc:"The service whose fees were wrong." json:"subscription,omitempty"`

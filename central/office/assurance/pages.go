@@ -241,6 +241,8 @@ func caseFacts(r *console.Request, c *AssuranceCase) []web.Fact {
 		subject.Href = web.Path("/console/cash/shifts", c.Subject)
 	case c.Rule == check.DuplicatePayment && r.Can(access.PaymentsReverse):
 		subject.Href = "/console/duplicate-payments"
+	case c.Rule == misdirectedTransfer && r.Can(access.BankImport):
+		subject.Href = web.Path("/console/bank/transactions", c.Subject)
 	case c.Rule == check.PaymentToUnknown && r.Can(access.BankImport):
 		subject.Href = "/console/bank/unidentified"
 	}

@@ -28,6 +28,9 @@ const (
 	unexplained      = "unexplained"
 	falseWrap        = "false-wrap"
 
+	misdirectedTransfer = "misdirected-transfer"
+	doubledTransfer     = "doubled-transfer"
+
 	PartnerDifference = "partner-difference"
 
 	OutageConflict   = "outage-conflict"
@@ -87,6 +90,11 @@ func rules() []rule {
 			web.Mark("Go through the shift's receipts with the cashier.")},
 		{check.DuplicatePayment, (*scan).duplicatePayment, payment, web.Mark("Payment booked twice"), paid,
 			web.Mark("Check whether the money arrived twice. If not, reverse this payment.")},
+		{doubledTransfer, (*scan).doubledTransfers, payment, web.Mark("Transfer entered by hand and imported too"), paid,
+			web.Mark("Check whether the money arrived twice. If not, reverse this payment.")},
+		{misdirectedTransfer, (*scan).misdirectedTransfers, web.Mark("Bank transaction"),
+			web.Mark("Transfer whose purpose names somebody else"), paid,
+			web.Mark("Read the purpose. If the money is another customer's, undo the transaction and credit it to them.")},
 		{check.PaymentToClosed, (*scan).paymentToClosed, account, web.Mark("Payment to a closed account"), web.Mark("The part that settled no debt"),
 			web.Mark("Find out whom the money was meant for, or return it.")},
 		{check.PaymentToUnknown, (*scan).paymentToUnknown, web.Mark("Bank transaction"), web.Mark("Payment to an unknown account"), paid,

@@ -97,7 +97,7 @@ func (s *scan) apply(ctx context.Context, r *rule) (found []finding, problem str
 	}
 	if len(found) > maxFindings {
 		// Every finding of these rules must be listed in the end.
-		if slices.Contains([]string{beyondSpeed,
+		if slices.Contains([]string{misdirectedTransfer, doubledTransfer, beyondSpeed,
 			overchargedFees, underchargedFees, imposedTerm, wrongEntity, falseWrap}, r.name) {
 			if found, err = s.withoutCases(ctx, r.name, found); err != nil {
 				return nil, "", err

@@ -22,7 +22,7 @@ import (
 )
 
 // Channel is the channel and the method of the payments that statements bring.
-const Channel = "bank"
+const Channel = intake.BankChannel
 
 // State is what became of a line.
 type State string

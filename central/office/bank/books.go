@@ -22,7 +22,7 @@ const (
 			WHERE (` + isTransfer + ` OR ` + byStatement + `))`
 
 	ownKeys     = intake.KeyPrefix + Channel + `:`
-	lineKeys    = `'` + ownKeys + linePrefix + `%'`
+	lineKeys    = `'` + ownKeys + intake.LinePrefix + `%'`
 	isTransfer  = `p.method = 'bank' AND (p.key LIKE '` + ownKeys + `%' OR p.key NOT LIKE '` + intake.KeyPrefix + `%')`
 	byStatement = `(c.reason LIKE '` + returnedByBank + `%' OR c.reason LIKE '` + byMistake + `%')`
 )

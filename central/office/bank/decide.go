@@ -91,7 +91,11 @@ func (s *service) assign(ctx context.Context, tx store.Tx, c *api.Call, in Assig
 			return Line{}, err
 		}
 	}
-	return s.decided(ctx, tx, c, l)
+	out, err := s.decided(ctx, tx, c, l)
+	if err != nil || !in.NotDuplicate {
+		return out, err
+	}
+	return out, intake.ConfirmSecond(ctx, tx, db.Column(l.Bookings, func(b booking) string { return b.Payment })...)
 }
 
 func (s *service) bookingsOf(ctx context.Context, tx store.Tx, l *line, parts []Part) ([]booking, error) {

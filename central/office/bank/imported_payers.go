@@ -37,16 +37,18 @@ func ForgetImportedPayers(ctx context.Context, tx store.Tx, accounts []string) e
 // payer is the other party of a transaction.
 type payer struct {
 	name     string
-	known    []string // the accounts that this name and bank account pay for
+	paid     []string // the accounts that this name and bank account have paid for
+	known    []string // the same if staff have confirmed one of them, or one has the payer's name; otherwise none
 	imported []string // those that the bank account paid for in an old system, under any name
 }
 
 func (p *planner) payerOf(d *directory, l *line) *payer {
 	hash := p.payerHash(&l.Details)
 	from := &payer{name: l.Details.Party, imported: d.payers[payref.BankKey(p.DataKey, l.Details.PartyAccount)]}
-	known := slices.Concat(d.payers[hash], p.learned[hash])
-	if len(known) > 0 || slices.ContainsFunc(from.imported, func(id string) bool { return d.isNamed(from, id) }) {
-		from.known = distinct(append(known, from.imported...))
+	from.paid = distinct(slices.Concat(d.payers[hash], p.learned[hash]))
+	all := distinct(slices.Concat(from.paid, from.imported))
+	if slices.ContainsFunc(all, func(id string) bool { return d.confirmed[[2]string{hash, id}] || d.isNamed(from, id) }) {
+		from.paid, from.known = all, all
 	}
 	return from
 }

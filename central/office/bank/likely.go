@@ -60,7 +60,16 @@ func (s *service) listLikely(ctx context.Context, tx store.Tx, c *api.Call, in a
 		if err != nil {
 			return out, err
 		}
-		if best, ok := likeliest(l, accounts, all); ok {
+		best, ok := likeliest(l, accounts, all)
+		if ok && !slices.Contains(best.Agrees, "number") { // the payer and the amount must not outvote the purpose
+			l.credit(best.Account, ByPayer)
+			d.names[best.Account] = best.Name
+			if err := p.holdForOthers(ctx, d, page.Items[i:i+1], named[i:i+1]); err != nil {
+				return out, err
+			}
+			ok = l.State == Credited
+		}
+		if ok {
 			out.Items = append(out.Items, best)
 		}
 	}
@@ -99,9 +108,11 @@ func agreement(l *line, h *Holder, all []Suggestion) (ways []string) {
 		if x.asked == l.Amount || h.Open == l.Amount.String() {
 			ways = append(ways, "amount")
 		}
-		if x.Why == "payer" {
+		switch {
+		case x.guessed || x.Why == "name":
+		case x.Why == "payer":
 			ways = append(ways, "payer")
-		} else if x.Why != "name" && !x.guessed {
+		default:
 			ways = append(ways, "number")
 		}
 	}

@@ -63,7 +63,7 @@ type Suggestion struct {
 	Amount  string `doc:"Of the payment." json:"amount,omitempty"`
 
 	asked   money.Amount // what its invoice asks for
-	guessed bool         // nothing in the text presents the number as an invoice's
+	guessed bool         // nothing in the text presents the number as an invoice's, or the payer is not a known one
 }
 
 func holders(ctx context.Context, tx store.Tx, accounts []string) (map[string]Holder, error) {

@@ -27,6 +27,8 @@ type directory struct {
 	accounts map[string][]string            // ids, by id and by number
 	currency map[string]money.Currency      // by account
 	payers   map[string][]string            // accounts by the payer's hash; "" for an agent
+	// confirmed has the payers' hashes and accounts that staff have confirmed.
+	confirmed map[[2]string]bool
 
 	names      map[string]string // of customers, by account
 	oldDebts   oldDebts
@@ -35,10 +37,12 @@ type directory struct {
 	takingOver bool                // old numbers may exist that have not moved yet
 }
 
-func lookUp(ctx context.Context, tx store.Tx, all []mentions, payerHashes []string) (*directory, error) {
+// lookUp reads what the texts name, the payers, and the accounts with these ids.
+func lookUp(ctx context.Context, tx store.Tx, all []mentions, payerHashes []string, ids ...string) (*directory, error) {
 	d := &directory{
 		invoices: map[string][]*invoices.Invoice{}, accounts: map[string][]string{},
 		currency: map[string]money.Currency{}, payers: map[string][]string{}, names: map[string]string{},
+		confirmed: map[[2]string]bool{},
 	}
 	old, err := findQuotes(ctx, tx, all)
 	if err != nil {
@@ -47,7 +51,7 @@ func lookUp(ctx context.Context, tx store.Tx, all []mentions, payerHashes []stri
 	if d.oldDebts, err = readOldDebts(ctx, tx, old); err != nil {
 		return nil, err
 	}
-	var numbers, ids []string
+	var numbers []string
 	for _, n := range old {
 		numbers = append(numbers, n.Number)
 		ids = append(ids, n.Number, n.Account)
@@ -75,13 +79,17 @@ func lookUp(ctx context.Context, tx store.Tx, all []mentions, payerHashes []stri
 			ids = append(ids, v.Account)
 		}
 	}
-	known, err := db.Rows[struct{ Payer, Account string }](ctx, tx, "read known payers", `SELECT payer, account
+	known, err := db.Rows[struct {
+		Payer, Account string
+		Confirmed      bool
+	}](ctx, tx, "read known payers", `SELECT payer, account, confirmed
 		FROM bank_payers WHERE payer = ANY($1::TEXT[])`, payerHashes)
 	if err != nil {
 		return nil, err
 	}
 	for _, k := range known {
 		d.payers[k.Payer], ids = append(d.payers[k.Payer], k.Account), append(ids, k.Account)
+		d.confirmed[[2]string{k.Payer, k.Account}] = k.Confirmed
 	}
 	found, err := db.Rows[account](ctx, tx, "find accounts", `SELECT id, number, currency,
 			(SELECT c.name FROM published.customers AS c WHERE c.id = a.customer) AS name

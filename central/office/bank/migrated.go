@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"meridian/central/office/db"
+	"meridian/central/office/intake"
 	"meridian/central/store"
-	"meridian/internal/money"
 )
 
 // addRolledBack completes a directory that has its accounts.
@@ -20,14 +20,9 @@ func (d *directory) addRolledBack(ctx context.Context, tx store.Tx) (err error) 
 	return err
 }
 
-// importedPayments lists the accounts' payments in their old billing system that may have been transfers.
-func importedPayments(ctx context.Context, tx store.Tx, accounts []string, since time.Time) ([]typedPayment, error) {
-	type row struct {
-		Account string
-		Amount  money.Amount
-		At      time.Time
-	}
-	rows, err := db.Rows[row](ctx, tx, "find imported payments", `SELECT account, amount, at FROM branch_entries
-		WHERE account = ANY($1::TEXT[]) AND side = 'payment' AND kind IN ('bank', 'other') AND at >= $2`, accounts, since)
-	return db.Column(rows, func(r row) typedPayment { return typedPayment{r.Account, r.Amount, r.At.UnixMicro()} }), err
+// importedPayments lists the accounts' payments in their old billing system that may be transfers of a day or later.
+func importedPayments(ctx context.Context, tx store.Tx, accounts []string, day time.Time) ([]intake.Transfer, error) {
+	return db.Rows[intake.Transfer](ctx, tx, "find imported payments", `SELECT account, amount, at AS day FROM branch_entries
+		WHERE account = ANY($1::TEXT[]) AND side = 'payment' AND kind IN ('bank', 'other') AND at >= $2`,
+		accounts, day.AddDate(0, -1, 0))
 }

@@ -21,6 +21,7 @@ type Payer struct {
 	Account     string `doc:"The account that it pays for. Absent for an agent." json:"account,omitempty"`
 	Name        string `json:"name,omitempty" needs:"personal:read"`
 	BankAccount string `doc:"Masked, except for an agent." json:"bank_account,omitempty" needs:"personal:read"`
+	Confirmed   bool   `doc:"Staff have said that it pays for the account." json:"confirmed,omitempty"`
 }
 
 // NewAgent is the request of POST /v1/bank/agents.
@@ -39,21 +40,25 @@ func (s *service) savePayers(ctx context.Context, tx store.Tx, list []Payer) (er
 			return err
 		}
 	}
-	_, err = db.Exec(ctx, tx, "store known payers", `INSERT INTO bank_payers (payer, account, sealed, bank_key)
-		SELECT payer, account, sealed, bank_key
-		FROM unnest($1::TEXT[], $2::TEXT[], $3::BYTEA[], $4::TEXT[]) AS t (payer, account, sealed, bank_key)
-		ON CONFLICT (payer, account) DO UPDATE SET bank_key = excluded.bank_key WHERE bank_payers.bank_key = ''`,
+	_, err = db.Exec(ctx, tx, "store known payers", `INSERT INTO bank_payers (payer, account, sealed, bank_key, confirmed)
+		SELECT payer, account, sealed, bank_key, confirmed
+		FROM unnest($1::TEXT[], $2::TEXT[], $3::BYTEA[], $4::TEXT[], $5::BOOL[]) AS t (payer, account, sealed, bank_key, confirmed)
+		ON CONFLICT (payer, account) DO UPDATE SET bank_key = excluded.bank_key, confirmed = bank_payers.confirmed OR excluded.confirmed
+		WHERE bank_payers.bank_key = '' OR excluded.confirmed`,
 		db.Column(list, func(p Payer) string { return p.ID }), db.Column(list, func(p Payer) string { return p.Account }), sealed,
-		db.Column(list, func(p Payer) string { return payref.BankKey(s.DataKey, p.BankAccount) }))
+		db.Column(list, func(p Payer) string { return payref.BankKey(s.DataKey, p.BankAccount) }),
+		db.Column(list, func(p Payer) bool { return p.Confirmed }))
 	return err
 }
 
+// rememberPayers notes whom the payers of credited lines have paid for. A line that a person has decided confirms its payer.
 func (s *service) rememberPayers(ctx context.Context, tx store.Tx, lines []*line) error {
 	var list []Payer
 	for _, l := range lines {
 		if hash := s.payerHash(&l.Details); hash != "" && l.State == Credited {
 			for account := range l.accounts() {
-				list = append(list, Payer{ID: hash, Account: account, Name: l.Details.Party, BankAccount: l.Details.PartyAccount})
+				list = append(list, Payer{ID: hash, Account: account, Name: l.Details.Party, BankAccount: l.Details.PartyAccount,
+					Confirmed: l.Reason == ByPerson})
 			}
 		}
 	}
@@ -82,12 +87,13 @@ func (s *service) readPayers(ctx context.Context, tx store.Tx, where string, arg
 	rows, err := db.Rows[struct {
 		Payer, Account string
 		Sealed         []byte
-	}](ctx, tx, "list known payers", `SELECT payer, account, sealed FROM bank_payers WHERE `+where, args...)
+		Confirmed      bool
+	}](ctx, tx, "list known payers", `SELECT payer, account, sealed, confirmed FROM bank_payers WHERE `+where, args...)
 	out := make([]Payer, len(rows))
 	for i, r := range rows {
 		var plain NewAgent
 		err = cmp.Or(err, s.open("bank payer", r.Payer, r.Sealed, &plain))
-		out[i] = Payer{ID: r.Payer, Account: r.Account, Name: plain.Name, BankAccount: plain.BankAccount}
+		out[i] = Payer{ID: r.Payer, Account: r.Account, Name: plain.Name, BankAccount: plain.BankAccount, Confirmed: r.Confirmed}
 	}
 	return out, err
 }
@@ -103,10 +109,19 @@ func (s *service) listPayers(ctx context.Context, tx store.Tx, _ *api.Call, in p
 		return api.List[Payer]{}, err
 	}
 	list, err := s.readPayers(ctx, tx, `account = $1 AND payer > $2 ORDER BY payer LIMIT $3`, in.Account, after, in.Limit+1)
-	for i := 0; i < len(list) && in.Account != ""; i++ {
-		list[i].BankAccount = maskAccount(list[i].BankAccount)
+	page := api.ListOf(list, in.Limit, func(p Payer) string { return db.Cursor(p.ID) })
+	if err != nil || in.Account == "" {
+		return page, err
 	}
-	return api.ListOf(list, in.Limit, func(p Payer) string { return db.Cursor(p.ID) }), err
+	owners, err := holders(ctx, tx, []string{in.Account})
+	page.Items = slices.DeleteFunc(page.Items, func(p Payer) bool {
+		isImported := p.ID == payref.BankKey(s.DataKey, p.BankAccount)
+		return !p.Confirmed && !isImported && !payref.SameName(p.Name, owners[in.Account].Name)
+	})
+	for i := range page.Items {
+		page.Items[i].BankAccount = maskAccount(page.Items[i].BankAccount)
+	}
+	return page, err
 }
 
 type forgetRequest struct {

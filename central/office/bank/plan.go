@@ -3,6 +3,7 @@ package bank
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -13,7 +14,6 @@ import (
 	"meridian/central/office/intake"
 	"meridian/central/office/internal/customers/customers/payref"
 	"meridian/central/store"
-	"meridian/internal/money"
 )
 
 // planner decides what becomes of a file's lines. It only reads. It remembers its own decisions, so that a
@@ -29,8 +29,7 @@ type planner struct {
 
 	credits  map[string][]*line  // by term
 	learned  map[string][]string // accounts by the payer's hash
-	currency map[string]money.Currency
-	returned map[string]*line // the credits that debits took back, by id
+	returned map[string]*line    // the credits that debits took back, by id
 
 	lines   map[string]*line   // those that were planned, or read for pairing, by id
 	byTerm  map[string][]*line // the same
@@ -44,7 +43,7 @@ func (s *service) newPlanner(ctx context.Context, tx store.Tx, user access.Princ
 	}
 	series, err := entities.AllSeries(ctx, tx)
 	return &planner{service: s, tx: tx, inFile: inFile, series: series, patterns: patternsOf(series), credits: map[string][]*line{},
-		learned: map[string][]string{}, currency: map[string]money.Currency{}, returned: map[string]*line{}, allowance: s.API.AllowanceOf(user),
+		learned: map[string][]string{}, returned: map[string]*line{}, allowance: s.API.AllowanceOf(user),
 		lines: map[string]*line{}, byTerm: map[string][]*line{}, indexed: map[[2]string]bool{}}, err
 }
 
@@ -70,6 +69,9 @@ func (p *planner) plan(ctx context.Context, all []*line) (fresh []*line, _ error
 	for i, l := range fresh {
 		p.classify(d, l, &named[i])
 	}
+	if err := p.holdForOthers(ctx, d, fresh, named); err != nil {
+		return nil, err
+	}
 	if err := p.pair(ctx, fresh); err != nil {
 		return nil, err
 	}
@@ -85,7 +87,7 @@ func (p *planner) plan(ctx context.Context, all []*line) (fresh []*line, _ error
 				p.credits[term] = append(p.credits[term], l)
 			}
 		} else if l.Reason == Outgoing {
-			if err := p.planDebit(ctx, l, p.payerOf(d, l).known); err != nil {
+			if err := p.planDebit(ctx, l, p.payerOf(d, l).paid); err != nil {
 				return nil, err
 			}
 			p.remember(l, p.terms(l)...)
@@ -95,13 +97,14 @@ func (p *planner) plan(ctx context.Context, all []*line) (fresh []*line, _ error
 }
 
 func (p *planner) directoryFor(ctx context.Context, lines []*line) (*directory, []mentions, error) {
-	var hashes []string
+	var hashes, accounts []string
 	named := make([]mentions, len(lines))
 	for i, l := range lines {
 		named[i], hashes = mentionsIn(&l.Details, p.patterns), append(hashes, p.payerHash(&l.Details), p.agentHash(l.Details.PartyAccount))
 		hashes = append(hashes, payref.BankKey(p.DataKey, l.Details.PartyAccount))
+		accounts = slices.AppendSeq(append(accounts, p.learned[p.payerHash(&l.Details)]...), maps.Keys(l.accounts()))
 	}
-	d, err := lookUp(ctx, p.tx, named, hashes)
+	d, err := lookUp(ctx, p.tx, named, hashes, accounts...)
 	return d, named, err
 }
 
@@ -115,20 +118,17 @@ func (p *planner) classify(d *directory, l *line, m *mentions) {
 		l.set(Ignored, Agent)
 	case l.Amount < 0:
 		l.set(Ignored, Outgoing)
-	case l.Details.Reversal && len(from.known) > 0: // perhaps a payout, which the customer has then not received
+	case l.Details.Reversal && len(from.paid) > 0: // perhaps a payout, which the customer has then not received
 		l.set(Unidentified, CameBack)
 	case l.Details.Reversal:
 		l.set(Ignored, CameBack)
 	case l.Details.Batch:
 		l.set(Unidentified, Batch)
 	default:
-		for _, id := range p.learned[payer] {
-			d.currency[id] = p.currency[id]
-		}
 		d.match(l, m, from)
 		for _, b := range l.Bookings {
 			if payer != "" {
-				p.learned[payer], p.currency[b.Account] = distinct(append(p.learned[payer], b.Account)), l.Currency
+				p.learned[payer] = distinct(append(p.learned[payer], b.Account))
 			}
 		}
 	}
@@ -156,37 +156,26 @@ func (s *service) holdDuplicates(ctx context.Context, tx store.Tx, lines []*line
 	if err != nil {
 		return err
 	}
-	// A clerk books a transfer around its day, from the payer's receipt or from the online bank.
-	const before, after = 3 * 24 * time.Hour, 7 * 24 * time.Hour
-	earliest := midnight(slices.Min(days)).Add(-before)
+	earliest := midnight(slices.Min(days))
 	imported, err := importedPayments(ctx, tx, accounts, earliest)
 	if err != nil {
 		return err
 	}
-	typed, err := db.Rows[typedPayment](ctx, tx, "find typed payments", `SELECT p.account, p.amount, p.at_us AS at FROM published.payments AS p
-		WHERE p.account = ANY($1::TEXT[]) AND p.at_us >= $2 AND p.method = $3 AND p.key NOT LIKE $4 AND `+intake.Unreversed,
-		accounts, earliest.UnixMicro(), Channel, intake.Key(Channel, linePrefix+"%"))
-	typed = append(typed, imported...)
+	entered, err := intake.Transfers(ctx, tx, s.Env, accounts, earliest)
+	entered = append(entered, imported...)
 	for _, l := range lines {
 		for account, sum := range l.accounts() {
-			if slices.ContainsFunc(twins, func(t *line) bool {
+			isTwin := func(t *line) bool {
 				return t.Day == l.Day && !sameFile(l, t) && t.accounts()[account] == sum && !differ(l, t)
-			}) ||
-				slices.ContainsFunc(typed, func(t typedPayment) bool {
-					since := time.UnixMicro(t.At).Sub(midnight(l.Day))
-					return t.Account == account && t.Amount == sum && since >= -before && since <= after
-				}) {
+			}
+			transfer := intake.Transfer{Account: account, Amount: sum, Day: midnight(l.Day), ByStatement: true}
+			isEntered := func(t intake.Transfer) bool { return t.Repeats(&transfer) }
+			if slices.ContainsFunc(twins, isTwin) || slices.ContainsFunc(entered, isEntered) {
 				l.set(Unidentified, Duplicate)
 			}
 		}
 	}
 	return err
-}
-
-type typedPayment struct {
-	Account string
-	Amount  money.Amount
-	At      int64
 }
 
 func midnight(day string) time.Time {

@@ -18,9 +18,6 @@ import (
 	"meridian/internal/money"
 )
 
-// linePrefix begins the channel's id of a payment that a line made. The line's id follows.
-const linePrefix = "line-"
-
 // digest is a keyed hash. Its callers have checked the data key.
 func (s *service) digest(fields ...string) string {
 	sum, _ := s.DataKey.Sum("bank", db.Column(fields, func(f string) []byte { return []byte(bankfile.Compact(f)) })...)
@@ -105,7 +102,7 @@ func (s *service) book(ctx context.Context, tx store.Tx, lines []*line) error {
 	for _, l := range lines {
 		for i := 0; i < len(l.Bookings) && l.State == Credited; i++ {
 			b := &l.Bookings[i]
-			made, in = append(made, b), append(in, intake.Payment{Channel: Channel, ID: fmt.Sprintf("%s%s-%d-%d", linePrefix, l.ID, l.Round, i),
+			made, in = append(made, b), append(in, intake.Payment{Channel: Channel, ID: fmt.Sprintf("%s%s-%d-%d", intake.LinePrefix, l.ID, l.Round, i),
 				Account: b.Account, Amount: b.Amount, Currency: l.Currency, Invoice: b.Invoice,
 				Reference: l.reference(), Received: l.Day})
 		}
@@ -191,7 +188,8 @@ func (s *service) insertLines(ctx context.Context, tx store.Tx, lines []*line) (
 	}
 	const columns = `id, import_id, position, day, amount, currency, state, reason, bookings, sealed, repeats`
 	text := func(get func(*line) string) []string { return db.Column(lines, get) }
-	_, err = db.Exec(ctx, tx, "store bank lines", `INSERT INTO bank_lines (`+columns+`, round, decided_by) SELECT `+columns+`, 0, ''
+	_, err = db.Exec(ctx, tx, "store bank lines", `INSERT INTO bank_lines (`+columns+`, round, decided_by, purpose_checked)
+		SELECT `+columns+`, 0, '', true
 		FROM unnest($1::TEXT[], $2::TEXT[], $3::INT4[], $4::TEXT[], $5::INT8[], $6::TEXT[], $7::TEXT[], $8::TEXT[],
 		$9::TEXT[], $10::BYTEA[], $11::TEXT[]) AS t (`+columns+`)`,
 		text(func(l *line) string { return l.ID }), text(func(l *line) string { return l.ImportID }), db.Column(lines, func(l *line) int { return l.Position }),

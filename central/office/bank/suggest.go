@@ -90,8 +90,12 @@ func (p *planner) candidates(ctx context.Context, d *directory, l *line, m *ment
 	}
 	similar, err := byName(ctx, p.tx, l.Details.Party)
 	from := p.payerOf(d, l)
+	payers := because("payer", slices.Concat(from.known, from.imported))
+	if len(from.known) == 0 && len(from.paid) == 1 {
+		payers = append(payers, Suggestion{Holder: Holder{Account: from.paid[0]}, Why: "payer", guessed: true})
+	}
 	out := slices.Concat(d.suggestInvoices(slices.Concat(m.invoices, m.numbered, m.bare)), because("account", d.accountsOf(m.accounts...)),
-		d.suggestOld(m, from), mistyped, because("payer", slices.Concat(from.known, from.imported)),
+		d.suggestOld(m, from), mistyped, payers,
 		because("account", d.accountsOf(slices.Concat(m.bare, m.numbered, m.other)...)), because("name", similar))
 	return slices.DeleteFunc(out, func(x Suggestion) bool { return l.Amount > 0 && slices.Contains(d.rolledBack, x.Account) }), err
 }

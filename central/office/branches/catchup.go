@@ -111,22 +111,15 @@ func (u *unit) keepChanges(a *movedAccount, known map[entryKey]bool) bool {
 	return !a.Erased
 }
 
-// transfer is a bank payment that Meridian has booked itself.
-type transfer struct {
-	Account string
-	Amount  money.Amount
-	At      int64 // Unix microseconds
-}
-
 // leaveOutTransfers keeps a payment from counting twice when both systems have read the same bank statement.
-func (u *unit) leaveOutTransfers(booked []transfer) {
-	const window = 7 * 24 * time.Hour
+func (u *unit) leaveOutTransfers(booked []intake.Transfer) {
+	const window = 8 * 24 * time.Hour // seven days, and the value date itself
 	for _, t := range booked {
-		if t.Account != u.target.ID {
+		if t.Account != u.target.ID || t.Method != intake.BankChannel {
 			continue
 		}
 		if i := slices.IndexFunc(u.entries, func(e oldEntry) bool {
-			return e.Side == payment && (e.Kind == "bank" || e.Kind == "other") && e.Amount == t.Amount && e.At.Sub(time.UnixMicro(t.At)).Abs() <= window
+			return e.Side == payment && (e.Kind == "bank" || e.Kind == "other") && e.Amount == t.Amount && e.At.Sub(t.Day).Abs() <= window
 		}); i >= 0 {
 			e := &u.entries[i]
 			u.problems = append(u.problems,
@@ -162,8 +155,7 @@ func (l *loader) catchUp(ctx context.Context, tx store.Tx, r *Run, m mode, units
 	for _, k := range keys {
 		known[entryKey{k.Account, strings.TrimPrefix(k.Side, unbooked), k.SourceID}] = true
 	}
-	transfers, err := db.Rows[transfer](ctx, tx, "read bank payments", `SELECT p.account, p.amount, p.at_us AS at FROM published.payments AS p
-		WHERE p.account = ANY($1::TEXT[]) AND p.method = 'bank' AND `+intake.Unreversed+` ORDER BY p.at_us`, ids)
+	transfers, err := intake.Transfers(ctx, tx, l.Env, ids, time.Unix(0, 0))
 	if err != nil {
 		return nil, err
 	}

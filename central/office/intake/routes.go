@@ -74,6 +74,8 @@ type depositRequest struct {
 	ID        string         `doc:"The channel's id of the payment." json:"channel_payment_id,omitempty"`
 	Invoice   string         `doc:"The number or id of the invoice to settle first." json:"invoice,omitempty"`
 	Received  string         `doc:"The day on which the bank or agent got the money, at most 90 days ago. Default: today." json:"received_on,omitempty"`
+
+	NotDuplicate bool `doc:"Credit it although a bank statement has credited the same amount around that day." json:"not_duplicate,omitempty"`
 }
 
 // Deposit is the response of POST /v1/deposits.
@@ -129,6 +131,8 @@ func (s *Service) takePayments(ctx context.Context, tx store.Tx, calls []*api.Ca
 		return nil, err
 	}
 	out := make([]Deposit, len(in))
+	var unchecked []payments.Payment
+	var confirmed []string
 	for i, call := range calls {
 		var got Receipt
 		request := &in[i]
@@ -137,12 +141,22 @@ func (s *Service) takePayments(ctx context.Context, tx store.Tx, calls []*api.Ca
 		} else {
 			got.Payment, made = made[0], made[1:]
 		}
+		switch {
+		case got.Repeated:
+		case request.NotDuplicate:
+			confirmed = append(confirmed, got.ID)
+		default:
+			unchecked = append(unchecked, got.Payment)
+		}
 		call.Object = "payment/" + got.ID
 		out[i] = Deposit{ID: got.ID, Account: got.Account, Amount: got.Amount.String(), Currency: got.Currency, Method: got.Method, Reference: got.Reference,
 			At: time.UnixMicro(got.At).UTC().Format(time.RFC3339Nano), Channel: request.Channel, ChannelID: request.ID,
 			Repeated: got.Repeated, DuplicateOf: duplicateOf[got.ID]}
 	}
-	return out, nil
+	if err := s.refuseRepeats(ctx, tx, unchecked); err != nil {
+		return nil, err
+	}
+	return out, ConfirmSecond(ctx, tx, confirmed...)
 }
 
 func (in *depositRequest) hasID() bool { return in.Channel != "" || in.ID != "" }

@@ -51,7 +51,8 @@ type Deposit struct {
 	ChannelID string `json:"channel_payment_id,omitempty"`
 	Invoice   string `json:"invoice,omitempty"`
 
-	ReceivedOn string `json:"received_on,omitempty"`
+	ReceivedOn   string `json:"received_on,omitempty"`
+	NotDuplicate bool   `json:"not_duplicate,omitempty"`
 }
 
 // OfferingVersion is a published version.

@@ -29,8 +29,6 @@ func likelyPage(r *console.Request) error {
 			return r.Redirect(queuePath, web.T(r, "Credited: {count}. Skipped, because they seem to be booked already: {skipped}.",
 				web.Number(r, len(done.Credited)), web.Number(r, len(done.Skipped))))
 		}
-	} else {
-		r.Form.Set("remember", "true")
 	}
 	var page api.List[bank.LikelyMatch]
 	if err := r.Get(web.URL("/v1/bank/suggestions", "after", r.Query("after")), &page); err != nil {

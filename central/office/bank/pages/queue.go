@@ -13,6 +13,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/bank"
 	"meridian/central/office/console"
+	"meridian/central/office/internal/customers/customers/payref"
 	"meridian/internal/money"
 	"meridian/internal/web"
 )
@@ -200,7 +201,8 @@ func assignPage(r *console.Request) error {
 		duplicate = duplicate || slices.ContainsFunc(fault.List(err), func(e *fault.Error) bool { return e.Field == "not_duplicate" })
 	}
 	// Confirm passes on all values, so the boxes have a form of their own.
-	boxes := web.NewForm("remember", strconv.FormatBool(f.Checked("remember") || !f.Confirmed() && len(parts) == 1))
+	isCustomer := len(parts) == 1 && payref.SameName(t.Party, parts[0].Name) // another payer may be a bank
+	boxes := web.NewForm("remember", strconv.FormatBool(f.Checked("remember") || !f.Confirmed() && isCustomer))
 	f.Values.Del("remember")
 	f.Values.Del("not_duplicate")
 	return t.step(r, web.T(r, "Credit payment"), assignConfirmation(f, boxes, t, parts, duplicate))

@@ -33,7 +33,7 @@ func payersPage(r *console.Request) error {
 	if account != "" {
 		list.Title = web.T(r, "Known payers")
 		list.Header, list.Above = subHeader(r, list.Title, importsPath),
-			web.Notice(web.Info, "", web.T(r, "A transfer from one of these that names no invoice or account is credited to this account."))
+			web.Notice(web.Info, "", web.T(r, "A transfer from one of these is credited to this account, unless its purpose names somebody else."))
 	}
 	return list.Serve(r)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/access"
+	"meridian/central/fault"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
@@ -101,26 +102,34 @@ func confirmPayment(r *console.Request) (bool, error) {
 		return false, nil
 	}
 	paid := web.Money(r, sum.String(), account.Currency)
-	if !f.Confirmed() {
+	ask := func(question ...templ.Component) error {
 		title := web.T(r, "Take payment")
 		confirm := web.Confirmation{Label: web.T(r, "Take {amount}", paid), Back: true, Cancel: frame.Link(o.ID, "")}
 		if !r.Within(access.PaymentsTake, account.ID, sum) {
 			confirm.Label = web.T(r, "Send {amount} for approval", paid)
 		}
-		return true, r.Render(title, subHeader(r, o, title), panel(inside(f.Confirm(confirm), paymentEffect(r, o, account, sum))))
+		content := web.Group(paymentEffect(r, o, account, sum), web.Group(question...))
+		return r.Render(title, subHeader(r, o, title), panel(inside(f.Confirm(confirm), content)))
+	}
+	if !f.Confirmed() {
+		return true, ask()
 	}
 	route, in := "/v1/cash/receipts", map[string]any{"account": account.ID, "amount": sum.String(), "reference": f.Get("reference")}
 	if isCash(f) {
 		in["open_shift"] = true
 	} else {
 		route, in["currency"], in["method"] = "/v1/deposits", account.Currency, f.Get("method")
-		in["received_on"] = f.Get("received_on")
+		in["received_on"], in["not_duplicate"] = f.Get("received_on"), f.Checked("not_duplicate")
 	}
 	var taken struct {
 		DuplicateOf string `json:"probable_duplicate_of"`
 	}
-	if !r.Submit(route, in, &taken) {
-		return false, nil
+	if err := r.Post(route, in, &taken); !r.Check(err) {
+		if !slices.ContainsFunc(fault.List(err), func(e *fault.Error) bool { return e.Field == "not_duplicate" }) {
+			return false, nil
+		}
+		box := web.Field{Name: "not_duplicate", Label: web.T(r, "I have checked that this is a second payment")}
+		return true, ask(f.Checkbox(box))
 	}
 	if taken.DuplicateOf != "" {
 		return true, r.RedirectWith(frame.Link(o.ID, ""), web.Warn,

@@ -29,6 +29,7 @@ var exceptions = sync.OnceValue(func() []string {
 
 		// Books, projections, reports, previews and checks.
 		"book journals", "advance the projections", "projection.rebuild", "subscriptions.sweep", "events.backfill",
+		"bank.review-payers",
 		"labels.backfill", "balances.compare", "derive unpaid spells", "unpaid.backfill", "index customers",
 		"index addresses and the sounds of names", "find duplicate customers", "advance the accounts' checkpoints",
 		"roll up days for reports", "roll up services for reports", "roll up months for reports",
