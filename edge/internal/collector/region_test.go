@@ -139,8 +139,9 @@ func emptyRegion(t testing.TB, now time.Time, more ...tariff.Usage) *region {
 
 // newRegion has the leased line "ann", with the addresses of flowtest.Known.
 func newRegion(t testing.TB, now time.Time, more ...tariff.Usage) *region {
-	r := emptyRegion(t, now, more...)
+	r := emptyRegion(t, now.Add(-10*time.Minute), more...) // flows from before a subscription are not charged
 	r.subscribe("ann", flowtest.Subscriber4, "Delegated-IPv6-Prefix = 2001:db8:7::/48")
+	r.at(now)
 	return r
 }
 
