@@ -70,7 +70,7 @@ func (s *search) hasSession(o *fsm.OnlineSession) bool {
 	return (s.Session == "" || s.Session == o.Key.ID) &&
 		(s.hasLogin(o.Login) || s.hasLogin(o.Sent.UserName)) &&
 		(s.hasMAC(o.CallingStation) || s.hasMAC(o.Login)) && // with DHCP the MAC address is the login
-		s.hasIP(o.FramedIP, o.Sent.FramedIPv6, o.Sent.FramedPrefix, o.Sent.DelegatedPrefix)
+		(s.hasIP(o.FramedIP, o.Sent.FramedIPv6, o.Sent.FramedPrefix, o.Sent.DelegatedPrefix) || s.hasIP(o.Networks...))
 }
 
 // newest keeps the first limit items by an order, however many are added.

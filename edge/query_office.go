@@ -38,11 +38,12 @@ func (n *Node) answerAddress(subject string) []byte {
 			if o.FramedIP != "" && (out.Heard == 0 || o.Seen < out.Heard) {
 				out.Heard = o.Seen
 			}
-			if !wanted.hasIP(o.FramedIP, o.Sent.FramedIPv6, o.Sent.FramedPrefix, o.Sent.DelegatedPrefix) {
+			if !wanted.hasIP(o.FramedIP, o.Sent.FramedIPv6, o.Sent.FramedPrefix, o.Sent.DelegatedPrefix) && !wanted.hasIP(o.Networks...) {
 				return true
 			}
 			if out.More = len(out.Sessions) == feed.MaxAddressHolders; !out.More {
 				out.Sessions = append(out.Sessions, feed.AddressHolder{Subscription: o.Subscription, Account: o.Account, NASPort: o.NASPort,
+					Networks: o.Networks, Clock: o.Clock,
 					LiveSession: feed.LiveSession{SessionKey: o.Key, Login: o.Login, Service: o.Service,
 						Address: o.FramedIP, Seen: o.Seen, In: o.In, Out: o.Out, Seconds: o.Seconds,
 						IPv6Address: o.Sent.FramedIPv6, IPv6Prefixes: strings.Join(o.Sent.Prefixes(), " "), CallingStation: o.CallingStation}})

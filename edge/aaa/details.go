@@ -3,11 +3,14 @@ package aaa
 import (
 	"bytes"
 	"net/netip"
+	"slices"
 	"strconv"
+	"strings"
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/noc/uptime"
+	"meridian/internal/pool"
 	"meridian/radius"
 	"meridian/radius/attr"
 )
@@ -25,7 +28,10 @@ const (
 	portTypeWireless = 19 // NAS-Port-Type IEEE 802.11
 )
 
-const acctLinkCount attr.Type = 51 // RFC 2866 section 5.12
+const (
+	acctLinkCount   attr.Type = 51 // RFC 2866 section 5.12
+	framedIPv6Route attr.Type = 99 // RFC 3162 section 2.5
+)
 
 // maxPrefixes bounds the IPv6 prefixes of one kind that a session keeps.
 const maxPrefixes = 4
@@ -77,7 +83,35 @@ func (h *Handler) accountingDetails(req *radius.Request, a *attr.Accounting, eve
 		d.NotInGarden = !d.InGarden && d.Subscription != "" && h.replies.snap.Load().hadGarden
 	}
 	d.Parent, d.IsService = parentOf(l, a)
+	if h.level() >= command.LevelGiven {
+		d.Routes = routesOf(l, &d.Attributes)
+	}
 	return d
+}
+
+// routesOf lists the routed blocks of a request, and the addresses and prefixes for which a has no room.
+func routesOf(l attr.List, a *command.Attributes) string {
+	var list []string
+	for t, v := range l.All() {
+		var network, kept string
+		switch {
+		case t == attr.FramedRoute || t == framedIPv6Route:
+			if p, ok := pool.ParseRoute(string(v)); ok {
+				network = p.String()
+			}
+		case t == attr.FramedIPv6Address && len(v) == 16:
+			network, kept = addressText(v), a.FramedIPv6
+		case t == attr.FramedIPv6Prefix:
+			network, kept = appendPrefix("", v), a.FramedPrefix
+		case t == attr.DelegatedIPv6Prefix:
+			network, kept = appendPrefix("", v), a.DelegatedPrefix
+		}
+		if network != "" && network != kept && !slices.Contains(strings.Split(kept, ","), network) {
+			list = append(list, network)
+		}
+	}
+	slices.Sort(list)
+	return strings.Join(slices.Compact(list), ",")
 }
 
 func attributesOf(l attr.List) (a command.Attributes) {

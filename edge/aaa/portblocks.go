@@ -168,16 +168,16 @@ func (h *Handler) proposeAccounting(l attr.List, c *command.Accounting, done fun
 	var results [2]command.Result
 	var errs [2]error
 	var arrived atomic.Int32
-	for i, cmd := range []command.Command{blocks, c} {
+	for i, cmd := range []command.Command{c, blocks} { // the report measures the clock by which the blocks are dated
 		h.log.Propose(cmd, func(res command.Result, err error) {
 			results[i], errs[i] = res, err
 			switch {
 			case arrived.Add(1) < 2:
-			case errs[0] != nil || results[0].Code != command.OK:
-				done(results[0], errs[0])
+			case errs[1] != nil || results[1].Code != command.OK:
+				done(results[1], errs[1])
 			default:
 				h.held.recent(&blocks.Blocks, true)
-				done(results[1], errs[1])
+				done(results[0], errs[0])
 			}
 		})
 	}

@@ -85,13 +85,15 @@ type Details struct {
 	PPP      bool   // Framed-Protocol is PPP
 	HasClass bool   // Subscription is from an echoed Class, not from login rules
 	Outer    string // of a Reserve: the outer EAP identity, if it is not the login
+
+	Routes string // of an Accounting: see journal.Remarks. It needs LevelGiven
 }
 
-// flags lists the stored bits, the lowest first. learns and outer say that Learn and Outer are stored.
-func (d *Details) flags(learns, outer *bool) [12]*bool {
+// flags lists the stored bits, the lowest first. The arguments say that Learn, Outer and Routes are stored.
+func (d *Details) flags(learns, outer, routes *bool) [13]*bool {
 	return [...]*bool{
 		&d.IsService, &d.Dated, &d.HasDelay, &d.RaisesVolume, &d.RaisesTime, &d.Resolved, learns, &d.InGarden, &d.NotInGarden,
-		&d.PPP, &d.HasClass, outer,
+		&d.PPP, &d.HasClass, outer, routes,
 	}
 }
 
@@ -107,8 +109,8 @@ func (d *Details) appendTail(w *canon.Writer, called string) {
 	w.String(d.Parent)
 	w.Uvarint(uint64(d.Delay))
 	var bits uint64
-	learns, outer := d.Learn != loginrule.Learned{}, d.Outer != ""
-	for i, f := range d.flags(&learns, &outer) {
+	learns, outer, routes := d.Learn != loginrule.Learned{}, d.Outer != "", d.Routes != ""
+	for i, f := range d.flags(&learns, &outer, &routes) {
 		if *f {
 			bits |= 1 << i
 		}
@@ -122,6 +124,9 @@ func (d *Details) appendTail(w *canon.Writer, called string) {
 	if outer {
 		w.String(d.Outer)
 	}
+	if routes {
+		w.String(d.Routes)
+	}
 }
 
 // readTail reads what appendTail wrote for a command with details, and returns the called number.
@@ -129,8 +134,8 @@ func (d *Details) readTail(r *canon.Reader) (called string) {
 	called, d.Present = r.String(), true
 	d.Read(r)
 	d.Subscription, d.Parent, d.Delay = r.String(), r.String(), r.Uint32()
-	var learns, outer bool
-	bits, flags := r.Uvarint(), d.flags(&learns, &outer)
+	var learns, outer, routes bool
+	bits, flags := r.Uvarint(), d.flags(&learns, &outer, &routes)
 	for i, f := range flags {
 		*f = bits&(1<<i) != 0
 	}
@@ -140,7 +145,10 @@ func (d *Details) readTail(r *canon.Reader) (called string) {
 	if outer {
 		d.Outer = r.String()
 	}
-	if bits>>len(flags) != 0 || outer && d.Outer == "" || learns && d.Learn == (loginrule.Learned{}) {
+	if routes {
+		d.Routes = r.String()
+	}
+	if bits>>len(flags) != 0 || outer && d.Outer == "" || routes && d.Routes == "" || learns && d.Learn == (loginrule.Learned{}) {
 		r.Fail("flags %#x of a request's details are not known", bits)
 	}
 	return called

@@ -118,6 +118,8 @@ func (d *Details) level() uint64 {
 	switch {
 	case !d.Present:
 		return FirstLevel
+	case d.Routes != "":
+		return LevelGiven
 	case d.Circuit != "":
 		return LevelOutages
 	case d.PPP || d.HasClass || d.Outer != "":

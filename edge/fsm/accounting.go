@@ -144,6 +144,7 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 		s.noteAddressChange(sess, r.Event)
 		s.leaveAddresses(sess)
 	}
+	s.followClock(sess, c, r)
 	before, owed, cuts := sess.Meter, sess.OverrunTotal, sess.Cuts
 	d := s.advanceSession(sess, c, r)
 	sess.Seen = max(sess.Seen, s.seconds())
@@ -155,6 +156,7 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 	s.keepSent(sess, c)
 	s.noteIgnored(sess, c, before)
 	s.noteAddresses(sess)
+	s.followNetworks(sess, c)
 	sess.outlives(c)
 	if !sess.Open {
 		s.afterwards(sess)

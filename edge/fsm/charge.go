@@ -302,7 +302,7 @@ func (s *State) quarantine(c *command.Accounting, why string) {
 	}
 	r := session.Report{Event: c.Event, Seconds: c.Seconds}
 	e := journal.Entry{
-		Kind: journal.KindQuarantine, Detail: why,
+		Kind: journal.KindQuarantine, Detail: why, Ref: s.quarantineRef(c),
 		Session: journal.SessionKey{NAS: c.NAS, ID: c.SessionID, Start: r.Start()},
 		Usage: &journal.UsageRecord{
 			From: r.Start(), To: c.Event, InOctets: c.In, OutOctets: c.Out, Seconds: max(c.Seconds, 0),

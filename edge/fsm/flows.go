@@ -256,6 +256,6 @@ func (s *State) applyPortBlocks(c *command.PortBlocks) command.Result {
 	case s.backlogAt(backlogFull):
 		return command.Result{Code: command.Overloaded}
 	}
-	s.emit(c.Blocks.Entry())
+	s.emit(s.correctedBlocks(c).Entry())
 	return command.Result{}
 }

@@ -237,6 +237,8 @@ func (s *State) begin(nas *NAS, c *command.Accounting, r session.Report, via str
 	}
 	s.absorbServices(sess)
 	s.followClass(sess, c)
+	s.startClock(sess, c, r, reserved)
+	s.startNetworks(sess, c)
 	if c.Status != command.Stop {
 		s.closeSameID(sess, func(other *Session) bool { return other.Key.Start < sess.Key.Start })
 		s.admitSession(sess)

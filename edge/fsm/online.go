@@ -29,6 +29,9 @@ type OnlineSession struct {
 	Seconds        int64
 	Disconnect     bool // a Disconnect is queued or was sent
 	Garden         bool // it is in the walled garden
+
+	Networks []string // see journal.Remarks.Networks
+	Clock    journal.Clock
 }
 
 func (sess *Session) online() OnlineSession {
@@ -36,6 +39,7 @@ func (sess *Session) online() OnlineSession {
 		Key: sess.Key, NAS: sess.nas(), Login: sess.Login, Subscription: sess.Subscription, Account: sess.Account, Service: sess.Service, Called: sess.Called,
 		FramedIP: sess.FramedIP, CallingStation: sess.CallingStation, NASPort: sess.NASPort, Sent: sess.Sent(),
 		Seen: sess.Seen, In: sess.Meter.In, Out: sess.Meter.Out, Seconds: sess.Meter.Seconds, Disconnect: sess.Disconnect, Garden: sess.walled(),
+		Networks: sess.otherNetworks(), Clock: sess.clock(),
 	}
 }
 

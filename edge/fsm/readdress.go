@@ -15,7 +15,7 @@ func (s *State) leaveAddresses(sess *Session) {
 	s.cut(sess)
 	if x := sess.remark(); !x.Readdressed {
 		x.Readdressed, x.Since = true, sess.Meter.Event
-		x.Former = strings.Fields(sess.FramedIP + " " + sess.ipv6())
+		x.Former = append(strings.Fields(sess.FramedIP+" "+sess.ipv6()), x.Networks()...)
 	}
 }
 
@@ -39,7 +39,7 @@ func (sess *Session) changesAddresses(c *command.Accounting) bool {
 	if sess.details == nil {
 		return c.FramedIP != "" && c.FramedIP != sess.FramedIP
 	}
-	return sess.readdresses(c)
+	return sess.readdresses(c) || sess.reroutes(c)
 }
 
 // withoutOldAddresses returns a request that newer ones have overtaken without the addresses that those have replaced.
@@ -48,6 +48,7 @@ func (s *State) withoutOldAddresses(sess *Session, c *command.Accounting, r sess
 		return c
 	}
 	late, have := *c, sess.Sent()
+	late.Details.Routes = ""
 	for sent, kept := range map[*string]string{
 		&late.FramedIP: sess.FramedIP, &late.Details.FramedIPv6: have.FramedIPv6,
 		&late.Details.FramedPrefix: have.FramedPrefix, &late.Details.DelegatedPrefix: have.DelegatedPrefix,

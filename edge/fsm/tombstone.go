@@ -221,6 +221,7 @@ func (s *State) late(t tombstone, c *command.Accounting, r session.Report) comma
 	e := journal.Entry{
 		Account: sess.Account, Subscription: sess.Subscription,
 		Kind: journal.KindQuarantine, Detail: "usage of a session that was closed, reported later than it is charged", Session: key,
+		Ref: s.quarantineRef(c),
 		Usage: &journal.UsageRecord{
 			From: before.Event, To: max(r.Event, before.Event), InOctets: d.In, OutOctets: d.Out, Seconds: d.Seconds,
 			CumulativeIn: m.In, CumulativeOut: m.Out, CumulativeSeconds: m.Seconds, FramedIP: c.FramedIP, CallingStation: c.CallingStation, NASPort: c.NASPort,

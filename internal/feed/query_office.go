@@ -1,5 +1,7 @@
 package feed
 
+import "meridian/internal/journal"
+
 // Queries of the centre's projections. A region of an older version responds with an empty body.
 const (
 	// QueryFees asks whether subscriptions have paid their fees. The subject is a JSON array of their
@@ -50,4 +52,7 @@ type AddressHolder struct {
 	Subscription string `json:"subscription,omitempty"`
 	Account      string `json:"account,omitempty"`
 	NASPort      string `json:"nas_port,omitempty"`
+
+	Networks []string      `json:"networks,omitempty"` // see journal.Remarks.Networks
+	Clock    journal.Clock `json:"clock,omitzero"`
 }

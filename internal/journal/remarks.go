@@ -2,6 +2,7 @@ package journal
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -16,12 +17,31 @@ type Remarks struct {
 
 	OneWay    [][2]int64 // from and to of the intervals with traffic in one direction only
 	Unbounded bool       // a condition of the overrun bound did not hold
+
+	// From level 10 on.
+	Given  []string // networks that the Access-Accept gave, and the NAS has not reported
+	Routes string   // routed blocks and further prefixes that the NAS has reported, separated by commas
+	Clock  Clock
+}
+
+// Networks lists Given and Routes.
+func (m *Remarks) Networks() []string {
+	return slices.Concat(m.Given, strings.FieldsFunc(m.Routes, func(r rune) bool { return r == ',' }))
 }
 
 // Append adds the remarks of a record that begins at from to its Ref.
 func (m *Remarks) Append(ref string, from int64) string {
 	if m.Readdressed {
 		ref += " was=" + strings.Join(append([]string{strconv.FormatInt(m.Since, 10)}, m.Former...), ",")
+	}
+	if len(m.Given) > 0 {
+		ref += " given=" + strings.Join(m.Given, ",")
+	}
+	if m.Routes != "" {
+		ref += " routes=" + m.Routes
+	}
+	if m.Clock != (Clock{}) {
+		ref += " clock=" + m.Clock.word()
 	}
 	separator := " one-way="
 	for _, x := range m.OneWay {
@@ -46,6 +66,12 @@ func (e *Entry) Remarks() (m Remarks) {
 			if since, err := strconv.ParseInt(parts[0], 10, 64); err == nil {
 				m.Readdressed, m.Since, m.Former = true, since, parts[1:]
 			}
+		case "given":
+			m.Given = strings.Split(value, ",")
+		case "routes":
+			m.Routes = value
+		case "clock":
+			m.Clock = readClock(value)
 		case "one-way":
 			m.OneWay = readIntervals(value, e.Usage.From)
 		case "bound":

@@ -185,7 +185,12 @@ func payPage(r *console.Request) error {
 	var receipt Receipt
 	if r.Submitted() && f.Require(r, "amount") &&
 		r.Submit("/v1/cash/receipts", Payment{Account: r.Query("account"), Amount: f.Decimal("amount"), Tendered: f.Decimal("tendered")}, &receipt) {
-		return r.Redirect(web.URL(deskPath, "receipt", receipt.ID), "")
+		next := web.URL(deskPath, "receipt", receipt.ID)
+		if receipt.DuplicateOf != "" {
+			return r.RedirectWith(next, web.Warn,
+				web.T(r, "This account paid the same amount in cash a few minutes ago. If you got the cash only once, reverse this receipt."))
+		}
+		return r.Redirect(next, "")
 	}
 	o, err := frame.Load(r, "account", r.Query("account"))
 	if err != nil {

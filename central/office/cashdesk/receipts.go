@@ -40,6 +40,8 @@ type Receipt struct {
 	Change        string    `json:"change,omitempty"`
 	ReversedAt    time.Time `json:"reversed_at,omitzero"`
 
+	DuplicateOf string `doc:"In a new receipt: the id of an earlier payment that it probably repeats." json:"probable_duplicate_of,omitempty"`
+
 	seq int64
 }
 
@@ -179,7 +181,12 @@ func (s *service) take(ctx context.Context, tx store.Tx, c *api.Call, in Payment
 	if err := s.addEntry(ctx, tx, h, got[0].ID, false, tendered, seller); err != nil {
 		return Receipt{}, err
 	}
-	return respond(ctx, tx, c, got[0].ID)
+	out, err := respond(ctx, tx, c, got[0].ID)
+	if err != nil {
+		return Receipt{}, err
+	}
+	out.DuplicateOf, err = intake.FlagRepeatedCash(ctx, tx, got[0].Payment)
+	return out, err
 }
 
 func (s *service) addEntry(ctx context.Context, tx store.Tx, h *shift, payment string, reversal bool, tendered money.Amount, seller Payee) error {

@@ -22,6 +22,13 @@ const (
 // Unreversed is the SQL condition that no part of the payment p has been reversed.
 const Unreversed = `NOT EXISTS (SELECT 1 FROM claims AS cl WHERE cl.payment = p.id)`
 
+// FlagRepeatedCash is flagDuplicate for a receipt of the cash desk. Its reference does not count, because that has the
+// receipt's own number.
+func FlagRepeatedCash(ctx context.Context, tx store.Tx, p payments.Payment) (string, error) {
+	p.Reference = ""
+	return flagDuplicate(ctx, tx, &p)
+}
+
 // flagDuplicate notes the earlier payment that p probably repeats, and returns its id or "".
 func flagDuplicate(ctx context.Context, tx store.Tx, p *payments.Payment) (string, error) {
 	within := sameReferenceWithin
@@ -29,9 +36,10 @@ func flagDuplicate(ctx context.Context, tx store.Tx, p *payments.Payment) (strin
 		within = noReferenceWithin
 	}
 	earlier, err := db.Value[string](ctx, tx, "look for a duplicate payment", `SELECT p.id FROM published.payments AS p
-		WHERE p.account = $1 AND p.at_us >= $2 AND p.id <> $3 AND p.amount = $4 AND lower(p.reference) = lower($5::TEXT)
-			AND (p.reference <> '' OR p.method = $6) AND `+Unreversed+` ORDER BY p.at_us DESC LIMIT 1`,
-		p.Account, p.At-within.Microseconds(), p.ID, int64(p.Amount), p.Reference, p.Method)
+		WHERE p.account = $1 AND p.at_us >= $2 AND p.id <> $3 AND p.amount = $4
+			AND (lower(p.reference) = lower($5::TEXT) OR $5::TEXT = '' AND p.key LIKE $7)
+			AND ($5::TEXT <> '' OR p.method = $6) AND `+Unreversed+` ORDER BY p.at_us DESC LIMIT 1`,
+		p.Account, p.At-within.Microseconds(), p.ID, int64(p.Amount), p.Reference, p.Method, Key("cashdesk", "%"))
 	if errors.Is(err, store.ErrNotFound) {
 		return "", nil
 	} else if err != nil {

@@ -3,6 +3,8 @@ package projection
 import (
 	"net/netip"
 	"strings"
+
+	"meridian/internal/pool"
 )
 
 // NormalizeMAC writes a MAC address as aa:bb:cc:dd:ee:ff. It reads colons, hyphens, Cisco's dots and
@@ -65,10 +67,9 @@ func parseNetwork(text string) (netip.Prefix, bool) {
 // networksAround lists every value of session_addresses.network that contains ip. A lookup is then a
 // few probes of an ordinary index, on either database.
 func networksAround(ip netip.Addr) []string {
-	const shortestPrefix = 16
 	ip = ip.Unmap().WithZone("")
 	out := []string{netip.PrefixFrom(ip, ip.BitLen()).String()}
-	for bits := shortestPrefix; bits < ip.BitLen(); bits++ {
+	for bits := pool.ShortestRoute; bits < ip.BitLen(); bits++ {
 		out = append(out, netip.PrefixFrom(ip, bits).Masked().String())
 	}
 	return out

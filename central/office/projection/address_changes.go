@@ -15,7 +15,8 @@ import (
 
 const changeKey = addressColumns + `, record`
 
-// addressChange is a row of address_changes. From and To are the two accounting requests that differ.
+// addressChange is a row of address_changes. From and To are the true times of the two accounting
+// requests that differ.
 type addressChange struct {
 	Network, Subscription, Region, NAS, SessionID string
 	StartedAt, From, To                           time.Time
@@ -28,20 +29,25 @@ type addressChange struct {
 // addAddresses takes the networks of a usage record. One that the record has gained is held from the record's end.
 func (b *batch) addAddresses(e *journal.Entry, key sessionKey, networks []string) {
 	remarks, end := e.Remarks(), instant(e.Usage.To)
-	former := new(Session).setAddresses(remarks.Former)
+	former, clock := new(Session).setAddresses(remarks.Former), clockOf(remarks.Clock)
+	networks = append(networks, new(Session).setAddresses(remarks.Networks())...)
 	change := func(network string, gained bool) {
 		b.changes = append(b.changes, addressChange{Network: network, Subscription: key.Subscription, Region: key.Region,
-			NAS: key.NAS, SessionID: key.SessionID, StartedAt: key.StartedAt, From: instant(remarks.Since), To: end,
+			NAS: key.NAS, SessionID: key.SessionID, StartedAt: key.StartedAt,
+			From: instant(remarks.Since - clock.Most), To: instant(e.Usage.To - clock.Least),
 			Record: int64(e.Cut), Gained: gained})
 	}
 	for _, network := range networks {
-		k, seen := addressKey{network, key}, span{instant(e.Usage.From), end}
+		k, seen := addressKey{network, key}, span{instant(e.Usage.From), end, clock}
 		if remarks.Readdressed && !slices.Contains(former, network) {
 			seen.FirstSeen = end
 			change(network, true)
 		}
 		if old, ok := b.addresses[k]; ok {
-			seen = span{earliest(old.FirstSeen, seen.FirstSeen), latest(old.LastSeen, seen.LastSeen)}
+			seen.FirstSeen = earliest(old.FirstSeen, seen.FirstSeen)
+			if old.LastSeen.After(end) {
+				seen.LastSeen, seen.Clock = old.LastSeen, old.Clock
+			}
 		}
 		b.addresses[k] = seen
 	}
@@ -82,14 +88,16 @@ func (l *Lookup) changesAround(ctx context.Context, tx store.Tx, ip netip.Addr) 
 			AND n.session_id = a.session_id`
 		session = `a.network, a.subscription, a.region, a.nas, a.session_id, a.started_at, n.account, n.nas_port,
 			n.calling_station, `
-		wanted = ` AS a JOIN network_sessions AS n ON` + same + ` WHERE a.network = ANY($1::TEXT[]) AND a.started_at <= $2
-			AND a.region = ANY($3::TEXT[]) AND (n.last_seen >= $2 OR a.session_id = ANY($4::TEXT[]))`
-		unrecorded = ` FROM session_addresses` + wanted + ` AND a.session_id NOT LIKE $5
+		wanted = ` AS a JOIN network_sessions AS n ON` + same + ` WHERE a.network = ANY($1::TEXT[])
+			AND a.region = ANY($3::TEXT[])`
+		lasted     = `n.last_seen >= $2 OR a.session_id = ANY($4::TEXT[])`
+		unrecorded = ` FROM session_addresses` + wanted + ` AND a.started_at <= $2 AND (` + lasted + `) AND a.session_id NOT LIKE $5
 			AND NOT EXISTS (SELECT 1 FROM address_changes AS n WHERE n.network = a.network AND` + same + `)`
 		longestRecord = `INTERVAL '26 hours'`
 	)
 	return db.Rows[addressChange](ctx, tx, "changes of an address", `
 		SELECT `+session+`a.record, a.gained, a.from_at AS "from", a.to_at AS "to" FROM address_changes`+wanted+`
+			AND a.from_at <= $2 AND (a.to_at >= $2 OR `+lasted+`)
 		UNION ALL SELECT `+session+`0, true, a.first_seen, least(a.first_seen + `+longestRecord+`, a.last_seen)`+unrecorded+`
 			AND a.first_seen > a.started_at
 		UNION ALL SELECT `+session+`1, false, a.last_seen, least(a.last_seen + `+longestRecord+`, n.last_seen)`+unrecorded+`

@@ -27,7 +27,10 @@ type addressKey struct {
 	sessionKey
 }
 
-type span struct{ FirstSeen, LastSeen time.Time }
+type span struct {
+	FirstSeen, LastSeen time.Time
+	Clock               journal.Clock // of the newest record
+}
 
 type trafficKey struct {
 	Subscription string

@@ -51,6 +51,8 @@ type Holder struct {
 
 	StartedAt time.Time `json:"-"`
 	Open      bool      `json:"-"` // its last record has this address and no cause
+
+	clockInDoubt bool
 }
 
 // Coverage says whether a region's part of a lookup is final.
@@ -104,7 +106,7 @@ func (p *Projector) lookup(ctx context.Context, ip netip.Addr, port int, at time
 	}
 	var ask []string
 	for _, r := range pos.regions() {
-		if visible(r.Region) && !r.covers(at) && !slices.Contains(closed, r.Region) {
+		if visible(r.Region) && !r.covers(at.Add(clockLead)) && !slices.Contains(closed, r.Region) {
 			ask = append(ask, r.Region)
 		}
 	}
@@ -147,7 +149,11 @@ func (p *Projector) lookup(ctx context.Context, ip netip.Addr, port int, at time
 		if err := out.find(ctx, tx, ip, live, false); err != nil {
 			return out, err
 		}
+		if err := out.addFixedNetworks(ctx, tx, ip); err != nil {
+			return out, err
+		}
 		out.doubtRivals()
+		out.noteClocks()
 		if translated, err = out.translate(ctx, tx, ip, visible); err != nil {
 			return out, err
 		}
@@ -285,20 +291,28 @@ func (l *Lookup) recorded(ctx context.Context, tx store.Tx, ip netip.Addr, live 
 			silent = append(silent, c.Region)
 		}
 	}
-	rows, err := db.Rows[Holder](ctx, tx, "holders of an address", `SELECT a.region, a.network, a.subscription, a.started_at, a.nas, a.session_id,
-			a.first_seen AS "from", a.last_seen AS "to", n.account, n.nas_port, n.calling_station, n.cause = 0 AND n.last_seen = a.last_seen AS open
+	type row struct {
+		Holder
+		Spread       int64
+		ClockUnknown bool
+	}
+	rows, err := db.Rows[row](ctx, tx, "holders of an address", `SELECT a.region, a.network, a.subscription, a.started_at, a.nas, a.session_id,
+			`+trueFirst+` AS "from", `+trueLast+` AS "to", a.clock_most - a.clock_least AS spread, a.clock_unknown,
+			n.account, n.nas_port, n.calling_station, n.cause = 0 AND n.last_seen = a.last_seen AS open
 		FROM session_addresses AS a JOIN network_sessions AS n ON n.subscription = a.subscription AND n.started_at = a.started_at
 			AND n.region = a.region AND n.nas = a.nas AND n.session_id = a.session_id
-		WHERE a.network = ANY($1::TEXT[]) AND a.started_at <= $2 AND a.first_seen <= $2 AND a.region = ANY($3::TEXT[])
-			AND (a.last_seen >= $2 OR a.region = ANY($4::TEXT[]) AND a.last_seen >= $5)
+		WHERE a.network = ANY($1::TEXT[]) AND `+trueFirst+` <= $2 AND a.region = ANY($3::TEXT[])
+			AND (`+trueLast+` >= $2 OR a.region = ANY($4::TEXT[]) AND a.last_seen >= $5)
 		ORDER BY a.last_seen DESC LIMIT $6`, networksAround(ip), l.At, regions, silent, l.At.Add(-openFor), maxHolders)
 	out := []Holder{}
-	for i, h := range rows {
+	for i := range rows {
+		h := rows[i].Holder
 		switch {
 		case !h.To.Before(l.At):
 			h.Match = Confirmed
+			h.doubtClock(l.At, rows[i].Spread, rows[i].ClockUnknown)
 			l.Complete = l.Complete && i < maxHolders-1
-		case h.Open && !slices.ContainsFunc(rows, func(o Holder) bool { return o.Region == h.Region && o.From.After(*h.To) }):
+		case h.Open && !slices.ContainsFunc(rows, func(o row) bool { return o.Region == h.Region && o.From.After(*h.To) }):
 			h.Match = Probable
 		default:
 			continue
@@ -324,7 +338,7 @@ func (l *Lookup) addOpen(ctx context.Context, tx store.Tx, ip netip.Addr, region
 		l.Holders[i].Online, l.Holders[i].To = true, new(latest(*l.Holders[i].To, *h.To))
 		return nil
 	}
-	for _, text := range append(strings.Fields(s.IPv6Prefixes), s.IPv6Address, s.Address) {
+	for _, text := range slices.Concat(s.Networks, strings.Fields(s.IPv6Prefixes), []string{s.IPv6Address, s.Address}) {
 		if network, ok := parseNetwork(text); ok && network.Contains(ip) {
 			h.Network = network.String()
 		}
@@ -333,10 +347,13 @@ func (l *Lookup) addOpen(ctx context.Context, tx store.Tx, ip netip.Addr, region
 	if err != nil {
 		return err
 	}
+	clock := clockOf(s.Clock)
+	since = instant(since.Unix() - clock.Most)
 	behind := slices.ContainsFunc(l.Regions, func(c Coverage) bool { return c.Region == region && !c.Complete })
 	if h.From = &since; h.To.Before(l.At) || behind { // the records that are missing may show another address
 		h.Match = Probable
 	}
+	h.doubtClock(l.At, clock.Most-clock.Least, clock.Unknown)
 	if !since.After(l.At) {
 		l.Holders = append(l.Holders, h)
 	}

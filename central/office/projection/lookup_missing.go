@@ -36,8 +36,8 @@ func (l *Lookup) noteMissing(
 	lost, err := db.Row[struct{ Stop, Events bool }](ctx, tx, "lost records of a time", `SELECT
 		EXISTS (SELECT 1 FROM session_addresses AS a JOIN network_sessions AS n ON n.subscription = a.subscription
 				AND n.started_at = a.started_at AND n.region = a.region AND n.nas = a.nas AND n.session_id = a.session_id
-			WHERE a.network = ANY($1::TEXT[]) AND a.region = ANY($2::TEXT[]) AND a.started_at <= $3
-				AND a.last_seen BETWEEN $4 AND $3 AND n.last_seen = a.last_seen AND n.cause IN ($5, $6)) AS stop,
+			WHERE a.network = ANY($1::TEXT[]) AND a.region = ANY($2::TEXT[])
+				AND `+trueLast+` BETWEEN $4 AND $3 AND n.last_seen = a.last_seen AND n.cause IN ($5, $6)) AS stop,
 		EXISTS (SELECT 1 FROM nat_spans
 			WHERE NOT unbroken AND region = ANY($2::TEXT[]) AND to_at >= $7 AND from_at <= $8) AS events`,
 		networksAround(ip), regions, l.At, l.At.Add(-unreportedLife), causeLostService, causeNASReboot,

@@ -193,7 +193,8 @@ func (s *inside) holdersAt(ctx context.Context, tx store.Tx, at time.Time) (out 
 		h.NAT = new(s.NATTranslation)
 		changed := h.Match == Probable && slices.Contains(l.Doubts, cgnat.AddressChanged)
 		h.NAT.DoubtIf(changed || cgnat.Near(at, *h.From) || h.To != nil && !h.Online && cgnat.Near(at, *h.To), cgnat.NearBoundary)
-		h.NAT.DoubtIf(h.Match == Probable && !changed, cgnat.SessionSilent)
+		h.NAT.DoubtIf(h.clockInDoubt, cgnat.ClockUnknown)
+		h.NAT.DoubtIf(h.Match == Probable && !changed && !h.clockInDoubt, cgnat.SessionSilent)
 		h.NAT.DoubtIf(!sure, cgnat.OtherSession)
 		out = append(out, h)
 	}

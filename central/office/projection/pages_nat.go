@@ -30,6 +30,10 @@ func explanation(d cgnat.Doubt) string {
 		cgnat.EndLost:       web.Mark("A connection had this address in the hour before, and its end may not have been reported."),
 		cgnat.AddressChanged: web.Mark(
 			"A connection got or gave up this address between two of its reports. The exact time is not known."),
+		cgnat.ClockUnknown: web.Mark(
+			"The router’s clock may have been wrong, and the error is not known exactly. Check the router’s own log."),
+		cgnat.GivenLater: web.Mark(
+			"A subscriber has this address among their own attributes, which have changed since this time. Check the audit log."),
 		cgnat.NotHeard: web.Mark("Some connections have not reported since this time, and may have got the address. Look again later."),
 	}[d]
 }

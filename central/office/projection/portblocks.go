@@ -137,7 +137,8 @@ func eventsAround(ctx context.Context, tx store.Tx, ip netip.Addr, at time.Time)
 			networks = append(networks, network.String())
 		}
 	}
-	stops, err := db.Rows[cgnat.Event](ctx, tx, "ends of the blocks' sessions", `SELECT a.region, a.nas, a.session_id, n.last_seen AS at, $3::INT8 AS op
+	stops, err := db.Rows[cgnat.Event](ctx, tx, "ends of the blocks' sessions", `SELECT a.region, a.nas, a.session_id,
+			n.last_seen - a.clock_least * INTERVAL '1 second' AS at, $3::INT8 AS op
 		FROM session_addresses AS a JOIN network_sessions AS n ON n.subscription = a.subscription AND n.started_at = a.started_at
 			AND n.region = a.region AND n.nas = a.nas AND n.session_id = a.session_id
 		WHERE a.network = ANY($1::TEXT[]) AND a.session_id = ANY($2::TEXT[]) AND n.cause <> 0`, networks, sessions, cgnat.Ended)

@@ -82,16 +82,23 @@ func (b *batch) writeAddresses(ctx context.Context, tx store.Tx) error {
 	keys := sortedKeys(b.addresses, func(k *addressKey) string { return k.Network })
 	text := func(get func(addressKey) string) []string { return db.Column(keys, get) }
 	times := func(get func(addressKey) time.Time) []time.Time { return db.Column(keys, get) }
-	_, err := db.Exec(ctx, tx, "project addresses", `INSERT INTO session_addresses AS a (`+addressColumns+`, first_seen, last_seen)
-		SELECT `+addressColumns+`, first_seen, last_seen
+	const columns = addressColumns + `, first_seen, last_seen, clock_least, clock_most, clock_unknown`
+	newest := func(column string) string {
+		return column + ` = CASE WHEN excluded.last_seen >= a.last_seen THEN excluded.` + column + ` ELSE a.` + column + ` END`
+	}
+	_, err := db.Exec(ctx, tx, "project addresses", `INSERT INTO session_addresses AS a (`+columns+`) SELECT `+columns+`
 		FROM unnest($1::TEXT[], $2::TIMESTAMPTZ[], $3::TEXT[], $4::TEXT[], $5::TEXT[], $6::TEXT[], $7::TIMESTAMPTZ[],
-		$8::TIMESTAMPTZ[]) AS t (`+addressColumns+`, first_seen, last_seen)
+		$8::TIMESTAMPTZ[], $9::INT8[], $10::INT8[], $11::BOOL[]) AS t (`+columns+`)
 		ON CONFLICT (`+addressColumns+`) DO UPDATE SET first_seen = least(a.first_seen, excluded.first_seen),
-			last_seen = greatest(a.last_seen, excluded.last_seen)`,
+			last_seen = greatest(a.last_seen, excluded.last_seen),
+			`+newest("clock_least")+`, `+newest("clock_most")+`, `+newest("clock_unknown"),
 		text(func(k addressKey) string { return k.Network }), times(func(k addressKey) time.Time { return k.StartedAt }),
 		text(func(k addressKey) string { return k.Subscription }), text(func(k addressKey) string { return k.Region }),
 		text(func(k addressKey) string { return k.NAS }), text(func(k addressKey) string { return k.SessionID }),
-		times(func(k addressKey) time.Time { return b.addresses[k].FirstSeen }), times(func(k addressKey) time.Time { return b.addresses[k].LastSeen }))
+		times(func(k addressKey) time.Time { return b.addresses[k].FirstSeen }), times(func(k addressKey) time.Time { return b.addresses[k].LastSeen }),
+		db.Column(keys, func(k addressKey) int64 { return b.addresses[k].Clock.Least }),
+		db.Column(keys, func(k addressKey) int64 { return b.addresses[k].Clock.Most }),
+		db.Column(keys, func(k addressKey) bool { return b.addresses[k].Clock.Unknown }))
 	return err
 }
 

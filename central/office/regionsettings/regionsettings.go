@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"time"
 
 	"meridian/central/access"
 	"meridian/central/feed"
@@ -23,7 +24,8 @@ type Ref = setting.Ref
 // Item is a setting with its value.
 type Item[T any] struct {
 	Ref
-	Value T
+	Value   T
+	Changed time.Time // when it was last stored; only List sets it
 }
 
 type row struct {
@@ -80,14 +82,14 @@ func Get[T any](ctx context.Context, tx store.Tx, ref Ref) (*T, error) {
 
 // List reads the settings of a kind, by key and region.
 func List[T any](ctx context.Context, tx store.Tx, kind setting.Kind) ([]Item[T], error) {
-	rows, err := db.Rows[row](ctx, tx, "region settings", `SELECT kind, key, region, value FROM region_settings
+	rows, err := db.Rows[row](ctx, tx, "region settings", `SELECT kind, key, region, value, version FROM region_settings
 		WHERE kind = $1 AND value <> '' ORDER BY key, region`, string(kind))
 	if err != nil {
 		return nil, err
 	}
 	items := make([]Item[T], len(rows))
 	for i, r := range rows {
-		items[i].Ref = r.ref()
+		items[i].Ref, items[i].Changed = r.ref(), time.UnixMilli(r.Version).UTC()
 		if err := decode(r, &items[i].Value); err != nil {
 			return nil, err
 		}

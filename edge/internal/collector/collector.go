@@ -56,6 +56,7 @@ type Collector struct {
 	// Of the goroutine that decodes.
 	conn          *net.UDPConn
 	registry      uint64
+	level         uint64 // the region's feature level
 	exporterCache *settings.Cache[flowrule.Exporter]
 	tableCache    *settings.Cache[flowrule.Table]
 	exporters     map[string]*exporter // by NAS

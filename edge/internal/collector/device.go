@@ -35,6 +35,7 @@ type device struct {
 	samplers  map[string]time.Time // that sample, with their last report
 	metered   map[meter]int64      // with the time of the last record
 	updated   int64                // when a firewall last reported on a running flow
+	behind    int64                // milliseconds by which its clock was behind in the last datagram
 
 	early      []earlySet
 	earlyBytes int
@@ -121,7 +122,10 @@ func (c *Collector) decode(g *datagram) {
 	if clock.wrong {
 		e.state.Misdated++
 	}
-	if e.nat.hear(e.nat.reach(natStream{d.addr, streamKey{p.version, p.domain}}, g.arrived/1000)); clock.wrong || len(p.early) > 0 {
+	measured := clock.correctsEvents && abs(g.arrived-p.export-d.behind) <= clockJitter
+	d.behind = g.arrived - p.export
+	e.nat.hear(e.nat.reach(natStream{d.addr, streamKey{p.version, p.domain}}, g.arrived/1000))
+	if clock.wrong && !measured || len(p.early) > 0 {
 		e.nat.spoil()
 	}
 	c.take(d, p, clock, 1)

@@ -56,6 +56,7 @@ func (r *routes) find(a netip.Addr) *exporter {
 func (c *Collector) refresh() {
 	var sources map[string]string
 	c.cfg.Log.View(func(s *fsm.State) {
+		c.level = s.Level
 		if version := s.RegistryVersion(); version != c.registry {
 			c.registry, sources = version, map[string]string{}
 			c.exporterCache.Refresh(s)

@@ -95,8 +95,8 @@ func (l *natLog) add(r *record, k *clock) (dropped uint64) {
 		l.spoil()
 		return 1
 	}
-	x := journal.BlockEvent{Op: journal.BlockReleased, First: r.first, Last: r.last}
-	if _, x.At = k.date(r.end, r.end); allocates {
+	x := journal.BlockEvent{Op: journal.BlockReleased, First: r.first, Last: r.last, At: k.dateEvent(r.end)}
+	if allocates {
 		x.Op = journal.BlockAllocated
 	}
 	if x.At < l.arrived-oldestFlow {

@@ -33,6 +33,8 @@ const (
 
 	AddressChanged Doubt = "address_changed"
 	NotHeard       Doubt = "sessions_not_reported"
+	ClockUnknown   Doubt = "clock_unknown"
+	GivenLater     Doubt = "attributes_changed"
 )
 
 // Sources of a translation.

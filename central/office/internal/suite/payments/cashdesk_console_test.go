@@ -13,6 +13,23 @@ import (
 	"meridian/central/office/officetest"
 )
 
+func TestRepeatedCashIsListed(t *testing.T) {
+	t.Parallel()
+	c := fixture.Start(t)
+	anna, carla, farid := c.Subscriber("Anna", "anna", "north", ""), c.User("carla", access.Cashier), c.User("farid", access.Finance)
+	take := func(cashier officetest.User, amount string) (r cashdesk.Receipt) {
+		cashier.Post(receipts, cashdesk.Payment{Account: anna.Account, Amount: amount, OpenShift: true}, &r)
+		return r
+	}
+	first := take(carla, "30")
+	c.Equal("the first receipt", first.DuplicateOf, "")
+	c.Equal("another amount", take(carla, "31").DuplicateOf, "")
+	c.Equal("the same amount at another desk", take(farid, "30").DuplicateOf, first.ID)
+	c.Contains(c.Page(farid, "/console/duplicate-payments").Text(), "Anna", "30.00")
+	c.Exec(`UPDATE payments SET at_us = at_us - 660000000`)
+	c.Equal("the same amount after eleven minutes", take(carla, "30").DuplicateOf, "")
+}
+
 func TestCashInTheConsoleBelongsToAShift(t *testing.T) {
 	t.Parallel()
 	c := fixture.Start(t)
