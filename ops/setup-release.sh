@@ -4,7 +4,7 @@
 set -euo pipefail
 
 missing=()
-for package in patroni python3-etcd etcd-server pgbouncer podman runc systemd-container debootstrap \
+for package in patroni python3-etcd etcd-server etcd-client pgbouncer podman runc systemd-container debootstrap \
 	qemu-system-x86 kmod ansible-core; do
 	[[ $(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null) == installed ]] || missing+=("$package")
 done

@@ -3,14 +3,24 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: meridian
+  name: meridian # the console, the staff API and the metrics, only inside the cluster
 spec:
-  type: LoadBalancer
-  externalTrafficPolicy: Local # keeps the clients' addresses, which limits and the audit log use
+  type: ClusterIP
   selector:
     app: meridian-centre
   ports:
     - {name: api, port: 8080}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: meridian-nodes # for the regions' nodes, which need a certificate or an invitation
+spec:
+  type: LoadBalancer
+  externalTrafficPolicy: Local # keeps the nodes' addresses, which limits and the audit log use
+  selector:
+    app: meridian-centre
+  ports:
     - {name: link, port: 7000}
     - {name: enrolment, port: 7010}
 ---

@@ -2,6 +2,13 @@
 # A machine's name, addresses and passwords come from the variables in patroni.env.
 scope: meridian
 
+etcd3:
+  protocol: https
+  username: patroni
+  cacert: /etc/patroni/tls/ca.crt
+  cert: /etc/patroni/tls/machine.crt
+  key: /etc/patroni/tls/machine.key
+
 bootstrap:
   # These are copied to etcd when the cluster is created. Change them later with patronictl edit-config.
   dcs:

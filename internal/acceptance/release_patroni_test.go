@@ -52,8 +52,15 @@ func startPatroni(t *testing.T, net string) (machines []*databaseMachine) {
 		machines, clients = append(machines, m), append(clients, m.ip+":2379")
 	}
 	programs, _ := filepath.Glob("/usr/lib/postgresql/*/bin")
+	certificates := t.TempDir()
 	for _, m := range machines {
-		mustRun(t, patience, "install", "-m", "0644", "../../deploy/patroni/patroni.yml", m.dir)
+		mustRun(t, patience, "../../deploy/patroni/certificates.sh", certificates, m.ip)
+		mustRun(t, patience, "cp", "-r", filepath.Join(certificates, m.ip), m.dir+"/tls")
+		config := strings.ReplaceAll(readFile(t, "../../deploy/patroni/patroni.yml"), "/etc/patroni", m.dir)
+		if err := os.WriteFile(m.dir+"/patroni.yml", []byte(config), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		mustRun(t, patience, "chown", "-R", "postgres", m.dir)
 		m.env = append(m.etcdSettings(net),
 			"PATRONI_NAME="+m.name, "PATRONI_ETCD3_HOSTS="+strings.Join(clients, ","),
 			"PATRONI_RESTAPI_LISTEN="+m.ip+":8008", "PATRONI_RESTAPI_CONNECT_ADDRESS="+m.ip+":8008",
@@ -61,16 +68,47 @@ func startPatroni(t *testing.T, net string) (machines []*databaseMachine) {
 			"PATRONI_POSTGRESQL_LISTEN="+m.ip+":5432", "PATRONI_POSTGRESQL_CONNECT_ADDRESS="+m.ip+":5432",
 			"PATRONI_POSTGRESQL_DATA_DIR="+m.dir+"/data", "PATRONI_POSTGRESQL_PGPASS="+m.dir+"/pgpass",
 			"PATRONI_POSTGRESQL_BIN_DIR="+programs[len(programs)-1],
-			"PATRONI_SUPERUSER_PASSWORD=super", "PATRONI_REPLICATION_PASSWORD=replica",
+			"PATRONI_SUPERUSER_PASSWORD=super", "PATRONI_REPLICATION_PASSWORD=replica", "PATRONI_ETCD3_PASSWORD=keys",
 		)
-		m.start()
+		m.run("etcd")
+	}
+	machines[0].closeEtcd()
+	for _, m := range machines {
+		m.run("/usr/bin/patroni", "patroni.yml")
 	}
 	return machines
 }
 
+// closeEtcd sets the passwords with the shipped script, and checks who may write afterwards.
+func (m *databaseMachine) closeEtcd() {
+	tls := m.dir + "/tls"
+	put := func(key string, flags ...string) error {
+		args := append([]string{"--endpoints", "https://" + m.ip + ":2379", "--cacert", tls + "/ca.crt", "put", key, "x"}, flags...)
+		return exec.CommandContext(m.t.Context(), "etcdctl", args...).Run()
+	}
+	cert, key := "--cert="+tls+"/machine.crt", "--key="+tls+"/machine.key"
+	eventually(m.t, time.Minute, func() error { return put("/service/check", cert, key) })
+	mustRun(m.t, patience, "sh", "-c", `printf 'admin\nkeys\n' | TLS_DIR=$0 ../../deploy/patroni/etcd-passwords.sh $1`, tls, m.ip)
+	for _, c := range []struct {
+		name, key string
+		flags     []string
+		allowed   bool
+	}{
+		{"Patroni", "/service/check", []string{cert, key, "--user=patroni:keys"}, true},
+		{"root", "/other", []string{cert, key, "--user=root:admin"}, true},
+		{"Patroni outside its keys", "/other", []string{cert, key, "--user=patroni:keys"}, false},
+		{"without a password", "/service/check", []string{cert, key}, false},
+		{"without a certificate", "/service/check", []string{"--user=patroni:keys"}, false},
+	} {
+		if err := put(c.key, c.flags...); (err == nil) != c.allowed {
+			m.t.Errorf("%s: a write returns %v", c.name, err)
+		}
+	}
+}
+
 // etcdSettings returns the shipped etcd.env with the machine's name and directory, and with the test's addresses.
 func (m *databaseMachine) etcdSettings(net string) (env []string) {
-	own := strings.NewReplacer("192.0.2.21", m.ip, "=db1", "="+m.name, "/var/lib/etcd/meridian", "etcd")
+	own := strings.NewReplacer("192.0.2.21", m.ip, "=db1", "="+m.name, "/var/lib/etcd/meridian", "etcd", "/etc/etcd", m.dir)
 	for line := range strings.SplitSeq(readFile(m.t, "../../deploy/patroni/etcd.env"), "\n") {
 		switch {
 		case line == "", strings.HasPrefix(line, "#"):
@@ -80,14 +118,18 @@ func (m *databaseMachine) etcdSettings(net string) (env []string) {
 			env = append(env, own.Replace(line))
 		}
 	}
-	return env
+	// On one machine every member connects from 127.0.0.1, which its certificate does not name.
+	return append(env, "ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION=true")
 }
 
 func (m *databaseMachine) start() {
-	for _, command := range [][]string{{"etcd"}, {"/usr/bin/patroni", "patroni.yml"}} {
-		args := append(append([]string{"env", "-C", m.dir, "HOME=" + m.dir, "PATH=/usr/bin:/bin"}, m.env...), command...)
-		m.running = append(m.running, startBuild(m.t, "setpriv", asPostgres(args...)...))
-	}
+	m.run("etcd")
+	m.run("/usr/bin/patroni", "patroni.yml")
+}
+
+func (m *databaseMachine) run(command ...string) {
+	args := append(append([]string{"env", "-C", m.dir, "HOME=" + m.dir, "PATH=/usr/bin:/bin"}, m.env...), command...)
+	m.running = append(m.running, startBuild(m.t, "setpriv", asPostgres(args...)...))
 	m.t.Cleanup(m.kill) // runs before the wait for Patroni's output, which PostgreSQL holds open
 }
 
