@@ -12,7 +12,7 @@ type MAPolicy uint8
 
 const (
 	// MAAuto accepts requests without one until the client has signed a login that it could have sent unsigned, and requires it from
-	// then on. EAP, for one, is always signed and so shows nothing. What was learned lives as long as the Server.
+	// then on. EAP, for one, is always signed and so shows nothing. Client.Signing keeps what was learned.
 	MAAuto MAPolicy = iota
 	// MARequire drops every Access-Request without one.
 	MARequire
@@ -40,7 +40,8 @@ type Client struct {
 	OldSecret []byte // also accepted while the secret is changed; empty = none
 
 	MA              MAPolicy
-	LimitProxyState bool // drop Access-Requests that carry Proxy-State but no Message-Authenticator
+	Signing         SigningStore // may be nil
+	LimitProxyState bool         // drop Access-Requests that carry Proxy-State but no Message-Authenticator
 
 	Shared  bool    // each source address is a device of its own, for which MAAuto learns separately
 	Overlap Overlap // may be nil; not used without OldSecret

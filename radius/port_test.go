@@ -85,11 +85,11 @@ func TestDropsAreLoggedSparingly(t *testing.T) {
 func TestClientStatesAreBounded(t *testing.T) {
 	c := clientStates{limit: 2}
 	a := c.of("a")
-	a.sentMA.Store(true)
+	a.usesOld.Store(true)
 	c.of("b")
 	c.of("c")
 	c.of("c")
-	if c.count.Load() != 2 || c.full.Load() != 2 || !c.of("a").sentMA.Load() {
+	if c.count.Load() != 2 || c.full.Load() != 2 || !c.of("a").usesOld.Load() {
 		t.Errorf("%d kept, %d times full", c.count.Load(), c.full.Load())
 	}
 }

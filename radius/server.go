@@ -250,9 +250,9 @@ type clientStates struct {
 
 // clientState is what a client's packets have shown.
 type clientState struct {
-	sentMA                atomic.Bool // it has signed a login with a password
-	sentMAWithoutPassword atomic.Bool
-	usesOld               atomic.Bool // its last packet that proved a secret proved OldSecret
+	signs   atomic.Uint32 // a Signing
+	kept    atomic.Uint32 // the Signing that the client's store is known to have
+	usesOld atomic.Bool   // its last packet that proved a secret proved OldSecret
 
 	devices     sync.Map // of a Shared client: netip.Addr → *clientState
 	deviceCount atomic.Int64

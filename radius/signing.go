@@ -1,6 +1,11 @@
 package radius
 
-import "meridian/radius/attr"
+import (
+	"net/netip"
+	"sync/atomic"
+
+	"meridian/radius/attr"
+)
 
 // Service types that ask for authorization alone.
 const (
@@ -8,14 +13,54 @@ const (
 	serviceAuthorizeOnly = 17
 )
 
+// Signing says which of its logins a device has shown to sign. A greater value includes the smaller ones.
+type Signing uint32
+
+// Kinds of signing.
+const (
+	SignsNothing         Signing = iota
+	SignsWithoutPassword         // RFC 2869 §5.19 advises it, so it says nothing about logins with a password
+	SignsAll
+)
+
+// SigningStore keeps what MAAuto has learned of a client's devices beyond the life of a Server. Its methods are called
+// from several goroutines and must not block.
+type SigningStore interface {
+	Signing(source netip.Addr) Signing
+	// Keep begins to store what a device has shown, and reports whether it is stored already.
+	Keep(source netip.Addr, shown Signing) bool
+}
+
+// signing returns what a signature on this request shows.
+func (ex *exchange) signing() Signing {
+	if ex.Attributes.Credential() == attr.CredentialNone {
+		return SignsWithoutPassword
+	}
+	return SignsAll
+}
+
 // learnSigning notes for MAAuto what a request with a valid Message-Authenticator shows of its client.
 func (ex *exchange) learnSigning() {
-	switch {
-	case ex.Code != CodeAccessRequest, ex.state.sentMA.Load(), ex.signedAnyway():
-	case ex.Attributes.Credential() == attr.CredentialNone:
-		ex.state.sentMAWithoutPassword.Store(true) // RFC 2869 §5.19 advises it, so it says nothing about passwords
-	default:
-		ex.state.sentMA.Store(true)
+	if ex.Code != CodeAccessRequest || Signing(ex.state.kept.Load()) == SignsAll || ex.signedAnyway() {
+		return
+	}
+	shown := ex.signing()
+	raise(&ex.state.signs, shown)
+	store := ex.Client.Signing
+	if store == nil || ex.direct != nil || ex.Client.MA == MAOptional || Signing(ex.state.kept.Load()) >= shown {
+		return
+	}
+	if store.Keep(ex.Source.Addr(), shown) {
+		raise(&ex.state.kept, shown)
+	}
+}
+
+func raise(value *atomic.Uint32, to Signing) {
+	for {
+		old := value.Load()
+		if Signing(old) >= to || value.CompareAndSwap(old, uint32(to)) {
+			return
+		}
 	}
 }
 
@@ -30,5 +75,9 @@ func (ex *exchange) signedAnyway() bool {
 
 // knownToSign reports whether the client has shown that it signs requests like this one.
 func (ex *exchange) knownToSign() bool {
-	return ex.state.sentMA.Load() || ex.state.sentMAWithoutPassword.Load() && ex.Attributes.Credential() == attr.CredentialNone
+	if Signing(ex.state.signs.Load()) >= ex.signing() {
+		return true
+	}
+	store := ex.Client.Signing
+	return store != nil && ex.direct == nil && store.Signing(ex.Source.Addr()) >= ex.signing()
 }

@@ -20,12 +20,36 @@ type Buyer struct {
 	Kind    CustomerKind
 	Segment string
 	Home    string
-	Channel string // of the sale, "" = not said
+	Channel string // of the sale, "" = the office
 	Holds   []tariff.Offering
+
+	SelfCare *tariff.SelfCare // set by SetChannel; without it self-care sells nothing
 
 	TakenOver bool // the contract was sold before: the dates of the sale are not asked
 
 	Replaces *tariff.Offering // in a plan change, the subscription's present offering
+}
+
+// SetChannel sets the channel of the sale, and reads what its rules need.
+func (b *Buyer) SetChannel(ctx context.Context, tx store.Tx, catalog Catalog, channel string) (err error) {
+	b.Channel = channel
+	if channel == tariff.SelfCareChannel && b.SelfCare == nil {
+		b.SelfCare, err = catalog.SelfCareTx(ctx, tx)
+	}
+	return err
+}
+
+// eligibleInSelfCare reports why a customer may not choose an offering.
+func eligibleInSelfCare(c *fault.Collector, field string, o *tariff.Offering, b *Buyer) {
+	const closed = "the offering is not sold in channel " + tariff.SelfCareChannel
+	if b.SelfCare == nil {
+		c.Add(fault.Bad(field, o.ID, closed, "sell it in the office"))
+		return
+	}
+	why := b.SelfCare.Forbids(o)
+	c.Need(why == "", field, o.ID, why+", so customers cannot choose it", "sell it in the office")
+	c.Need(b.Replaces.GoesOnAs(o.ID) || b.SelfCare.Lists(o), field, o.ID, closed,
+		"add self-care to its eligibility.channels, or choose another offering")
 }
 
 // Eligible reports, under a field, why an offering may not be sold to a buyer at an
@@ -55,7 +79,12 @@ func Eligible(c *fault.Collector, field string, o *tariff.Offering, b *Buyer, no
 	}
 	among(e.CustomerTypes, kind, "the offering is not sold to a customer of type "+kind, "sell it to ")
 	among(e.Segments, b.Segment, "the offering is not sold to customers of segment "+cmp.Or(b.Segment, "(none)"), "sell it to ")
-	among(e.Channels, b.Channel, "the offering is not sold in channel "+cmp.Or(b.Channel, "(none)"), "set channel to one of ")
+	channel := cmp.Or(b.Channel, tariff.OfficeChannel)
+	if channel == tariff.SelfCareChannel && !b.TakenOver {
+		eligibleInSelfCare(c, field, o, b)
+	} else {
+		among(e.Channels, channel, "the offering is not sold in channel "+channel, "set channel to one of ")
+	}
 	holds := func(id string) bool {
 		return slices.ContainsFunc(b.Holds, func(h tariff.Offering) bool { return h.Is(id) })
 	}
@@ -71,7 +100,10 @@ func Eligible(c *fault.Collector, field string, o *tariff.Offering, b *Buyer, no
 // BuyerTx reads who an account's customer is and what it holds, but for one
 // subscription ("" = none) whose offering is to be replaced, for a sale in a region and channel.
 func BuyerTx(ctx context.Context, tx store.Tx, st Store, catalog Catalog, account, home, channel, but string) (*Buyer, error) {
-	b := &Buyer{Account: account, Home: home, Channel: channel}
+	b := &Buyer{Account: account, Home: home}
+	if err := b.SetChannel(ctx, tx, catalog, channel); err != nil {
+		return nil, err
+	}
 	found, err := st.Accounts(ctx, []string{account})
 	if err != nil {
 		return nil, fmt.Errorf("read account %s: %w", account, err)

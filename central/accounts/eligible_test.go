@@ -51,7 +51,7 @@ func TestEligible(t *testing.T) {
 	}
 	var f fault.Collector
 	Eligible(&f, "offering", &tariff.Offering{ID: "special", Eligibility: tariff.Eligibility{Segments: []string{"gold"}, Channels: []string{"web"}}}, &Buyer{Kind: Individual}, 100)
-	if list := fault.List(f.Err()); len(list) != 2 || !strings.Contains(list[0].Message, "segment (none)") || !strings.Contains(list[1].Message, "channel (none)") {
+	if list := fault.List(f.Err()); len(list) != 2 || !strings.Contains(list[0].Message, "segment (none)") || !strings.Contains(list[1].Message, "channel office") {
 		t.Errorf("of nobody in particular: %v", f.Err())
 	}
 }

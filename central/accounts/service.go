@@ -38,6 +38,7 @@ type Regions interface {
 // Catalog answers what an offering says now, or a fault that names field.
 type Catalog interface {
 	Latest(ctx context.Context, tx store.Tx, field, id string) (tariff.Offering, error)
+	SelfCareTx(ctx context.Context, tx store.Tx) (*tariff.SelfCare, error)
 }
 
 // Sealer seals with a region's newest key. The error says when there is none.

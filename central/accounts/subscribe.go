@@ -230,7 +230,10 @@ func (s *Service) eligible(ctx context.Context, tx store.Tx, k *references, c *f
 		b = read
 	}
 	k.buyers[in.Account] = b
-	b.Home, b.Channel, b.TakenOver = in.Home, in.Channel, in.TakenOver || in.Continues
+	b.Home, b.TakenOver = in.Home, in.TakenOver || in.Continues
+	if err := b.SetChannel(ctx, tx, s.Catalog, in.Channel); err != nil {
+		return err
+	}
 	Eligible(c, Path(n, i, "offering"), &o, b, s.Now().Unix())
 	b.Holds = append(b.Holds, o)
 	return nil

@@ -53,6 +53,8 @@ type Service struct {
 
 	leadTime *atomic.Int64 // a time.Duration
 	guard    func(ctx context.Context, tx store.Tx, published []tariff.Offering) error
+
+	staffPlans func(ctx context.Context, tx store.Tx) ([]string, error)
 }
 
 // New builds the service.

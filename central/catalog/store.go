@@ -29,6 +29,9 @@ type Store interface {
 	Latest(ctx context.Context, ids []string) ([]Version, error)
 	// Versions lists all versions by (id, version) after a key, at most limit.
 	Versions(ctx context.Context, afterID string, afterVersion uint32, limit int) ([]Version, error)
+	// InSelfCareByDefault lists the offerings that release 0.5.0 or earlier published without sales channels, unless a
+	// later version names only other channels than self-care.
+	InSelfCareByDefault(ctx context.Context) ([]string, error)
 	// InsertTable adds a version of a table; store.ErrExists when it is there.
 	InsertTable(ctx context.Context, t Table) error
 	// LatestTables returns the highest version of each table named, by id; unknown

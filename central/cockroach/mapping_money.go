@@ -31,8 +31,8 @@ func (t catalogStore) Insert(ctx context.Context, in []catalog.Version) error {
 		}
 		bodies[i], names[i] = string(b), catalog.EncodeNames(&in[i].Offering)
 	}
-	_, err := t.exec(ctx, "insert offerings", `INSERT INTO offerings (id, version, valid_from, body, hash, published_at, names)
-		SELECT id, version, valid_from, body, hash, published_at, names
+	_, err := t.exec(ctx, "insert offerings", `INSERT INTO offerings (id, version, valid_from, body, hash, published_at, names, opt_in)
+		SELECT id, version, valid_from, body, hash, published_at, names, true
 		FROM unnest($1::TEXT[], $2::INT4[], $3::INT8[], $4::TEXT[], $5::BYTEA[], $6::INT8[], $7::TEXT[]) AS t (id, version, valid_from, body, hash, published_at, names)`,
 		column(in, func(v catalog.Version) string { return v.Offering.ID }), column(in, func(v catalog.Version) int32 { return int32(v.Offering.Version) }),
 		column(in, func(v catalog.Version) int64 { return v.Offering.ValidFrom }), bodies,
@@ -64,6 +64,14 @@ func (t catalogStore) Latest(ctx context.Context, ids []string) ([]catalog.Versi
 func (t catalogStore) Versions(ctx context.Context, afterID string, afterVersion uint32, limit int) ([]catalog.Version, error) {
 	return reused(ctx, t.tx, &t.keptCatalog, "offerings", scanVersion, selectVersions+`
 		WHERE (o.id, o.version) > ($1, $2) ORDER BY o.id, o.version LIMIT $3`, afterID, int32(afterVersion), limit)
+}
+
+// InSelfCareByDefault looks for the channels in the versions' JSON.
+func (t catalogStore) InSelfCareByDefault(ctx context.Context) ([]string, error) {
+	return rows(ctx, t.tx, "offerings in self-care by default", pgx.RowTo[string], `SELECT DISTINCT o.id FROM offerings AS o
+		WHERE NOT o.opt_in AND o.body NOT LIKE $1 AND NOT EXISTS (SELECT 1 FROM offerings AS n
+			WHERE n.id = o.id AND n.version > o.version AND n.body LIKE $1 AND n.body NOT LIKE $2)
+		ORDER BY o.id`, `%"channels":[%`, `%"`+tariff.SelfCareChannel+`"%`)
 }
 
 type paymentStore struct{ *tx }

@@ -163,6 +163,7 @@ func (c *ctl) replyGarden() *cobra.Command {
 	f := set.Flags()
 	f.StringSliceVar(&in.Reasons, "reasons", in.Reasons, "the `refusals` to replace; paused and barred are also possible")
 	f.StringSliceVar(&in.NAS, "nas", nil, "the `ids` of the NAS that have the filter (default: every NAS with a CoA address)")
+	f.BoolVar(&in.IPv6, "ipv6", false, "the filter covers IPv6 too, so sessions get IPv6 prefixes")
 	f.Int64Var(&in.SpeedKbps, "speed-kbps", in.SpeedKbps, "the `speed` in each direction")
 	f.Int64Var(&in.Minutes, "minutes", in.Minutes, "end each session after this `number` of minutes")
 	f.StringArrayVar(&in.Attributes, "attribute", nil, "an extra attribute `line`; repeat the flag for more")

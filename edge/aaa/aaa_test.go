@@ -107,7 +107,9 @@ func (r *region) apply(c command.Command) command.Result {
 
 func (r *region) Propose(c command.Command, done func(command.Result, error)) {
 	r.knobs.Lock()
-	r.proposed = append(r.proposed, c)
+	if _, signs := c.(*command.Signs); !signs { // no request waits for it
+		r.proposed = append(r.proposed, c)
+	}
 	refuse, answer := r.refuse, r.answer
 	r.knobs.Unlock()
 	switch {

@@ -70,9 +70,10 @@ func (s *eapSite) expect(login, outcome, conf string, options ...string) {
 	}
 	began := time.Now()
 	out, err := cmd.CombinedOutput()
-	want := map[bool]string{true: "MPPE keys OK: 1  mismatch: 0", false: "(Access-Reject)"}[outcome == accepted]
+	admitted := outcome == accepted || outcome == causeGarden.reason
+	want := map[bool]string{true: "MPPE keys OK: 1  mismatch: 0", false: "(Access-Reject)"}[admitted]
 	if got := s.lastLogin(); got != login+" "+outcome || allLogins(s.handler)[0].At.Before(began) ||
-		(err == nil) != (outcome == accepted) || !strings.Contains(string(out), want) {
+		(err == nil) != admitted || !strings.Contains(string(out), want) {
 		s.t.Errorf("the log has %q, want %s %s; eapol_test: %v\n%s%s", got, login, outcome, err, conf, out[max(0, len(out)-700):])
 	}
 }
@@ -86,16 +87,20 @@ func TestEAPWithPasswords(t *testing.T) {
 	s.feed(hashed, s.subscriberWith("barred", "alicepw", "flat"))
 	s.bar("barred")
 	for _, file := range []string{"eapol-eap-mschapv2.conf", "eapol-ttls-mschapv2.conf", "eapol-ttls-eapmschapv2.conf", "eapol-noems.conf"} {
-		s.expect("alice", accepted, s.sample(file))
+		s.expect("alice", accepted, s.sample(file), asVPN)
 	}
 	for _, method := range []string{"eap=MSCHAPV2", "eap=PEAP", "eap=TTLS\nphase2=\"auth=MSCHAPV2\"", "eap=TTLS\nphase2=\"autheap=MSCHAPV2\""} {
-		for _, version := range tlsVersions {
-			s.expect("alice", accepted, peer(method, version, `anonymous_identity="barred"`))
-			s.expect("alice", "password", peer(method, version, `password="wrong"`))
+		var port []string
+		if method == "eap=MSCHAPV2" {
+			port = []string{asVPN}
 		}
-		s.expect("nobody", "unknown", peer(method, `identity="nobody"`))
-		s.expect("barred", "barred", peer(method, `identity="barred"`, `anonymous_identity="alice"`))
-		s.expect("hashed", "no_nt_hash", peer(method, `identity="hashed"`))
+		for _, version := range tlsVersions {
+			s.expect("alice", accepted, peer(method, version, `anonymous_identity="barred"`), port...)
+			s.expect("alice", "password", peer(method, version, `password="wrong"`), port...)
+		}
+		s.expect("nobody", "unknown", peer(method, `identity="nobody"`), port...)
+		s.expect("barred", "barred", peer(method, `identity="barred"`, `anonymous_identity="alice"`), port...)
+		s.expect("hashed", "no_nt_hash", peer(method, `identity="hashed"`), port...)
 	}
 }
 
@@ -104,6 +109,8 @@ func TestWhoIsOfferedMSCHAPv2WithoutATunnel(t *testing.T) {
 	t.Parallel()
 	s, bare := newEAPSite(t), peer("eap=MSCHAPV2")
 	options := func(value string) { s.putSetting(realm.KindOptions, realm.Single, value) }
+	s.expect("alice", "eap_no_method", bare) // on Wi-Fi, by default
+	s.expect("alice", accepted, bare, asVPN)
 	options(`{"peap":true,"mschapv2":"off"}`)
 	s.expect("alice", "eap_no_method", bare, asVPN)
 	options(`{}`) // a certificate for RadSec alone

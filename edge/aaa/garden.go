@@ -8,6 +8,7 @@ import (
 	"meridian/edge/fsm"
 	"meridian/radius"
 	"meridian/radius/attr"
+	"meridian/radius/vendor"
 )
 
 // classGarden follows the offering in the Class of a login to the walled garden.
@@ -15,9 +16,9 @@ const classGarden = ";garden"
 
 var causeGarden = cause{LoginAccepted, "garden", "The subscription is blocked, so it was accepted into the walled garden."}
 
-// hasGarden reports whether a NAS confines sessions to the region's garden.
-func (s *replySnapshot) hasGarden(nas *nasEntry) bool {
-	if s.garden == nil || nas == nil || nas.client == nil || !s.profile(nas.client).HasGarden() {
+// hasGarden reports whether a NAS confines PPP sessions, or other ones, to the region's garden.
+func (s *replySnapshot) hasGarden(nas *nasEntry, ppp bool) bool {
+	if s.garden == nil || nas == nil || nas.client == nil || !s.profile(nas.client).HasGarden(ppp) {
 		return false
 	}
 	return len(s.garden.NAS) == 0 && nas.row.CoA != "" || slices.Contains(s.garden.NAS, nas.row.ID)
@@ -26,7 +27,15 @@ func (s *replySnapshot) hasGarden(nas *nasEntry) bool {
 // gardenFor returns the settings by which a refused login goes to the garden, or nil if it does not.
 func (h *Handler) gardenFor(req *radius.Request, why Reject) *replySnapshot {
 	s := h.replies.snap.Load()
-	if s.garden == nil || !slices.Contains(s.garden.Reasons, why.String()) || !s.hasGarden(h.registry.nas(req.Client.ID)) {
+	if s.garden == nil || !slices.Contains(s.garden.Reasons, why.String()) {
+		return nil
+	}
+	protocol, _ := req.Attributes.Uint32(attr.FramedProtocol)
+	if !s.hasGarden(h.registry.nas(req.Client.ID), protocol == attr.ProtocolPPP) {
+		return nil
+	}
+	// Access points and IKEv2 gateways, such as hostapd and strongSwan, take a Disconnect but ignore Filter-Id.
+	if len(s.garden.NAS) == 0 && req.Client.Vendor == vendor.Generic && req.Attributes.Has(attr.EAPMessage) {
 		return nil
 	}
 	return s

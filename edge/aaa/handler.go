@@ -57,6 +57,7 @@ func New(cfg Config, log Log, opener Opener, logger *slog.Logger) (*Handler, err
 	}
 	h.registry = &registry{cfg: cfg, log: log, opener: opener, logger: logger, counters: &h.counters}
 	h.registry.security = settings.NewCache[loginrule.Security](loginrule.KindSecurity)
+	h.registry.signing = func(nas string) radius.SigningStore { return &signingStore{h: h, nas: nas} }
 	h.credentials = newCredentials(cfg.PasswordCacheMax, opener, &h.counters)
 	h.rules.stored = settings.NewCache[loginrule.Rules](loginrule.KindRules)
 	h.replies = newReplies()

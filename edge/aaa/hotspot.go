@@ -106,7 +106,7 @@ func (x *hotspots) claims(req *radius.Request) bool {
 // accessCard answers the login of a card. Only the log accepts one, but the replica's refusal spares it a write.
 func (h *Handler) accessCard(req *radius.Request, w *radius.Responder, login *local.HotspotRequest) {
 	why := verifyCard(req)
-	if isStaffSignIn(req) {
+	if h.isStaffSignIn(req) {
 		why = rejectStaff
 	}
 	var preview fsm.HotspotPreview

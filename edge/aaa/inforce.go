@@ -53,7 +53,7 @@ func (h *Handler) describeNAS(out *reply.InForce, s *replySnapshot, e *nasEntry)
 	}
 	p := s.profile(e.client)
 	n := reply.NASInForce{ID: id, Address: e.row.Address, Profile: p.Name(), MessageAuthenticator: e.client.MA.String(),
-		Rotating: len(e.client.OldSecret) > 0, Garden: s.hasGarden(e)}
+		Rotating: len(e.client.OldSecret) > 0, Garden: s.hasGarden(e, false) || s.hasGarden(e, true)}
 	if rules := h.rules.of(id); rules != h.rules.of("") {
 		n.Rules = rules
 	}

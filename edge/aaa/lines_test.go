@@ -155,8 +155,9 @@ func TestTheVendorsIntervalCounts(t *testing.T) {
 	const online = "login" + device + "; start" + device + "id=a;"
 	playScripts(t, []script{
 		{"any other", "cisco coa", online + "interval 60 72; bound 1.025"},
-		{"Junos", "juniper coa", online + "interval 600 600; bound 9.125; sleep 700; held ann 0.05; refused user=ann mac=B; sleep 800; login user=ann mac=B"},
-		{"Nokia", "nokia coa", online + "interval 300 300; bound 4.625; sleep 400; refused user=ann mac=B"},
+		{"Junos", "juniper coa", online + "interval 600 600; bound 9.125; sleep 700; held ann 0.05; refused user=ann mac=B ppp=1" +
+			"; sleep 800; login user=ann mac=B ppp=1"},
+		{"Nokia", "nokia coa", online + "interval 300 300; bound 4.625; sleep 400; refused user=ann mac=B ppp=1"},
 		{"time is granted until after the next reports", "juniper coa", "subscriber ann minutes 20;" + online + "limit 2920 2920"},
 		{"a profile that is chosen for the NAS", "generic coa", "setting reply-nas bras-1 {\"profile\":\"juniper\"};" + online + "interval 600 600"},
 		{"an edited profile", "generic coa", "setting radius-profile generic " +

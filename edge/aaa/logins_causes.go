@@ -77,7 +77,7 @@ var rejectCauses = [numReasons]cause{
 	RejectCardMethod:   rejection(RejectCardMethod, "A hotspot card needs PAP or CHAP."),
 	RejectCardGuessing: rejection(RejectCardGuessing, "The device or the NAS has sent too many wrong codes of hotspot cards."),
 	rejectSuspense:     rejection(rejectSuspense, "The account's money is in suspense since the region was rebuilt."),
-	rejectStaff:        rejection(rejectStaff, "The request is a sign-in to the NAS itself, which the plan does not allow."),
+	rejectStaff:        rejection(rejectStaff, "The request is a sign-in to the NAS itself, or comes from a router and names no subscriber line."),
 	RejectOther:        rejection(RejectOther, "The region is not taking logins, as when it waits for a new epoch: see its alarms."),
 }
 

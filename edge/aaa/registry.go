@@ -30,6 +30,7 @@ type registry struct {
 	logger   *slog.Logger
 	counters *counters
 	security *settings.Cache[loginrule.Security]
+	signing  func(nas string) radius.SigningStore
 
 	mu   sync.Mutex // one refresh at a time
 	snap atomic.Pointer[registrySnapshot]
@@ -174,7 +175,7 @@ func (r *registry) entry(row *feed.NAS, before *nasEntry, now int64) *nasEntry {
 	case prefix.IsValid():
 		e.client = &radius.Client{
 			ID: row.ID, Vendor: name, Secret: secret, MA: r.cfg.MessageAuthenticator, LimitProxyState: r.cfg.LimitProxyState,
-			Shared: !prefix.IsSingleIP(),
+			Shared: !prefix.IsSingleIP(), Signing: r.signing(row.ID),
 		}
 		faults = append(faults, r.secure(e))
 	}

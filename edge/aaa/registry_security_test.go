@@ -52,6 +52,32 @@ func TestMessageAuthenticatorPolicyOfANAS(t *testing.T) {
 	}
 }
 
+func TestThatANASSignsOutlivesARestart(t *testing.T) {
+	s := newStage(t, "generic", false)
+	s.play("subscriber", []string{"ann", "flat", "0"})
+	restart := func(step string) {
+		s.step = step
+		s.settle() // loads the state from its dump
+		s.handler = newHandler(t, s.region, testConfig())
+		s.server = newServer(t, s.handler, s.handler)
+	}
+	restart("before it has signed")
+	s.want(s.accepts(secret, false), true)
+	s.want(s.accepts(secret, true), true)
+	eventually(t, "the log has it", func() (all bool) {
+		s.View(func(st *fsm.State) { _, all = st.Signs(nasID, nasAddr) })
+		return all
+	})
+	restart("after it has signed")
+	s.want(s.accepts(secret, false), false)
+	s.want(s.accepts(secret, true), true)
+
+	s.feed(s.region.nas(nasID, "", "generic", ""))
+	s.feed(s.region.nas(nasID, nasAddr, "generic", ""))
+	restart("removed, and registered again")
+	s.want(s.accepts(secret, false), true)
+}
+
 func TestAnOverlapEndsWithoutTheCentre(t *testing.T) {
 	s := newStage(t, "generic", false)
 	s.play("subscriber", []string{"ann", "flat", "0"})

@@ -107,7 +107,7 @@ func acceptValues(req *radius.Request, v *candidate, granted command.Result) nas
 	if v.walled != nil {
 		g := v.walled.garden
 		x.Walled, x.Garden, x.UpBps, x.DownBps = true, g.Filter, g.SpeedKbps*1000, g.SpeedKbps*1000
-		x.VolumeBytes, x.TimeSeconds = 0, g.Minutes*60
+		x.VolumeBytes, x.TimeSeconds, x.NoIPv6 = 0, g.Minutes*60, !g.IPv6
 	}
 	return x
 }

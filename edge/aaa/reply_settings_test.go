@@ -33,6 +33,7 @@ func (n *node) testedLogin(t *testing.T, login string) string {
 	got, err := n.exchange(radius.CodeAccessRequest, n.server.AuthAddr(), func(b *attr.Builder, authenticator [16]byte) {
 		b.String(attr.UserName, login)
 		b.String(attr.CallingStationID, "m")
+		b.Uint32(attr.NASPortType, attr.PortEthernet)
 		b.UserPassword([]byte("pw-"+login), []byte(secret), authenticator)
 	})
 	sent := n.handler.replies.snap.Load().

@@ -46,6 +46,7 @@ func testAttributes(t *reply.TestLogin) (attr.List, error) {
 		return nil, errors.New("nas is missing")
 	}
 	var b attr.Builder
+	b.Uint32(attr.NASPortType, attr.PortEthernet)
 	switch t.Type {
 	case "", reply.TypePPP:
 		b.Uint32(attr.FramedProtocol, attr.ProtocolPPP)

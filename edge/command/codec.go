@@ -47,6 +47,7 @@ const (
 	kindFlows
 	kindPortBlocks
 	kindBearerCredit // Credit with a Bearer or an OriginState
+	kindSigns
 )
 
 func (c *Accounting) kind() kind {
@@ -240,6 +241,8 @@ func Append(b []byte, c Command) []byte {
 		c.Meta.append(&w)
 		c.Session.Append(&w)
 		w.Bool(c.Clear)
+	case *Signs:
+		c.append(&w)
 	case *Act:
 		c.Meta.append(&w)
 		c.Action.Append(&w)
@@ -326,6 +329,8 @@ func (d *Decoder) decode(b []byte, text string) (Command, error) {
 		c = v
 	case kindEndSession:
 		c = &EndSession{Meta: readMeta(r), Session: journal.ReadSessionKey(r), Clear: r.Bool()}
+	case kindSigns:
+		c = readSigns(r)
 	case kindAct:
 		c = &Act{Meta: readMeta(r), Action: local.Read(r)}
 	case kindFeed, kindFeedNewest:

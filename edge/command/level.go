@@ -84,7 +84,7 @@ const (
 	LevelPlausible = 10 // usage beyond a line's speed is not charged, and rising counters of one id are one session
 	LevelHolders   = 10 // a record belongs to whoever held its name or address at its time, and a NAS has one source of charges
 	LevelGiven     = 10 // records keep every address that an Accept or a report gave, and the error of the NAS's clock
-	LevelClosed    = 10 // a region remembers that a NAS signs its logins, and admits nobody to a garden without a filter
+	LevelClosed    = 10 // a region remembers that a NAS signs, a garden takes no IPv6 prefix, and profiles inherit speeds
 	LevelOneTime   = 10 // a new epoch keeps one-time allowances, and a refunded message returns its free units
 	LevelPunctual  = 10 // a usage limit follows due dates also while billing is run by hand
 )
@@ -98,6 +98,8 @@ func LevelOf(c Command) uint64 {
 		return c.Details.level()
 	case *EndSession:
 		return LevelEndSession
+	case *Signs:
+		return LevelClosed
 	case *Act:
 		return LevelActions
 	case *Credit:

@@ -64,6 +64,8 @@ func (s *State) execute(c command.Command) command.Result {
 		return s.applyCutAll(c)
 	case *command.EndSession:
 		return s.applyEndSession(c)
+	case *command.Signs:
+		return s.applySigns(c)
 	case *command.Act:
 		return s.applyAct(c)
 	case *command.Credit:
@@ -106,6 +108,7 @@ func (s *State) applySetLevel(c *command.SetLevel) command.Result {
 	}
 	s.Level = c.Level
 	s.noteAllAddresses()
+	s.setProfiles()
 	s.setPaces()
 	s.setSources()
 	s.setAllFiles()

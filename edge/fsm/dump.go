@@ -307,7 +307,7 @@ func (s *State) loadCatalog(r *canon.Reader, format byte) {
 				r.Fail("offering %s: tables %v are not there", o.ID, lacks)
 				return
 			}
-			v := newVersion(o, env)
+			v := newVersion(o, env).atLevel(s.Level)
 			if v.came = o.ValidFrom; format >= 7 {
 				v.came = r.Varint()
 			}

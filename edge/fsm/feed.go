@@ -69,7 +69,7 @@ func (s *State) newer(row *feed.Row) bool {
 func (s *State) applyEntity(entity any, ver uint64) {
 	switch e := entity.(type) {
 	case *tariff.Offering:
-		v := newVersion(e, s.env())
+		v := newVersion(e, s.env()).atLevel(s.Level)
 		v.came = max(e.ValidFrom, s.seconds()+1) // the changes of this very second may have been looked at
 		list := append(s.offerings[e.ID], v)
 		slices.SortFunc(list, func(a, b *version) int { return int(a.Version) - int(b.Version) })

@@ -183,7 +183,7 @@ func (s *State) withAddresses(c *command.Reserve, res command.Result) command.Re
 	var given pool.Addresses
 	running := s.reauthenticated(sub, o, c)
 	for f, space := range p.spaces {
-		if len(space) == 0 || s.hasFixed(sub, o, pool.Family(f)) {
+		if len(space) == 0 || s.hasFixed(sub, o, pool.Family(f)) || s.withholds(c, pool.Family(f)) {
 			continue
 		}
 		if given[f] = s.ownAddress(sub, space, c, c.Key, running, running != nil); given[f].IsValid() {

@@ -126,7 +126,7 @@ func (s *State) previewAddresses(sub *Subscription, o *version, c *command.Reser
 	}
 	var given pool.Addresses
 	for f, space := range p.spaces {
-		if len(space) == 0 || s.hasFixed(sub, o, pool.Family(f)) {
+		if len(space) == 0 || s.hasFixed(sub, o, pool.Family(f)) || s.withholds(c, pool.Family(f)) {
 			continue
 		}
 		if given[f] = s.ownAddress(sub, space, c, key, running, false); given[f].IsValid() {

@@ -3,6 +3,7 @@ package fsm
 import (
 	"math"
 
+	"meridian/edge/command"
 	"meridian/internal/tariff"
 )
 
@@ -103,9 +104,27 @@ func said(bps int64, limits bool) int64 {
 	return bps
 }
 
+// atLevel makes the profiles of all of a version's services again for a feature level, and returns the version.
+func (v *version) atLevel(level uint64) *version {
+	v.profiles(level)
+	for _, other := range v.others {
+		other.profiles(level)
+	}
+	return v
+}
+
+// setProfiles follows a new feature level.
+func (s *State) setProfiles() {
+	for _, list := range s.offerings {
+		for _, v := range list {
+			v.atLevel(s.Level)
+		}
+	}
+}
+
 // profiles makes the named profiles of the service whole: what one leaves out is the
-// service's own. Speeds are its own, none is no limit.
-func (v *version) profiles() {
+// service's own. Below command.LevelClosed, a speed that is left out is no limit.
+func (v *version) profiles(level uint64) {
 	v.up, v.down = v.own.UpBps, v.own.DownBps
 	v.limitsUp, v.limitsDown = v.up > 0, v.down > 0
 	v.named = map[string]*tariff.Profile{}
@@ -114,6 +133,9 @@ func (v *version) profiles() {
 			continue
 		}
 		p := v.Profiles[i].Profile
+		if level >= command.LevelClosed {
+			p.UpBps, p.DownBps = p.SpeedsOver(&v.own)
+		}
 		if p.SessionLimit == 0 {
 			p.SessionLimit = v.own.SessionLimit
 		}

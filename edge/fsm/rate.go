@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"meridian/edge/command"
 	"meridian/internal/canon"
 	"meridian/internal/charging"
 	"meridian/internal/invariant"
@@ -91,7 +92,7 @@ func newService(o *tariff.Offering, plan *rating.Plan, terms []charging.Terms, s
 			v.hours[i] = list
 		}
 	}
-	v.profiles()
+	v.profiles(command.Level)
 	v.minimal, v.switched = v.least(), v.Switched()
 	if len(v.meters) > 0 {
 		v.quota = o.QuotaOf(&o.Usage[v.meters[0]])

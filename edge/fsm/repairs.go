@@ -121,6 +121,7 @@ func (s *State) setNAS(row *feed.NAS) {
 	}
 	if n.Address != "" && row.Address == "" {
 		s.removeNAS(n)
+		s.forgetSigns(row.ID)
 	}
 	n.NAS = *row
 	s.setPace(n)

@@ -1,10 +1,13 @@
 package fsm
 
 import (
+	"encoding/json"
 	"slices"
 	"strings"
 
 	"meridian/edge/command"
+	"meridian/internal/pool"
+	"meridian/internal/setting"
 )
 
 // A blocked subscriber may be accepted into the walled garden. Such a session takes a slot and an address like any
@@ -16,6 +19,24 @@ const gardenMark = "\x00garden\x00"
 // gardenCheck is how often the region checks whether a session may leave the garden, in seconds. A payment or an order
 // brings the check forward.
 const gardenCheck = 60
+
+// The setting of the region's garden: see package reply.
+const (
+	kindGarden    setting.Kind = "walled-garden"
+	gardenSetting              = "region"
+)
+
+// withholds reports whether a login gets no address of a family, because the garden's filter would not cover it.
+func (s *State) withholds(c *command.Reserve, f pool.Family) bool {
+	if f == pool.IPv4 || !isGardenKey(c.Key) || s.Level < command.LevelClosed {
+		return false
+	}
+	var garden struct {
+		IPv6 bool `json:"ipv6"`
+	}
+	value, _ := s.Setting(kindGarden, gardenSetting)
+	return json.Unmarshal([]byte(value), &garden) != nil || !garden.IPv6
+}
 
 // GardenKey turns a ReserveKey into that of a login to the walled garden. It needs command.LevelGarden.
 func GardenKey(key string) string { return gardenMark + key }

@@ -73,7 +73,6 @@ func (o *Offering) Warnings() error {
 			c.in("switches[%d].when[%d]", i, j).need(x.Kind != BalanceNegative || o.OfflineAllowance > 0, "kind", x.Kind, "only offline credit makes a balance negative, overrun does not: set offline_allowance, or use balance-zero")
 		}
 	}
-	o.warnOfSpeeds(c)
 	if r := o.Rounding; r != nil {
 		c.need(r.Mode == Down && r.Places == 6, "rounding", fmt.Sprintf("%s to %d places", r.Mode, r.Places), "usage is still charged to six decimal places, and fees to the currency's minor unit: the places apply only to the payable amount of an invoice line")
 	}

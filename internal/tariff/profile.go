@@ -1,6 +1,10 @@
 package tariff
 
-import "fmt"
+import (
+	"cmp"
+	"fmt"
+	"slices"
+)
 
 // Profile is the service that a NAS or switch is told to give. Speeds are bits
 // per second, 0 for no limit.
@@ -13,6 +17,17 @@ type Profile struct {
 	Garden         string   `json:"garden,omitempty"`      // walled garden: the only place that can be reached
 	BarZones       []string `json:"bar_zones,omitempty"`   // destinations that cannot be called
 	BarService     bool     `json:"bar_service,omitempty"` // no new sessions
+}
+
+// SpeedsOver returns the speeds of a named profile that replaces the usual one of its service. A direction that it
+// leaves out keeps the usual speed. Only a profile without any speed or restriction lifts the limits.
+func (p *Profile) SpeedsOver(usual *Profile) (up, down int64) {
+	restricts := p.Garden != "" && p.Garden != usual.Garden || p.BarService ||
+		slices.ContainsFunc(p.BarZones, func(zone string) bool { return !slices.Contains(usual.BarZones, zone) })
+	if p.UpBps == 0 && p.DownBps == 0 && !restricts {
+		return 0, 0
+	}
+	return cmp.Or(p.UpBps, usual.UpBps), cmp.Or(p.DownBps, usual.DownBps)
 }
 
 // Stale is what a node that hears no leader, or is behind, does with new sessions of an

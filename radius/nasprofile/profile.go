@@ -108,9 +108,6 @@ func (p *Profile) RaisesTime() bool { return p.inCoA&hasTime != 0 }
 // ChangesService reports whether a CoA can change the speed or the garden of a session.
 func (p *Profile) ChangesService() bool { return p.inCoA&(hasSpeed|hasGarden) != 0 }
 
-// HasGarden reports whether an Access-Accept can both confine a session to a garden and slow it down.
-func (p *Profile) HasGarden() bool { return p.inAccept&hasGarden != 0 && p.inAccept&hasDown != 0 }
-
 // Extras is a compiled list of extra attributes. It is read-only, and nil is an empty list.
 type Extras []line
 

@@ -17,10 +17,10 @@ func (p *Profile) Accept(b *attr.Builder, v *Values, extras ...Extras) error {
 	if v.FramedIP.IsValid() {
 		b.Addr(attr.FramedIPAddress, v.FramedIP)
 	}
-	if v.IPv6Prefix.IsValid() {
+	if v.IPv6Prefix.IsValid() && !v.NoIPv6 {
 		b.Prefix(attr.FramedIPv6Prefix, v.IPv6Prefix)
 	}
-	if v.DelegatedPrefix.IsValid() {
+	if v.DelegatedPrefix.IsValid() && !v.NoIPv6 {
 		b.Prefix(attr.DelegatedIPv6Prefix, v.DelegatedPrefix)
 	}
 	return p.render(b, p.accept, v, extras, func(l *line) bool {
@@ -74,7 +74,7 @@ func (p *Profile) render(b *attr.Builder, own []line, v *Values, extras []Extras
 	}
 	for i := range own {
 		l := &own[i]
-		if l.applies(f) && (l.uses&firm != 0 || !replaced(l, f, extras)) {
+		if v.sends(l, f) && (l.uses&firm != 0 || !replaced(l, f, extras)) {
 			if err := l.append(b, p, v); err != nil {
 				return err
 			}
@@ -83,7 +83,7 @@ func (p *Profile) render(b *attr.Builder, own []line, v *Values, extras []Extras
 	for n, list := range extras {
 		for i := range list {
 			l := &list[i]
-			if l.applies(f) && wanted(l) && !replaced(l, f, extras[n+1:]) && !yields(l, own, firm) {
+			if v.sends(l, f) && wanted(l) && !replaced(l, f, extras[n+1:]) && !yields(l, own, firm) {
 				if err := l.append(b, p, v); err != nil {
 					return err
 				}

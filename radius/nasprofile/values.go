@@ -33,6 +33,7 @@ type Values struct {
 
 	PPP    bool // the request has Framed-Protocol = PPP
 	Walled bool // a blocked subscriber's session: no extra attribute may replace its speed
+	NoIPv6 bool // the session gets no IPv6 address, prefix or pool, from whatever source
 }
 
 // facts is a set of values that are present.
@@ -53,6 +54,9 @@ const (
 
 	hasSpeed = hasUp | hasDown
 )
+
+// sends reports whether a line is sent with these values, whose facts are f.
+func (v *Values) sends(l *line, f facts) bool { return l.applies(f) && (!v.NoIPv6 || !l.givesIPv6()) }
 
 func (v *Values) facts() (f facts) {
 	for i, present := range [...]bool{

@@ -89,7 +89,10 @@ func (s *service) load(ctx context.Context, tx store.Tx, user access.Principal, 
 }
 
 func (s *service) loadBuyer(ctx context.Context, tx store.Tx, q *comparison) error {
-	q.buyer = accounts.Buyer{Account: q.Account, Kind: accounts.CustomerKind(q.Kind), Segment: q.Segment, Home: q.Region, Channel: q.Channel}
+	q.buyer = accounts.Buyer{Account: q.Account, Kind: accounts.CustomerKind(q.Kind), Segment: q.Segment, Home: q.Region}
+	if err := q.buyer.SetChannel(ctx, tx, s.env.Core.Catalog, q.Channel); err != nil {
+		return err
+	}
 	if q.Account != "" {
 		account, err := s.env.Core.Accounts.Account(ctx, tx, "account", q.Account)
 		if err != nil {

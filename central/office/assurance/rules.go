@@ -129,6 +129,8 @@ func rules() []rule {
 		{OutageUnreviewed, (*scan).outageUnreviewed, web.Mark("Employee or region"), web.Mark("Actions during an outage not reviewed"),
 			web.Mark("Emergency credit, and the fees for the time of lifted bars"),
 			web.Mark("Read the reasons in the list of actions, check who gained, and mark the actions as reviewed.")},
+		{staffSignIn, (*scan).staffSignIns, line, web.Mark("The plan signs in to routers"), fee,
+			web.Mark("If the holder is your staff, close the case as accepted. If not, change the plan and check the routers' logs.")},
 		{check.TestAccount, (*scan).testAccount, line, web.Mark("Test account in service"), fee,
 			web.Mark("Find out who uses it. Terminate it if the test is over.")},
 		{nearlyFree, (*scan).nearlyFree, line, web.Mark("Nearly free by a personal discount"),

@@ -17,10 +17,11 @@ import (
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/store"
 	"meridian/internal/contract"
+	"meridian/internal/tariff"
 )
 
 // Channel is the sales channel of the console, for offerings that are limited to channels.
-const Channel = "office"
+const Channel = tariff.OfficeChannel
 
 type service struct {
 	*feature.Env

@@ -17,6 +17,7 @@ type Form struct {
 	ValidFrom string `doc:"A date, which means midnight in zone, or an RFC 3339 time." json:"valid_from,omitempty"`
 	SoldUntil string `doc:"The end of sale, written like valid_from."                  json:"sold_until,omitempty"`
 	Keep      bool   `doc:"Subscribers keep this version when a newer one starts."     json:"grandfathered,omitempty"`
+	SelfCare  bool   `doc:"Sell it in the channels office and self-care."              json:"self_care,omitempty"`
 
 	Fee       string `json:"fee,omitempty"`
 	Every     string `doc:"The period of the fee and the allowance. Default: month." json:"every,omitempty"`

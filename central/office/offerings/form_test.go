@@ -21,7 +21,7 @@ func fullForm() Form {
 		Down: "50", Up: "0.512", Allowance: "1.5", SlowTo: "2", UsagePrice: "0.015", UsagePer: "100MB",
 		PromotionName: "Spring", PromotionPercent: "12.5", PromotionOn: "fee", PromotionPeriods: "3", PromotionUntil: "2027-06-01", PromotionBudget: "1000.00",
 		Sessions: "2", Interim: "2m", Pool: "home", Quota: "50MB", TTL: "10m", Overrun: "absorbed", OfflineCredit: "1.00",
-		FeeName: "fee", SetupName: "setup", UsageName: "data", AllowanceName: "included", PromotionID: "spring",
+		FeeName: "fee", SetupName: "setup", UsageName: "data", AllowanceName: "included", PromotionID: "spring", SelfCare: true,
 		Names:    tariff.Translations{EN: "Home", RU: "Дом 50", AR: "المنزل 50"},
 		FeeNames: tariff.Translations{RU: "плата"}, SetupNames: tariff.Translations{AR: "التركيب"},
 		UsageNames: tariff.Translations{EN: "traffic"}, AllowanceNames: tariff.Translations{RU: "пакет"}, PromotionNames: tariff.Translations{RU: "Весна"},
@@ -40,7 +40,8 @@ func TestTheFormMeansWhatItsFieldsSay(t *testing.T) {
   profile: {down: 50Mbit, up: 512kbit, pool: home, session_limit: 2, interim: 120s},
   profiles: [{name: slow, up: 2Mbit, down: 2Mbit}], switches: [{when: [{kind: allowance-used, allowance: included}], profile: slow}],
   promotions: [{id: spring, name: Spring, names: {ru: Весна}, kind: discount, applies: [fee], percent: 12.5%, periods: 3, until: 2027-06-01, budget: 1000}],
-  eligibility: {until: 2028-01-01}, reservation: {quota: 50MB, ttl: 600s}, overrun: absorbed, offline_allowance: 1}`)
+  eligibility: {until: 2028-01-01, channels: [office, self-care]},
+  reservation: {quota: 50MB, ttl: 600s}, overrun: absorbed, offline_allowance: 1}`)
 	form := fullForm()
 	got, more := parse(form.YAML())
 	if problems = slices.Concat(problems, more, form.problems()); len(problems) > 0 || !reflect.DeepEqual(got, want) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"reflect"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -105,7 +106,8 @@ func (f Form) YAML() string {
 	f.writeCharges(d)
 	f.writeService(d)
 	f.writePromotion(d)
-	if d.line(f.SoldUntil != "", "eligibility:") {
+	if d.line(f.SoldUntil != "" || f.SelfCare, "eligibility:") {
+		d.line(f.SelfCare, "  channels: [office, self-care]")
 		d.date("  until", f.SoldUntil, f.Zone)
 	}
 	d.text("overrun", f.Overrun)
@@ -226,6 +228,7 @@ func FormOf(o *tariff.Offering) *Form {
 		Quota: quantityText(o.Reservation.Quota, tariff.Bytes), TTL: quantityText(o.Reservation.TTLSeconds, tariff.Seconds),
 	}
 	f.readCharges(o)
+	f.SelfCare = slices.Contains(o.Eligibility.Channels, tariff.SelfCareChannel)
 	f.PromotionPartPeriod = string(tariff.PartExtra) // for a promotion that is added
 	for _, p := range o.Profiles {
 		f.SlowTo = scaled(p.DownBps, 6)

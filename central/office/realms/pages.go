@@ -93,10 +93,10 @@ func optionsPage(r *console.Request, a RadiusAccess) error {
 		f.Checkbox(web.Field{Name: "peap", Label: "PEAP / MS-CHAPv2"}),
 		f.Checkbox(web.Field{Name: "ttls", Label: "TTLS / PAP, MS-CHAPv2"}),
 		f.Select(web.Field{Name: "mschapv2", Label: web.T(r, "EAP-MSCHAPv2 without a tunnel"), Options: []web.Option{
-			{Label: web.T(r, "For any device that asks, while PEAP or TTLS is on")},
+			{Label: web.T(r, "Only at VPN gateways, while PEAP or TTLS is on")},
 			{Value: realm.MSCHAPv2VPN, Label: web.T(r, "Only at VPN gateways, even without a certificate")},
 			{Value: realm.MSCHAPv2Off, Label: web.T(r, "Turned off")},
-		}, Hint: web.T(r, "IKEv2 clients use it. On Wi-Fi, anyone nearby can record it and break it.")}),
+		}, Hint: web.T(r, "IKEv2 clients use it. It is never offered on Wi-Fi.")}),
 		f.Checkbox(web.Field{Name: "tls12_only", Label: web.T(r, "Do not use TLS 1.3 for EAP")}),
 		f.Input(web.Field{Name: "radsec_port", Label: web.T(r, "RadSec port"), Type: "numeric", Hint: web.T(r, "Usually 2083. 0 turns RadSec off.")}))
 }

@@ -66,6 +66,7 @@ func Register(env *feature.Env) {
 	api.Get(env.API, test, s.testLogin)
 
 	regionsettings.OfNAS(env, reply.KindNAS, nil)
+	env.Core.Catalog.FindStaffPlans(staffPlans)
 	registerPages(env.Console)
 }
 

@@ -51,7 +51,7 @@ func testEligible(t *testing.T, open Opener) {
 	}
 	says("gold to poor", subscribe("poor", "p1", "gold", ""), "segment (none)")
 	says("gold to rich", subscribe("rich", "r1", "gold", ""), "")
-	says("web in no channel", subscribe("poor", "p2", "web", ""), "channel (none)")
+	says("web in no channel", subscribe("poor", "p2", "web", ""), "channel office")
 	says("web in the web", subscribe("poor", "p2", "web", "web"), "")
 	says("extra alone", subscribe("poor", "p3", "extra", ""), "requires offering prepaid")
 	says("prepaid", subscribe("poor", "p4", "prepaid", ""), "")
@@ -63,7 +63,7 @@ func testEligible(t *testing.T, open Opener) {
 		return err
 	}
 	says("change to gold", change("p4", "gold"), "segment (none)")
-	says("change to web, no channel said", change("p4", "web"), "channel (none)")
+	says("change to web, no channel said", change("p4", "web"), "channel office")
 	says("change of prepaid to lonely", change("p4", "lonely"), "")
 	says("change of another to lonely", change("p2", "lonely"), "cannot be combined with offering prepaid")
 	says("change of rich to extra", change("r1", "extra"), "requires offering prepaid")

@@ -3,6 +3,7 @@ name: Fibre 100
 names: {ru: Оптика 100, ar: ألياف 100}
 currency: EUR
 service: internet
+eligibility: {channels: [office, self-care]}
 recurring:
   - {name: monthly fee, price: 24.90, every: month, proration: actual-days, cancel: unused}
 profile: {down: 100Mbit, up: 50Mbit, session_limit: 1, interim: 60s}
@@ -13,6 +14,7 @@ name: Fibre 500
 names: {ru: Оптика 500, ar: ألياف 500}
 currency: EUR
 service: internet
+eligibility: {channels: [office, self-care]}
 recurring:
   - {name: monthly fee, price: 39.90, every: month, proration: actual-days, cancel: unused}
 promotions:
@@ -26,6 +28,7 @@ name: Wireless 200 GB
 names: {ru: Беспроводной 200 ГБ, ar: لاسلكي 200 غيغابايت}
 currency: EUR
 service: internet
+eligibility: {channels: [office, self-care]}
 services: [turbo]
 recurring:
   - {name: monthly fee, price: 17.50, every: month, proration: actual-days, cancel: unused}
@@ -50,6 +53,7 @@ name: By the gigabyte
 names: {ru: По гигабайтам, ar: بالغيغابايت}
 currency: EUR
 service: internet
+eligibility: {channels: [office, self-care]}
 usage:
   - {name: data, unit: bytes, rates: [{price: 0.80 per GB}]}
 profile: {down: 50Mbit, up: 10Mbit, session_limit: 1, interim: 60s}
@@ -71,6 +75,7 @@ name: Fibre 50
 names: {ru: Оптика 50, ar: ألياف 50}
 currency: EUR
 service: internet
+eligibility: {channels: [office, self-care]}
 recurring:
   - {name: monthly fee, price: 15.90, every: month, proration: actual-days, cancel: unused}
 profile: {down: 50Mbit, up: 25Mbit, session_limit: 1, interim: 60s}
@@ -81,6 +86,7 @@ name: Fibre 1000
 names: {ru: Оптика 1000, ar: ألياف 1000}
 currency: EUR
 service: internet
+eligibility: {channels: [office, self-care]}
 recurring:
   - {name: monthly fee, price: 54.90, every: month, proration: actual-days, cancel: unused}
 profile: {down: 1000Mbit, up: 500Mbit, session_limit: 1, interim: 60s}

@@ -5,6 +5,8 @@ name: Home 100
 names: {ru: Домашний 100, ar: المنزلية 100}
 currency: EUR
 service: internet
+# To let customers choose it in self-care, add:
+# eligibility: {channels: [office, self-care]}
 recurring:
   - name: monthly fee
     price: 30              # tax included

@@ -33,7 +33,8 @@ const feePlans = `
    recurring: [{name: fee, price: 29.90, every: month, anchor: calendar, proration: actual-days, cancel: unused}]}
 - {id: less, name: Less, ` + common + `, recurring: [{name: fee, price: 9.99, every: month}],
    promotions: [{id: off, name: Off, kind: discount, percent: 15%}]}
-- {id: daily, name: Daily, ` + common + `, recurring: [{name: fee, price: 1, every: day, anchor: calendar}]}
+- {id: daily, name: Daily, ` + common + `, recurring: [{name: fee, price: 1, every: day, anchor: calendar}],
+   eligibility: {channels: [office, self-care]}}
 - {id: half, name: Half, ` + common + `, recurring: [{name: fee, price: 31, every: month, anchor: calendar, proration: actual-days}],
    promotions: [{id: half, name: Half price, kind: discount, percent: 50%, periods: 3, part_period: extra}]}
 - {id: metered, name: Metered, ` + common + `, usage: [{name: data, unit: bytes, rates: [{price: 1 per GB}]}]}

@@ -17,8 +17,10 @@ import (
 type object = map[string]any
 
 const promotedPlans = `
-- {id: home, name: Home, ` + common + `, recurring: [{name: fee, price: 20, every: month, proration: actual-days, cancel: unused}]}
-- {id: fast, name: Fast, ` + common + `, one_time: [{name: setup, price: 5}], recurring: [{name: fee, price: 40, every: month, proration: actual-days}]}
+- {id: home, name: Home, ` + common + `, recurring: [{name: fee, price: 20, every: month, proration: actual-days, cancel: unused}],
+   eligibility: {channels: [office, self-care]}}
+- {id: fast, name: Fast, ` + common + `, one_time: [{name: setup, price: 5}], recurring: [{name: fee, price: 40, every: month, proration: actual-days}],
+   eligibility: {channels: [office, self-care]}}
 `
 
 // launch launches a promotion of three periods on both plans, and returns its id.

@@ -98,6 +98,7 @@ func gardenFacts(ctx context.Context, g *reply.Garden) []web.Fact {
 	}
 	return []web.Fact{
 		{Label: web.T(ctx, "Filter on the NAS"), Value: web.ID(g.Filter)},
+		{Label: "IPv6", Value: web.Text(web.T(ctx, "The filter covers IPv6 too")), Hide: !g.IPv6},
 		{Label: web.T(ctx, "In place of these refusals"), Value: web.Text(web.Join(ctx, reasons...))},
 		{Label: "NAS", Value: web.Text(cmp.Or(list(g.NAS), web.T(ctx, "Every NAS with a CoA address")))},
 		{Label: web.T(ctx, "Speed"), Value: web.Text(web.Speed(ctx, g.SpeedKbps*1000))},

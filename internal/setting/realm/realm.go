@@ -36,7 +36,7 @@ const KeyAAD = "radius-certificate/key"
 type TLSOptions struct {
 	PEAP       bool   `doc:"Offer PEAP with MS-CHAPv2." json:"peap"`
 	TTLS       bool   `doc:"Offer TTLS with PAP, MS-CHAPv2 or EAP-MSCHAPv2." json:"ttls"`
-	MSCHAPv2   string `doc:"Who may use EAP-MSCHAPv2 without a tunnel. auto, the default: any device that asks for it, while PEAP or TTLS is offered. vpn: only requests with NAS-Port-Type Virtual, even without a server certificate." enum:"auto,vpn,off" json:"mschapv2,omitempty"`
+	MSCHAPv2   string `doc:"When VPN gateways, which send NAS-Port-Type Virtual, get EAP-MSCHAPv2 without a tunnel. auto, the default: while PEAP or TTLS is offered. vpn: always, even without a server certificate." enum:"auto,vpn,off" json:"mschapv2,omitempty"`
 	TLS12Only  bool   `doc:"Do not use TLS 1.3 for EAP." json:"tls12_only,omitempty"`
 	RadSecPort int    `doc:"The TCP port of RadSec on each node's RADIUS address, usually 2083. 0 turns it off." json:"radsec_port,omitempty" maximum:"65535" minimum:"0"`
 }
@@ -68,7 +68,7 @@ func (o TLSOptions) Methods(hasCertificate, hasClientCA, vpn bool) (names []stri
 	offer(TTLS, hasCertificate && o.TTLS)
 	takesPasswords := len(names) > 0
 	offer(TLS, hasCertificate && hasClientCA)
-	offer(MSCHAPv2, o.MSCHAPv2 == MSCHAPv2VPN && vpn || (o.MSCHAPv2 == "" || o.MSCHAPv2 == MSCHAPv2Auto) && takesPasswords)
+	offer(MSCHAPv2, vpn && (o.MSCHAPv2 == MSCHAPv2VPN || o.MSCHAPv2 != MSCHAPv2Off && takesPasswords))
 	return names
 }
 

@@ -35,6 +35,7 @@ type Extra struct {
 // Garden says which blocked subscribers a region accepts with restricted access.
 type Garden struct {
 	Filter     string   `doc:"The name of the filter or address list on the NAS." json:"filter" maxLength:"64" minLength:"1"`
+	IPv6       bool     `doc:"The filter covers IPv6 too. Only then do sessions get IPv6 prefixes." json:"ipv6,omitempty"`
 	Reasons    []string `doc:"Of unpaid, no_balance, over_limit, suspended, paused and barred. By default the first four." json:"reasons,omitempty" maxItems:"6"`
 	NAS        []string `doc:"The NAS that have the filter. By default every NAS with a CoA address." json:"nas,omitempty" maxItems:"1000"`
 	SpeedKbps  int64    `doc:"In each direction. By default 1000." json:"speed_kbps,omitempty"`

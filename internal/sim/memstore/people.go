@@ -367,6 +367,9 @@ func (t catalogStore) Versions(_ context.Context, afterID string, afterVersion u
 	return first(all, limit), nil
 }
 
+// InSelfCareByDefault finds nothing, because no earlier release has written to this store.
+func (catalogStore) InSelfCareByDefault(context.Context) ([]string, error) { return nil, nil }
+
 func (t catalogStore) InsertTable(_ context.Context, v catalog.Table) error {
 	return insertAll(t.tx, t.s.tables, []catalog.Table{v}, func(v catalog.Table) versionKey { return versionKey{v.Table.ID, v.Table.Version} })
 }

@@ -36,6 +36,7 @@ func TestABundleWithAPromotionFromTheFormToItsInvoices(t *testing.T) {
 	b.Open("/console/catalog")
 	b.Click("New plan")
 	b.Click("Home bundle")
+	fill("Sales channels", "office, self-care")
 	b.Click("Add a discount")
 	fill("Promotion name", name, "Percentage off", "50", "Who gets it", "New customers only", "Total budget", "1000")
 	b.Click("Update the preview")

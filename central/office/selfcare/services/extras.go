@@ -37,7 +37,7 @@ type Extra struct {
 	price money.Amount
 }
 
-// extras lists what a plan sells of a kind. It leaves out what has no price without a destination.
+// extras lists what a plan sells of a kind. It leaves out what costs nothing, or has no price without a destination.
 func extras(o *tariff.Offering, kind string) (out []Extra) {
 	plan, err := rating.Compile(o, rating.Env{NoTables: true})
 	if err != nil {
@@ -56,7 +56,7 @@ func extras(o *tariff.Offering, kind string) (out []Extra) {
 			quantities, x.DownBps = turboTimes(u), turboSpeed(o)
 		}
 		for _, x.Quantity = range quantities {
-			if most, err := plan.Dearest(i, x.Quantity); err == nil {
+			if most, err := plan.Dearest(i, x.Quantity); err == nil && most > 0 {
 				most = min(most, cmp.Or(u.MaxEvent, most), cmp.Or(u.MaxPeriod, most))
 				x.price = (most + cent - 1) / cent * cent
 				x.Price = x.price.String()
@@ -84,7 +84,8 @@ func turboSpeed(o *tariff.Offering) int64 {
 	for _, s := range o.Switches {
 		i := slices.IndexFunc(o.Profiles, func(p tariff.NamedProfile) bool { return p.Name == s.Profile })
 		if i >= 0 && len(s.When) == 1 && s.When[0].Kind == tariff.Turbo {
-			return o.Profiles[i].DownBps
+			_, down := o.Profiles[i].SpeedsOver(&o.Profile)
+			return down
 		}
 	}
 	return 0

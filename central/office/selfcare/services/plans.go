@@ -144,9 +144,12 @@ func (s *service) offers(ctx context.Context, tx store.Tx, l *line, ids ...strin
 		return nil, err
 	}
 	now := s.Now()
-	buyer := accounts.Buyer{Account: l.Account, Home: l.Home, Channel: Channel, Kind: accounts.CustomerKind(owner.Kind),
+	buyer := accounts.Buyer{Account: l.Account, Home: l.Home, Kind: accounts.CustomerKind(owner.Kind),
 		Segment: owner.Segment, Replaces: l.plan,
 		Holds: db.Column(owner.Holds, func(id string) tariff.Offering { return latest[id] })}
+	if err := buyer.SetChannel(ctx, tx, s.Core.Catalog, Channel); err != nil {
+		return nil, err
+	}
 	fits := func(o *tariff.Offering) bool {
 		var faults fault.Collector
 		accounts.Eligible(&faults, "offering", o, &buyer, now.Unix())

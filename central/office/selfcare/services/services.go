@@ -20,11 +20,12 @@ import (
 	"meridian/central/office/portal"
 	"meridian/central/office/sales"
 	"meridian/central/store"
+	"meridian/internal/tariff"
 	"meridian/internal/web"
 )
 
-// Channel is the sales channel of self-care, for offerings that are limited to channels.
-const Channel = "self-care"
+// Channel is the sales channel of self-care.
+const Channel = tariff.SelfCareChannel
 
 const (
 	route          = "/my/api/services"

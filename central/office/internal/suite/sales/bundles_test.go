@@ -45,6 +45,7 @@ overrun: owed
 const tvRule = "Without Television, the rest goes on as Duo for 42.00 EUR a month."
 
 func bundleSale(s tvShop) {
+	s.Exec(`UPDATE offerings SET opt_in = false WHERE id = 'metered'`) // in self-care since release 0.5.0
 	s.Post("/v1/taxes", body{"code": "STD", "percent": "19%"}, nil)
 	s.Post("/v1/taxes", body{"code": "LOW", "percent": "7%"}, nil)
 	s.Post("/v1/offerings", bundlePlans, nil)

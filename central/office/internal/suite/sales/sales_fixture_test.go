@@ -30,7 +30,7 @@ id: northern
 name: Northern
 currency: EUR
 service: internet
-eligibility: {regions: [north]}
+eligibility: {regions: [north], channels: [office, self-care]}
 recurring: [{name: fee, price: 10.00, every: 30 days}]
 profile: {session_limit: 1, interim: 60s}
 overrun: owed

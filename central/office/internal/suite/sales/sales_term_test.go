@@ -11,6 +11,7 @@ import (
 )
 
 func minimumTerm(s shop) {
+	s.Exec(`UPDATE offerings SET opt_in = false WHERE id = 'home'`) // in self-care since release 0.5.0
 	site, change := portaltest.New(s.T, s.centre), body{"offering": "home"}
 	for login, months := range map[string]int{"bound": 12, "unbound": 0} {
 		sub := s.centre.Subscriber(login, login, "north", "50.00")

@@ -60,6 +60,7 @@ func formValues() []string {
 func inDays(n int) string { return time.Now().AddDate(0, 0, n).Format(time.DateOnly) }
 
 func (w portalWorld) openShop() {
+	w.Exec(`UPDATE offerings SET opt_in = false WHERE id = 'metered'`) // in self-care since release 0.5.0
 	w.Post("/v1/card-gateways", object{"id": "test", "kind": "test"}, nil)
 	w.Post("/v1/offerings", `
 id: plus

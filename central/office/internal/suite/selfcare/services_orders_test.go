@@ -61,6 +61,7 @@ func startServices(t *testing.T) servicesWorld {
 			`, recurring: [{name: fee, price: "90.00", every: 30 days}], profile: {session_limit: 1, interim: 60s}, overrun: owed}` + "\n"
 	}
 	w.Post("/v1/offerings", catalog, nil)
+	w.Exec(`UPDATE offerings SET opt_in = false`) // as release 0.5.0 published them
 	w.Post("/v1/billing/tax/net-prices", object{"offering": "net", "net": true}, nil)
 	return servicesWorld{w}
 }

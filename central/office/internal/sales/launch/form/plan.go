@@ -174,7 +174,8 @@ func (f *Form) sale() {
 	g.boxes(p, "eligibility.customer_types", web.T(ctx, "Only for"), options("person", web.T(ctx, "Individuals"), "company", web.T(ctx, "Companies")))
 	g.list(p, "eligibility.regions", web.T(ctx, "Regions")).hint(anyone).moreIfEmpty()
 	g.list(p, "eligibility.segments", web.T(ctx, "Segments")).hint(anyone).moreIfEmpty()
-	g.list(p, "eligibility.channels", web.T(ctx, "Sales channels")).hint(anyone).moreIfEmpty()
+	g.list(p, "eligibility.channels", web.T(ctx, "Sales channels")).
+		hint(web.T(ctx, "To offer a new plan in self-care too, enter: office, self-care. Empty means all other channels."))
 	g.line(p, "eligibility.from", web.T(ctx, "Sale starts"), f.date()).moreIfEmpty()
 }
 

@@ -185,7 +185,8 @@ func (p *Plan) speedAfter(r *trial.Rated) int64 {
 	if r.Stopped() || profile.Garden != "" {
 		return 0
 	}
-	return Speed(profile.DownBps)
+	_, down := profile.SpeedsOver(&p.Profile)
+	return Speed(down)
 }
 
 // Monthly is Rate for an average month after the subscriber's start. It returns one charge for each component.
