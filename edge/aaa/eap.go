@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"errors"
 	"slices"
+	"strconv"
 
 	"meridian/edge/fsm"
+	"meridian/internal/loginrule"
 	"meridian/internal/mschap"
 	"meridian/radius"
 	"meridian/radius/attr"
@@ -73,6 +75,8 @@ func (h *Handler) checkInner(req *radius.Request, c eap.Credential) (verdict eap
 	switch {
 	case why != verified:
 		verdict.Why = refusedAs(why)
+	case c.Certified && c.Issued.Unix() < h.handedOver(v.found.Subscription):
+		verdict.Why = errEarlierHolder
 	case c.Certified:
 		verdict.Accepted = true
 	case c.MSCHAP2 == nil:
@@ -98,6 +102,15 @@ func (h *Handler) checkInner(req *radius.Request, c eap.Credential) (verdict eap
 		err = errStale
 	}
 	return verdict, err
+}
+
+// handedOver returns when a subscription got its login from another holder, in Unix seconds, or 0.
+func (h *Handler) handedOver(subscription string) (at int64) {
+	h.log.View(func(s *fsm.State) {
+		value, _ := s.Setting(loginrule.KindHandover, subscription)
+		at, _ = strconv.ParseInt(value, 10, 64) // 0 without the setting
+	})
+	return at
 }
 
 // admitInner ends a conversation whose credential was right. That may have been some requests ago, so the

@@ -14,6 +14,8 @@ type refusedAs Reject
 
 func (r refusedAs) Error() string { return Reject(r).String() }
 
+var errEarlierHolder = errors.New("the peer's certificate is older than the handover of its login")
+
 // eapCauses explain RejectEAP in the login log. The first match counts.
 var eapCauses = [...]struct {
 	err error
@@ -29,6 +31,8 @@ var eapCauses = [...]struct {
 	{eap.ErrUnknownCA, cause{LoginRejected, "eap_unknown_ca", "The device's certificate is from an unknown CA, or an intermediate certificate is missing."}},
 	{eap.ErrExpired, cause{LoginRejected, "eap_expired", "The device's certificate or its CA has expired, or is not valid yet."}},
 	{eap.ErrRevoked, cause{LoginRejected, "eap_revoked", "The device's certificate or its CA is revoked."}},
+	{errEarlierHolder, cause{LoginRejected, "eap_earlier_holder",
+		"The device's certificate was issued before the login was handed over to its present holder."}},
 	{eap.ErrUnfitCertificate, cause{LoginRejected, "eap_unfit_certificate",
 		"The device's certificate is not for client authentication, has a weak signature, or names nobody."}},
 	{eap.ErrRevocationUnknown, cause{LoginRejected, "eap_no_crl", "This node has no current revocation list of the CA that issued the device's certificate."}},

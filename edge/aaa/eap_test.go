@@ -208,6 +208,13 @@ func TestEAPTLSGoesByTheCertificate(t *testing.T) {
 	s.expect("bob", "eap_revoked", certified("deep"))
 	s.write("eap.crl", s.crl(root, 24*time.Hour))
 	s.expect("bob", "eap_no_crl", certified("deep"))
+
+	s.putSetting(loginrule.KindHandover, s.subscriber("bob", "flat").ID, show(time.Now().Add(-30*time.Minute).Unix()))
+	s.issue("heir", root, named("bob"), func(c *x509.Certificate) { c.NotBefore = time.Now().Add(-time.Minute) })
+	for _, version := range tlsVersions {
+		s.expect("bob", "eap_earlier_holder", certified("bob", version))
+		s.expect("bob", accepted, certified("heir", version))
+	}
 }
 
 //meridian:deep

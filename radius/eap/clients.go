@@ -80,7 +80,7 @@ func (c *conversation) certified(t *tunnel) error {
 	if c.user == "" {
 		return fmt.Errorf("%w: %w: it names nobody", ErrTLS, ErrUnfitCertificate)
 	}
-	if err := c.check(Credential{User: c.user, Certified: true}); err != nil {
+	if err := c.check(Credential{User: c.user, Certified: true, Issued: state.PeerCertificates[0].NotBefore}); err != nil {
 		return err
 	}
 	if state.Version >= tls.VersionTLS13 {

@@ -60,7 +60,8 @@ type Credential struct {
 	User      string
 	Password  []byte
 	MSCHAP2   *attr.MSCHAP2
-	Certified bool // User is the name in a verified certificate whose key the peer holds
+	Certified bool      // User is the name in a verified certificate whose key the peer holds
+	Issued    time.Time // when that certificate became valid
 }
 
 // Verdict is the caller's decision on a Credential.

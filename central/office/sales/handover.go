@@ -255,6 +255,9 @@ func (s *service) passLine(ctx context.Context, tx store.Tx, h *handover) error 
 	if err := loginrules.PassIdentifiersOfTypes(ctx, s.Env, tx, from, to, h.passed); err != nil {
 		return err
 	}
+	if err := loginrules.HandedOver(ctx, s.Env, tx, to, s.Wall()); err != nil {
+		return err
+	}
 	if err := s.Customers.PassServiceFields(ctx, tx, from, to); err != nil {
 		return err
 	}

@@ -96,6 +96,7 @@ var reasons = map[string]string{
 	"eap_no_certificate":       web.Mark("The device sent no certificate"),
 	"eap_unknown_ca":           web.Mark("The device's certificate is from an unknown CA"),
 	"eap_expired":              web.Mark("The device's certificate has expired or is not valid yet"),
+	"eap_earlier_holder":       web.Mark("The device's certificate is older than the service's handover"),
 	"eap_revoked":              web.Mark("The device's certificate is revoked"),
 	"eap_unfit_certificate":    web.Mark("The device's certificate is not fit for a login"),
 	"eap_no_crl":               web.Mark("The node has no current revocation list"),

@@ -20,7 +20,7 @@ var exceptions = sync.OnceValue(func() []string {
 		"adopt the moves of 0.4.0", "sales.prices", "sales.renewals", "tell regions how limits follow due dates",
 		"tell the regions who gets no emergency credit", "take expired vouchers from the regions",
 		"take lost hotspot cards from the regions", "check the regions' staff grants", "branches.keep_logins",
-		"outages.tell", "work out viewers' states",
+		"outages.tell", "work out viewers' states", "adopt the handovers of 0.5.0",
 
 		// Work that has a hold of its own, or only queues what has one.
 		"start scheduled billing runs", "deliver notifications", "deliver webhooks", "deliver viewers' states",
