@@ -24,6 +24,7 @@ import (
 	"meridian/central/cockroach"
 	"meridian/central/datakey"
 	"meridian/central/enrolment"
+	"meridian/central/internal/corerows"
 	"meridian/central/internal/dbwatch"
 	"meridian/central/internal/help"
 	"meridian/central/internal/peers"
@@ -340,6 +341,7 @@ func (s *Server) openAPI() {
 	s.api = api.New(api.Deps{Runner: s.db, Explain: sv.Explain, Imports: sv.Imports, Access: sv.Access, Approvals: sv.Approvals, Budgets: sv.Budgets, Rerating: sv.Rerating, Usage: sv.Usage, Revenue: sv.Revenue, Accounts: sv.Accounts, Catalog: sv.Catalog, Orders: sv.Orders, Payments: sv.Payments,
 		Registry: sv.Registry, Regions: sv.Regions, Statement: sv.Statement, AccountRows: s.db.Accounts, BucketRows: s.db.Buckets,
 		OrderRows: s.db.Orders, LedgerRows: s.db.Ledger, FeedRows: s.db.Feed, Ready: s.ready, Links: s.links, Log: s.log,
+		CustomerOutside: corerows.CustomerOutside, AccountOutside: corerows.AccountOutside,
 		Installation: s.cfg.Installation, Directory: s.db.Directory, AuditTail: s.db.AuditTail, AuditKey: s.auditKey, Unpacking: s.cfg.Unpacking})
 }
 

@@ -28,8 +28,9 @@ func LimitedPermissions() []Permission {
 func builtInLimits(role Role) Limits {
 	const unit = 1_000_000
 	return map[Role]Limits{
-		Agent:   {PaymentsTake: 200 * unit},
-		Cashier: {PaymentsTake: 1_000 * unit},
+		Agent:    {PaymentsTake: 200 * unit},
+		Cashier:  {PaymentsTake: 1_000 * unit},
+		Marketer: {BalancesAdjust: 1_000 * unit},
 		Finance: {PaymentsTake: 100_000 * unit, PaymentsReverse: 10_000 * unit, BalancesAdjust: 10_000 * unit,
 			BooksClose: 10_000 * unit, InvoicesCorrect: 10_000 * unit},
 	}[role]

@@ -14,6 +14,8 @@ func LimitedBy(p Permission) Permission {
 	switch p {
 	case BankImport, VouchersManage, CreditWrite, BillingConfigure, BooksCorrect, BranchesMigrate:
 		return PaymentsTake
+	case CatalogWrite: // companies' own prices
+		return BalancesAdjust
 	case DealersManage:
 		return BooksClose
 	default:

@@ -63,6 +63,7 @@ type Service struct {
 
 	watchers   []Watcher
 	onTakeOver []func(ctx context.Context, tx store.Tx, id string) error
+	onReset    []ResetFunc
 	onNewEmail func(ctx context.Context, tx store.Tx, id string) error
 }
 

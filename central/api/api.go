@@ -49,6 +49,7 @@ import (
 	"meridian/central/usage"
 	"meridian/internal/bounded"
 	feedrow "meridian/internal/feed"
+	"meridian/internal/money"
 	"meridian/internal/tariff"
 )
 
@@ -97,6 +98,9 @@ type Deps struct {
 	Links       func() map[string]Link          // by region; nil where no link is served
 	Log         *slog.Logger
 
+	// CustomerOutside and AccountOutside are needed to serve users with a region limit.
+	CustomerOutside, AccountOutside Outside
+
 	Installation Installation
 	Directory    func(store.Tx) accounts.Directory
 	AuditTail    func(store.Tx) access.AuditTail
@@ -124,8 +128,10 @@ type API struct {
 	// VersionEffects, if set, says what a version does to its offering's subscribers. A draft has version 0.
 	VersionEffects func(ctx context.Context, tx store.Tx, draft tariff.Offering) ([]string, error)
 	// OwnPrice, if set, sees a company's own price beside its list price, first as a draft and again when it is published.
-	// For a draft, which has version 0, it returns why a second person is needed, or "".
-	OwnPrice func(ctx context.Context, tx store.Tx, own, list *tariff.Offering) (string, error)
+	// It returns what the price gives away. For a draft, which has version 0, it also says why a second person is needed.
+	OwnPrice func(ctx context.Context, tx store.Tx, own, list *tariff.Offering) (worth money.Amount, why string, _ error)
+	// Published, if set, sees the versions that staff have just published.
+	Published func(ctx context.Context, tx store.Tx, versions []tariff.Offering) error
 	// DayTotals, if set, makes amount limits add up over a day.
 	DayTotals DayTotals
 

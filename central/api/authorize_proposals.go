@@ -7,6 +7,7 @@ import (
 	"meridian/central/approvals"
 	"meridian/central/fault"
 	"meridian/central/store"
+	"meridian/internal/money"
 )
 
 // Standing is what a user may do with a proposal.
@@ -57,7 +58,8 @@ func (a *API) measure(ctx context.Context, tx store.Tx, user access.Principal, p
 	}
 	switch p.Action {
 	case approvals.Publish:
-		return access.CatalogWrite, scope, nil, nil
+		worth, err := a.proposedWorth(ctx, tx, user, p)
+		return access.CatalogWrite, scope, aboveLimit(user, access.BalancesAdjust, worth, p.ID), err
 	case approvals.Rerate:
 		return access.BooksCorrect, scope, nil, nil
 	case OverLimit, DualApproval:
@@ -76,10 +78,15 @@ func (a *API) measure(ctx context.Context, tx store.Tx, user access.Principal, p
 			scope = fault.New(fault.Forbidden, "id", p.ID, "the proposal is outside your regions", "ask a colleague of that region")
 		}
 	}
-	if !user.Within(held.limit(), held.Amount) {
-		limit = fault.New(fault.Forbidden, "id", p.ID, "the amount is above your limit too", "ask a colleague with a higher limit")
+	return held.Permission, scope, aboveLimit(user, held.limit(), held.Amount, p.ID), nil
+}
+
+// aboveLimit refuses an approver whose limit does not cover the amount of a proposal.
+func aboveLimit(user access.Principal, limit access.Permission, amount money.Amount, proposal string) error {
+	if user.Within(limit, amount) {
+		return nil
 	}
-	return held.Permission, scope, limit, nil
+	return fault.New(fault.Forbidden, "id", proposal, "the amount is above your limit too", "ask a colleague with a higher limit")
 }
 
 // mayDecide refuses a decision that is not the user's to make.

@@ -23,8 +23,11 @@ type Ref struct {
 	ID    string `json:"id"`
 }
 
-// CheckScope refuses objects that belong only to regions which the user lacks. An object that does
-// not exist passes, so that its handler reports it.
+// Outside reports whether the object with an id exists, and is outside some regions.
+type Outside func(ctx context.Context, tx store.Tx, id string, regions []string) (bool, error)
+
+// CheckScope refuses objects that are in none of a limited user's regions, which includes those that have no region.
+// An object that does not exist passes, so that its handler reports it.
 func (a *API) CheckScope(ctx context.Context, tx store.Tx, user access.Principal, refs ...Ref) error {
 	if !user.Limited() {
 		return nil
@@ -35,11 +38,11 @@ func (a *API) CheckScope(ctx context.Context, tx store.Tx, user access.Principal
 			continue
 		}
 		seen[ref] = true
-		regions, err := a.regionsOf(ctx, tx, ref.Kind, ref.ID)
+		outside, err := a.outside(ctx, tx, user, ref)
 		if err != nil {
 			return fmt.Errorf("find the region of a %s: %w", ref.Kind, err)
 		}
-		if len(regions) > 0 && !slices.ContainsFunc(regions, user.InRegion) {
+		if outside {
 			return fault.New(fault.Forbidden, ref.Field, ref.ID, "the "+string(ref.Kind)+" is outside your regions",
 				"you work in "+strings.Join(user.Regions, ", ")+": ask a colleague of that region")
 		}
@@ -47,8 +50,27 @@ func (a *API) CheckScope(ctx context.Context, tx store.Tx, user access.Principal
 	return nil
 }
 
-// regionsOf returns the regions that an object belongs to. It returns none for a customer without
-// subscriptions, whom every region sees.
+func (a *API) outside(ctx context.Context, tx store.Tx, user access.Principal, ref Ref) (bool, error) {
+	switch ref.Kind {
+	case CustomerRef:
+		return a.CustomerOutside(ctx, tx, ref.ID, user.Regions)
+	case AccountRef, OrderRef, PaymentRef, EntryRef:
+		account, err := a.accountOfRef(ctx, tx, ref.Kind, ref.ID)
+		switch {
+		case err != nil:
+			return false, err
+		case account != "":
+			return a.AccountOutside(ctx, tx, account, user.Regions)
+		}
+		// An entry may have no account, such as one of a promotion's budget.
+		return ref.Kind == EntryRef && !user.InRegion(regionInEntryID(ref.ID)), nil
+	default:
+		regions, err := a.regionsOf(ctx, tx, ref.Kind, ref.ID)
+		return len(regions) > 0 && !slices.ContainsFunc(regions, user.InRegion), err
+	}
+}
+
+// regionsOf returns the regions of an object that names its own. It returns none if the object does not exist.
 func (a *API) regionsOf(ctx context.Context, tx store.Tx, kind Kind, id string) ([]string, error) {
 	rows := a.AccountRows(tx)
 	homes := func(subs []accounts.Subscription, err error) ([]string, error) {
@@ -70,46 +92,21 @@ func (a *API) regionsOf(ctx context.Context, tx store.Tx, kind Kind, id string) 
 			return nil, errNoLists
 		}
 		return homes(a.Directory(tx).ListSubscriptions(ctx, accounts.SubscriptionFilter{Login: id}, accounts.Page{Limit: 1}))
-	case CustomerRef:
-		owned, err := rows.AccountsOf(ctx, []string{id})
-		if err != nil {
-			return nil, err
-		}
-		return homes(rows.SubscriptionsOfAll(ctx, mapped(owned, func(x accounts.Account) string { return x.ID })))
-	case AccountRef:
-		if found, err := homes(rows.SubscriptionsOf(ctx, id)); err != nil || len(found) > 0 {
-			return found, err
-		}
-		found, err := rows.Accounts(ctx, []string{id})
-		if err != nil || len(found) == 0 {
-			return nil, err
-		}
-		return a.regionsOf(ctx, tx, CustomerRef, found[0].Customer)
-	case OrderRef, PaymentRef, EntryRef:
-		account, err := a.accountOfRef(ctx, tx, kind, id)
-		if err != nil {
-			return nil, err
-		}
-		if account != "" {
-			return a.regionsOf(ctx, tx, AccountRef, account)
-		}
-		if kind == EntryRef { // an entry without an account, such as one of a promotion's budget
-			return regionInEntryID(id), nil
-		}
-		return nil, nil
+	default:
+		return nil, fmt.Errorf("unknown kind %q", kind)
 	}
-	return nil, fmt.Errorf("unknown kind %q", kind)
 }
 
-func regionInEntryID(id string) []string {
+// regionInEntryID returns "" for an entry of the centre.
+func regionInEntryID(id string) string {
 	parts := strings.Split(id, "/")
 	if len(parts) > 3 && (parts[0] == "entry" || parts[0] == "correction") {
-		return parts[1:2]
+		return parts[1]
 	}
 	if len(parts) == 3 && parts[0] != "claim" {
-		return parts[:1]
+		return parts[0]
 	}
-	return nil
+	return ""
 }
 
 // accountOfRef returns the account of an object, or "" if it has none or does not exist.

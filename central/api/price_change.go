@@ -6,7 +6,6 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/accounts"
-	"meridian/central/fault"
 	"meridian/central/store"
 	"meridian/internal/tariff"
 )
@@ -46,34 +45,6 @@ func (a *API) effects(
 		}
 	}
 	return out, nil
-}
-
-// ownPrices passes those of some offerings to OwnPrice, and returns its reasons for approval.
-func (a *API) ownPrices(ctx context.Context, tx store.Tx, all []tariff.Offering, published bool) (says []string, _ error) {
-	for _, own := range all {
-		if own.PriceOf == "" || a.OwnPrice == nil {
-			continue
-		}
-		if !published {
-			own.Version = 0
-		}
-		list, err := a.Catalog.Latest(ctx, tx, "price_of", own.PriceOf)
-		if i := slices.IndexFunc(all, func(o tariff.Offering) bool { return o.ID == own.PriceOf }); i >= 0 {
-			list = all[i]
-		} else if fault.Is(err, fault.NotFound) { // the catalog refuses it, and names the field
-			continue
-		} else if err != nil {
-			return nil, err
-		}
-		why, err := a.OwnPrice(ctx, tx, &own, &list)
-		if err != nil {
-			return nil, err
-		}
-		if why != "" {
-			says = append(says, why+": "+own.ID)
-		}
-	}
-	return says, nil
 }
 
 // PriceNeedsSecond reports whether a change of an offering's price must wait for approval: the offering has

@@ -65,7 +65,7 @@ func (a *API) publish(ctx context.Context, tx store.Tx, r request) (outcome, err
 	if err != nil {
 		return outcome{}, err
 	}
-	cheap, err := a.ownPrices(ctx, tx, drafts, false)
+	cheap, err := a.reviewOwnPrices(ctx, tx, r.user, drafts)
 	if err != nil {
 		return outcome{}, err
 	}
@@ -141,7 +141,7 @@ func (a *API) publishNow(ctx context.Context, tx store.Tx, drafts []tariff.Offer
 	if err != nil {
 		return outcome{}, err
 	}
-	if _, err := a.ownPrices(ctx, tx, published, true); err != nil {
+	if err := a.recordPublished(ctx, tx, published); err != nil {
 		return outcome{}, err
 	}
 	effects, err := a.effects(ctx, tx, published, true)

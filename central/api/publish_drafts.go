@@ -16,8 +16,14 @@ type PublishingReview struct {
 	Notes     []string          // warnings that depend on the installation
 	Costless  []string          // components at price zero, which need approval
 	Repriced  []string          // offerings whose subscribers would pay other prices, which needs approval
+	OwnPrices []string          // why own prices need approval
 	Early     bool              // it starts within the lead time, which needs a reason and approval
 	Waived    bool              // a proposal is approved at once
+}
+
+// NeedsApproval reports whether the file would wait for a second person.
+func (r *PublishingReview) NeedsApproval() bool {
+	return (r.Early || len(r.Costless)+len(r.Repriced)+len(r.OwnPrices) > 0) && !r.Waived
 }
 
 // ReviewPublishing applies the publishing rules to a catalog file without publishing it. The faults are those that
@@ -49,6 +55,9 @@ func (a *API) ReviewPublishing(ctx context.Context, tx store.Tx, file []byte) (o
 	}
 	out.Notes = slices.DeleteFunc(out.Notes, func(note string) bool { return note == "" })
 	if out.Repriced, err = a.repriced(ctx, tx, userOf(ctx), drafts); err != nil {
+		return out, err
+	}
+	if out.OwnPrices, err = a.reviewOwnPrices(ctx, tx, userOf(ctx), drafts); err != nil {
 		return out, err
 	}
 	out.Waived, err = a.waived(ctx, tx)

@@ -82,7 +82,8 @@ func (c *ctl) resetSignIn() *cobra.Command {
 	}
 	cmd := &cobra.Command{
 		Use: "reset-sign-in", Short: "Sign a user out of the console, and remove their TOTP or password",
-		Long: "Ends all of a user's console sessions and voids their set-password link. The API token is not affected.",
+		Long: "Ends a user's console sessions, set-password link and regional credentials. " +
+			"Removing the password also ends an API token that the user made for themselves.",
 		Example: examples("ctl operator reset-sign-in --dir .demo --login LOGIN --totp",
 			"ctl operator reset-sign-in --dir .demo --all --oidc"),
 	}

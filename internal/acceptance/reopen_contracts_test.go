@@ -82,7 +82,7 @@ func TestReopenContracts(t *testing.T) {
 	s.run("meridian verify --dir billing")
 }
 
-// requireNothingUnexplained also wants the upgrade to have left the rules for approval off.
+// requireNothingUnexplained also wants the upgrade to have turned the rules for approval on.
 func (s *reopenedContracts) requireNothingUnexplained() {
 	var report struct{ Totals []map[string]string }
 	s.api.Get("/v1/reports/list-price-to-cash?from=2028-01-01&through=2028-06-30", &report)
@@ -90,7 +90,7 @@ func (s *reopenedContracts) requireNothingUnexplained() {
 		s.t.Errorf("from list price to cash: %v", total)
 	}
 	var rules map[string]any
-	if s.api.Get("/v1/mass-changes/settings", &rules); rules["approve_large_discounts"] != false {
+	if s.api.Get("/v1/mass-changes/settings", &rules); rules["approve_large_discounts"] != true {
 		s.t.Errorf("the rules for approval: %v", rules)
 	}
 }

@@ -202,8 +202,8 @@ func (s *Service) setProfile(ctx context.Context, tx store.Tx, c *api.Call, in b
 	if err != nil {
 		return out, err
 	}
-	if !a.branchesIn(c.User) {
-		return out, errForeignBranches(a.ID)
+	if err := s.needBranches(ctx, tx, c.User, a); err != nil {
+		return out, err
 	}
 	if c.Before, err = s.readProfile(ctx, tx, in.ID); err != nil {
 		return out, err
@@ -233,8 +233,8 @@ func (s *Service) setProfile(ctx context.Context, tx store.Tx, c *api.Call, in b
 	if a, err = loadAccount(ctx, tx, in.ID); err != nil { // the change may have given it branches
 		return out, err
 	}
-	if !a.branchesIn(c.User) {
-		return out, errForeignBranches(a.ID)
+	if err := s.needBranches(ctx, tx, c.User, a); err != nil {
+		return out, err
 	}
 	if out, err = s.readProfile(ctx, tx, in.ID); err != nil || in.ReverseCharge == nil || !*in.ReverseCharge {
 		return out, err
@@ -257,9 +257,14 @@ func withReverseCharge(reason string, on bool) string {
 	return strings.TrimSuffix(taxdoc.ReverseCharge+": "+reason, ": ")
 }
 
-// branchesIn reports whether the user has the regions of all branches on the account's invoice.
-func (a *account) branchesIn(user access.Principal) bool {
-	return !slices.ContainsFunc(a.branches, func(b *account) bool { return b.Home != "" && !user.InRegion(b.Home) })
+// needBranches refuses a user who lacks the region of a branch on the account's invoice.
+func (s *Service) needBranches(ctx context.Context, tx store.Tx, user access.Principal, a *account) error {
+	refs := db.Column(a.branches, func(b *account) api.Ref { return api.Ref{Kind: api.AccountRef, ID: b.ID} })
+	err := s.env.API.CheckScope(ctx, tx, user, refs...)
+	if fault.Is(err, fault.Forbidden) { // that error would name the branch's account
+		return errForeignBranches(a.ID)
+	}
+	return err
 }
 
 func errForeignBranches(id string) error {
@@ -311,11 +316,13 @@ func checkProfile(ctx context.Context, tx store.Tx, a *account) error {
 // planOffCycle plans one account's invoice, or says why it cannot have one.
 func (s *Service) planOffCycle(ctx context.Context, tx store.Tx, user access.Principal, id string, until time.Time) (*batch, error) {
 	a, err := loadAccount(ctx, tx, id)
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, err
-	case !a.branchesIn(user):
-		return nil, errForeignBranches(id)
+	}
+	if err := s.needBranches(ctx, tx, user, a); err != nil {
+		return nil, err
+	}
+	switch {
 	case a.billedBy != "":
 		return nil, fault.New(fault.Conflict, "id", id, "this account is on its company's invoice", "bill the company's account")
 	case a.Held != "":

@@ -192,9 +192,9 @@ func listAccounts(ctx context.Context, tx store.Tx, user access.Principal, in ov
 			SELECT a.id, a.number, a.currency, a.created_at,
 				coalesce((SELECT b.name FROM published.branch_accounts m JOIN branch_list b ON b.branch = m.branch
 				WHERE m.account = a.id), '') AS imported_from,
-				`+corerows.AccountRegion(`a.id`)+` AS region
-			FROM published.accounts a WHERE a.customer = $1 AND ($2::TEXT = '' OR a.id = $2::TEXT)) AS owned
-		WHERE $3::BOOL OR region = '' OR region = ANY($4::TEXT[])
+				`+corerows.ShownRegion(`a.id`)+` AS region
+			FROM published.accounts a WHERE a.customer = $1 AND ($2::TEXT = '' OR a.id = $2::TEXT)
+				AND ($3::BOOL OR `+corerows.Scope("$4").AccountOr(`a.id`, `a.customer`)+`)) AS listed
 		ORDER BY id = ANY($5::TEXT[]) DESC, created_at, id LIMIT $6`,
 		in.Customer, in.Account, !user.Limited(), user.Regions, first, maxAccounts)
 	out = make([]accountFacts, len(rows))

@@ -8,6 +8,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/fault"
+	"meridian/central/internal/corerows"
 	"meridian/central/store"
 )
 
@@ -38,7 +39,13 @@ type AccessChange struct {
 	Kind     AccessKind
 	// Phones and Emails are the contacts to warn: the main ones before the change, and those that it removed.
 	Phones, Emails []string
+	// LocksOut says that whoever had access so far must lose it, with the password and the Telegram chat: staff have
+	// reset the access, or someone other than the customer has removed or replaced a contact.
+	LocksOut bool
 }
+
+// UserPrefix and a customer's id make the login under which that customer acts in self-care.
+const UserPrefix = "customer "
 
 // OnAccessChange has fn called in the transaction of every AccessChange. Call it while the features register.
 func (s *Service) OnAccessChange(fn func(context.Context, store.Tx, AccessChange) error) {
@@ -55,21 +62,19 @@ func NeedAllRegions(ctx context.Context, tx store.Tx, user access.Principal, fie
 	if err != nil {
 		return err
 	}
-	services, err := SubscriptionsOfUnits(ctx, tx, units)
-	if err != nil {
-		return err
-	}
-	return needAllRegions(user, field, customer, services)
+	return needAllRegions(ctx, tx, user, field, customer, units)
 }
 
-// needAllRegions refuses a user who sees only a part of a customer's subscriptions.
-func needAllRegions(user access.Principal, field, customer string, subscriptions []Subscription) error {
-	for i := range subscriptions {
-		if !user.InRegion(subscriptions[i].Home) {
-			return fault.New(fault.Forbidden, field, customer, "the customer also has services outside your regions", askColleague)
-		}
+// needAllRegions refuses a user who sees only a part of some units of a customer.
+func needAllRegions(ctx context.Context, tx store.Tx, user access.Principal, field, customer string, units []string) error {
+	if !user.Limited() {
+		return nil
 	}
-	return nil
+	outside, err := corerows.PartlyOutside(ctx, tx, units, user.Regions)
+	if outside {
+		return fault.New(fault.Forbidden, field, customer, "the customer also has services outside your regions", askColleague)
+	}
+	return err
 }
 
 const askColleague = "ask a colleague who works in all of the customer's regions"
@@ -123,7 +128,11 @@ func (s *Service) guard(ctx context.Context, tx store.Tx, field string, kind Acc
 	}); err != nil {
 		return err
 	}
-	change := AccessChange{e.ID, kind, toWarn(e.before.Phones, e.Phones), toWarn(e.before.Emails, e.Emails)}
+	removed := slices.Concat(without(e.before.Phones, e.Phones), without(e.before.Emails, e.Emails))
+	change := AccessChange{
+		Customer: e.ID, Kind: kind, Phones: toWarn(e.before.Phones, e.Phones), Emails: toWarn(e.before.Emails, e.Emails),
+		LocksOut: kind == AccessReset || kind == AccessContacts && len(removed) > 0 && user.Login != UserPrefix+e.ID,
+	}
 	for _, fn := range s.onAccess {
 		if err := fn(ctx, tx, change); err != nil {
 			return err

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/access"
 	"meridian/central/internal/corerows"
 	"meridian/central/observe"
 	"meridian/central/office/customers/normal"
@@ -175,11 +176,13 @@ func insertTerms(ctx context.Context, tx store.Tx, terms []term, onConflict stri
 
 // observe indexes and numbers what the core has just written. The import has done both already.
 func (s *Service) observe(ctx context.Context, tx store.Tx, changes []observe.Change) error {
-	var customers, accounts, owners, subscribed []string
+	var created, customers, accounts, owners, subscribed []string
 	for i := range changes {
 		switch c := &changes[i]; {
 		case c.Imported:
-		case c.Kind == observe.CustomerCreated, c.Kind == observe.CustomerChanged:
+		case c.Kind == observe.CustomerCreated:
+			created, customers = append(created, c.Customer), append(customers, c.Customer)
+		case c.Kind == observe.CustomerChanged:
 			customers = append(customers, c.Customer)
 		case c.Kind == observe.AccountOpened:
 			accounts, owners = append(accounts, c.Account), append(owners, c.Customer)
@@ -191,6 +194,10 @@ func (s *Service) observe(ctx context.Context, tx store.Tx, changes []observe.Ch
 		return err
 	}
 	if err := refuseMerged(ctx, tx, owners, customers); err != nil {
+		return err
+	}
+	user, _ := access.PrincipalFrom(ctx)
+	if err := corerows.CreatedIn(ctx, tx, created, user.Regions); err != nil {
 		return err
 	}
 	if err := indexNames(ctx, tx, customers); err != nil {

@@ -122,7 +122,7 @@ func (s *Service) gather(ctx context.Context, tx store.Tx, user access.Principal
 	if out.Customer, err = withServices(ctx, tx, everywhere, &p.Record); err != nil {
 		return out, err
 	}
-	if err := needAllRegions(user, "id", id, out.Customer.Subscriptions); err != nil {
+	if err := needAllRegions(ctx, tx, user, "id", id, []string{id}); err != nil {
 		return out, err
 	}
 	paid := among(everywhere, "a.customer", []string{id})
@@ -229,7 +229,7 @@ func mayErase(ctx context.Context, tx store.Tx, user access.Principal, id string
 	if err != nil {
 		return err
 	}
-	if err := needAllRegions(user, "id", id, subscriptions); err != nil {
+	if err := needAllRegions(ctx, tx, user, "id", id, []string{id}); err != nil {
 		return err
 	}
 	for i := range subscriptions {

@@ -11,6 +11,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/clause"
 	"meridian/central/store"
@@ -78,26 +79,21 @@ func (q *query) needs(permission access.Permission, field string) {
 // inRegions keeps the rows whose region is one of the user's.
 func (q *query) inRegions(column string) {
 	if q.user.Limited() {
-		q.And(q.anyRegion(column))
+		q.And(column+" = ANY(?::TEXT[])", q.user.Regions)
 	}
 }
 
-func (q *query) anyRegion(column string) string {
-	return column + " = ANY(" + q.Arg(q.user.Regions) + "::TEXT[])"
-}
-
-// visibleCustomer keeps customers with a subscription in the user's regions, or with none at all.
+// visibleCustomer keeps the customers c in the user's regions.
 func (q *query) visibleCustomer() {
 	if q.user.Limited() {
-		q.And("coalesce((SELECT bool_or(" + q.anyRegion("s.home") + ")" + ofCustomer + "), true)")
+		q.And(corerows.Scope(q.Arg(q.user.Regions)).Customer("c.id"))
 	}
 }
 
-// visibleAccount does the same for accounts. One without a subscription follows its customer.
+// visibleAccount does the same for the accounts a.
 func (q *query) visibleAccount() {
 	if q.user.Limited() {
-		inside := "(SELECT bool_or(" + q.anyRegion("s.home") + ")"
-		q.And("coalesce(" + inside + ofAccount + "), " + inside + ofCustomer + "), true)")
+		q.And(corerows.Scope(q.Arg(q.user.Regions)).AccountOr("a.id", "a.customer"))
 	}
 }
 

@@ -46,7 +46,7 @@ func readAccounts(ctx context.Context, tx store.Tx, q *query) ([]Account, error)
 		SELECT a.id, a.customer, a.currency, a.payer, a.overdue_since AS overdue, a.created_at AS created, c.name AS customer_name,
 			`+numberSQL+` AS number, `+balanceSQL+` AS micros, k.postpaid, k.credit_limit AS limit_micros, k.promised AS promised_micros,
 			least(k.fees_uncounted - k.fees_cleared, k.owed) + CASE WHEN k.overdue THEN 0 ELSE k.charges_waiting END AS fee_micros,
-			`+corerows.AccountRegion(`a.id`)+` AS region
+			`+corerows.ShownRegion(`a.id`)+` AS region
 		FROM `+accountsFrom+` JOIN buckets AS k ON k.id = a.id || '/cash' WHERE `+q.SQL()+` ORDER BY a.id`, q.Args...)
 	return db.Column(rows, func(r row) Account {
 		a := r.Account

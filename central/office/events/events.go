@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"meridian/central/access"
+	"meridian/central/internal/corerows"
 	"meridian/central/observe"
 	"meridian/central/office/db"
 	"meridian/central/office/jobs"
@@ -239,7 +240,7 @@ type Filter struct {
 	Kinds     []Kind   // empty for all
 	Objects   []string // the first words of the kinds, such as payment; empty for all
 	Except    []Kind
-	Regions   []string // leaves out the events of accounts that are served only elsewhere; empty for all
+	Regions   []string // leaves out the events of accounts outside these regions; empty for all
 	NoBonuses bool     // leaves out the placing of the centre's own orders, whose ids have a slash
 	After     string   // the Cursor of the previous page's last event
 	Limit     int
@@ -260,8 +261,7 @@ func List(ctx context.Context, tx store.Tx, f Filter) ([]Event, error) {
 		currency, data::JSONB AS data FROM events AS e
 		WHERE customer = $1 AND (at, id) < ($2, $3) AND ($4::BOOL OR kind = ANY($5::TEXT[]))
 			AND ($6::BOOL OR split_part(kind, '.', 1) = ANY($7::TEXT[])) AND ($8::BOOL OR kind <> ALL($9::TEXT[]))
-			AND ($10::BOOL OR account = '' OR NOT EXISTS (SELECT 1 FROM published.subscriptions AS s WHERE s.account = e.account)
-				OR EXISTS (SELECT 1 FROM published.subscriptions AS s WHERE s.account = e.account AND s.home = ANY($11::TEXT[])))
+			AND ($10::BOOL OR account = '' OR `+corerows.Scope("$11").AccountOr(`e.account`, `e.customer`)+`)
 			AND ($12::BOOL OR id NOT LIKE 'order.placed:%/%') AND ($14::BOOL OR split_part(kind, '.', 1) <> ALL($15::TEXT[]))
 		ORDER BY at DESC, id DESC LIMIT $13`,
 		f.Customer, before, id, len(f.Kinds) == 0, f.Kinds, len(f.Objects) == 0, f.Objects, len(f.Except) == 0, f.Except,

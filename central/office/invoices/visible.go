@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"meridian/central/access"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/store"
 )
@@ -22,18 +23,12 @@ func VisibleOf(ctx context.Context, tx store.Tx, user access.Principal, customer
 }
 
 // InRegions is the SQL condition on invoices AS i for a user who is limited to the regions in parameter n. The user
-// needs the document's region or its paying account, and every branch on it. As in api.CheckScope, an account without
-// subscriptions belongs to its customer's regions, and a customer without any belongs to all.
+// needs the document's region or its paying account, and every branch on it.
 func InRegions(n int) string {
-	const (
-		payers    = `SELECT 1 FROM subscriptions AS s WHERE s.account = i.account`
-		customers = `SELECT 1 FROM accounts AS a JOIN accounts AS o ON o.customer = a.customer
-			JOIN subscriptions AS s ON s.account = o.id WHERE a.id = i.account`
-		mine = ` AND s.home = ANY($%[1]d::TEXT[])`
-	)
-	return fmt.Sprintf(`((i.region = ANY($%[1]d::TEXT[]) OR EXISTS (`+payers+mine+`)
-			OR i.region = '' AND NOT EXISTS (`+payers+`) AND (NOT EXISTS (`+customers+`) OR EXISTS (`+customers+mine+`)))
-		AND NOT EXISTS (SELECT 1 FROM invoice_shares AS b JOIN subscriptions AS t ON t.account = b.account
-		WHERE b.invoice = i.id AND b.account <> i.account
-			AND NOT EXISTS (SELECT 1 FROM subscriptions AS s WHERE s.account = b.account`+mine+`)))`, n)
+	regions := fmt.Sprintf("$%d", n)
+	scope := corerows.Scope(regions)
+	return `((i.region = ANY(` + regions + `::TEXT[])
+			OR coalesce(` + scope.Served(`i.account`) + `, i.region = '' AND ` + scope.Account(`i.account`) + `))
+		AND NOT EXISTS (SELECT 1 FROM invoice_shares AS b
+			WHERE b.invoice = i.id AND b.account <> i.account AND NOT ` + scope.Account(`b.account`) + `))`
 }

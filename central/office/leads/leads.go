@@ -81,7 +81,7 @@ type Applicant struct {
 	Contact
 	Kind     string `doc:"The default is individual." enum:"individual,company" json:"kind,omitempty"`
 	Language string `enum:"@languages" json:"language,omitempty"`
-	Region   string `doc:"Staff of every region see a lead without one." json:"region,omitempty" maxLength:"200"`
+	Region   string `doc:"Only staff without a region limit see a lead without one." json:"region,omitempty" maxLength:"200"`
 	Offering string `json:"offering,omitempty" maxLength:"200"`
 	Code     string `doc:"A dealer's code, or a customer's referral code." json:"code,omitempty" maxLength:"100"`
 }

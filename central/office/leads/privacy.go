@@ -57,8 +57,7 @@ func (s *Service) unlinked(ctx context.Context, tx store.Tx, user access.Princip
 		for _, l := range found {
 			if by := r.Matches(l.Phone, l.Email, l.Name); by != nil {
 				out = append(out, customers.Duplicate{
-					Kind: "lead", ID: l.ID, Name: l.Name, MatchedBy: by, Elsewhere: l.Region != "" &&
-						!user.InRegion(l.Region),
+					Kind: "lead", ID: l.ID, Name: l.Name, MatchedBy: by, Elsewhere: !user.InRegion(l.Region),
 				})
 			}
 			after = l.ID

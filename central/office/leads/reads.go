@@ -27,7 +27,7 @@ type filter struct {
 func visibleTo(user access.Principal) *clause.Where {
 	var where clause.Where
 	if user.Limited() {
-		where.And(`region = ANY(?::TEXT[])`, append([]string{""}, user.Regions...))
+		where.And(`region = ANY(?::TEXT[])`, user.Regions)
 	}
 	return &where
 }

@@ -50,7 +50,7 @@ func (s *Service) load(ctx context.Context, tx store.Tx, user access.Principal, 
 	if len(found) == 0 {
 		return nil, fault.Missing("lead", id, "the lead", "choose one from the list of leads")
 	}
-	if region := found[0].Region; region != "" && !user.InRegion(region) {
+	if !user.InRegion(found[0].Region) {
 		return nil, fault.New(fault.Forbidden, "lead", id, "the lead is outside your regions", "ask a colleague of that region")
 	}
 	return &found[0], nil

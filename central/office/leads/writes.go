@@ -63,7 +63,7 @@ func (s *Service) check(ctx context.Context, tx store.Tx, l, before *Lead) (err 
 		return err
 	}
 	owner, err := s.env.Core.Access.PrincipalByLoginTx(ctx, tx, l.Owner)
-	if errors.Is(err, store.ErrNotFound) || err == nil && (owner.Revoked || !owner.Can(access.SalesWrite) || l.Region != "" && !owner.InRegion(l.Region)) {
+	if errors.Is(err, store.ErrNotFound) || err == nil && (owner.Revoked || !owner.Can(access.SalesWrite) || !owner.InRegion(l.Region)) {
 		return fault.Bad("owner", l.Owner, "this user cannot work on the lead", "give the login of a colleague who works on leads in its region")
 	}
 	return err
@@ -112,6 +112,9 @@ func (s *Service) change(ctx context.Context, tx store.Tx, c *api.Call, in chang
 		if value != nil {
 			*field = *value
 		}
+	}
+	if l.Region == "" && c.User.Limited() {
+		return Lead{}, fault.Bad("region", "", "this field is required", "fill it in")
 	}
 	if err := s.check(ctx, tx, l, &before); err != nil {
 		return Lead{}, err

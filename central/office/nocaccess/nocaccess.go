@@ -33,6 +33,7 @@ type service struct{ env *feature.Env }
 func Register(env *feature.Env) {
 	s := &service{env}
 	env.Core.Access.Watch(s.usersChanged)
+	env.Core.Access.OnReset(s.endCredentials)
 	env.Core.Recovery.OnLostGrant(s.replaceLost)
 	loop.Start(env, loop.Loop{Name: "check the regions' staff grants", RealTime: true, Every: reconcileEvery, AtOnce: true,
 		Step: s.reconcile})

@@ -35,6 +35,16 @@ func (s *service) usersChanged(ctx context.Context, tx store.Tx, users []access.
 	return s.sync(ctx, tx, users, names, nil)
 }
 
+// endCredentials revokes a user's regional credentials. It is an access.ResetFunc.
+func (s *service) endCredentials(ctx context.Context, tx store.Tx, user access.Principal) error {
+	all, err := s.env.Core.Registry.ListTx(ctx, tx)
+	if err != nil {
+		return err
+	}
+	names := db.Column(all, func(r regions.Region) string { return r.Name })
+	return s.sync(ctx, tx, []access.Principal{user}, names, func(row *sent) { row.SecretHash = nil })
+}
+
 // sync brings the grants of users in some regions up to date. edit, if not nil, first changes each regional credential.
 func (s *service) sync(ctx context.Context, tx store.Tx, users []access.Principal, regions []string, edit func(*sent)) error {
 	stored, err := loadSent(ctx, tx, db.Column(users, func(u access.Principal) string { return u.ID }))

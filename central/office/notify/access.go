@@ -43,7 +43,11 @@ func (s *Service) onAccessChange(ctx context.Context, tx store.Tx, change custom
 	if change.Kind == customers.AccessPassword {
 		return nil
 	}
-	return s.warn(ctx, tx, change)
+	if err := s.warn(ctx, tx, change); err != nil || !change.LocksOut { // first, to warn the old chat
+		return err
+	}
+	_, err := db.Exec(ctx, tx, "disconnect a chat", setChat, change.Customer, []byte(nil))
+	return err
 }
 
 // warn queues a message for each old contact.

@@ -4,7 +4,9 @@ import (
 	"context"
 
 	"meridian/central/access"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/customers"
+	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/clause"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
@@ -20,20 +22,16 @@ func keepVisible(ctx context.Context, tx store.Tx, where *clause.Where, user acc
 	if err != nil {
 		return err
 	}
-	services, err := customers.SubscriptionsOfUnits(ctx, tx, units)
-	if err != nil {
+	elsewhere, err := corerows.PartlyOutside(ctx, tx, units, user.Regions)
+	if !elsewhere {
 		return err
 	}
-	own, elsewhere := []string{}, false
-	for i := range services {
-		if s := &services[i]; user.InRegion(s.Home) {
-			own = append(own, s.ID, s.Account)
-		} else {
-			elsewhere = true
-		}
-	}
-	if !elsewhere {
-		return nil
+	own, err := db.Values[string](ctx, tx, "list visible accounts and services", `SELECT a.id FROM published.accounts AS a
+		WHERE a.customer = ANY($1::TEXT[]) AND `+corerows.Scope("$2").AccountOr(`a.id`, `a.customer`)+`
+		UNION ALL SELECT s.id FROM published.accounts AS a JOIN published.subscriptions AS s ON s.account = a.id
+		WHERE a.customer = ANY($1::TEXT[]) AND s.home = ANY($2::TEXT[])`, units, user.Regions)
+	if err != nil {
+		return err
 	}
 	// Earlier releases did not record the account of a message about an order.
 	where.And(`n.about = ANY(?::TEXT[]) OR n.about = '' AND n.topic NOT LIKE 'order.%'`, own)

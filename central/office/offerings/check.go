@@ -189,7 +189,7 @@ func (s *service) review(ctx context.Context, tx store.Tx, in *Content, out *Che
 		return err
 	}
 	out.Urgent, out.ZeroPrices = review.Early, o.Costless()
-	out.NeedsApproval = (review.Early || len(review.Costless)+len(review.Repriced) > 0) && !review.Waived
+	out.NeedsApproval = review.NeedsApproval()
 	if len(versions) > 0 || review.Early {
 		out.EarliestStart, err = s.env.API.EarliestStart(ctx, tx)
 	}

@@ -44,7 +44,7 @@ func RegisterWithTax(env *feature.Env, taxCode func(context.Context, store.Tx) (
 	s := &service{env: env, taxCode: taxCode, previews: make(chan struct{}, maxPreviews)}
 	s.routes()
 	env.API.VersionEffects = s.effectSentences
-	env.API.OwnPrice = s.giveOwnPrice
+	env.API.OwnPrice, env.API.Published = s.giveOwnPrice, s.namePromotions
 	registerPages(env.Console.Pages(textContext))
 }
 

@@ -13,7 +13,7 @@ import (
 )
 
 // customerPrefix begins a customer's id and login as a user. No staff id or login has a space.
-const customerPrefix = "customer "
+const customerPrefix = customers.UserPrefix
 
 // principalOf is the user as whom handlers call the staff API. It is stored nowhere and has no token.
 func principalOf(customer string) access.Principal {

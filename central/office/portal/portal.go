@@ -97,6 +97,8 @@ func Register(env *feature.Env, people *customers.Service, messages *notify.Serv
 	}
 	p.watchBudget()
 	people.OnAccessChange(p.onAccessChange)
+	env.Core.Access.OnReset(p.endIssued)
+	env.Core.Changes.Subscribe(onNetworkPassword)
 	env.Holds.OnRestore(EndSessions)
 	people.Hold(customers.Holder{Name: "self_care", Export: exportActivity, Own: exportActivity, Erase: erase, Merge: merge})
 	return p

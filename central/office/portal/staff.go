@@ -37,7 +37,7 @@ func (p *Portal) staffRoutes() {
 		"It opens all of the customer's data, so it counts as a reveal.",
 		append(viewPermissions(), access.CustomersWrite, access.CustomersReveal)...), p.issueAccessCode)
 	api.Post(a, customer("/reset", "reset-portal-access",
-		"End a customer's sessions, and remove their password and codes", "", access.CustomersWrite), p.resetAccess)
+		"End a customer's sessions, and remove their password, codes and Telegram chat", "", access.CustomersWrite), p.resetAccess)
 }
 
 type customerRef struct {
@@ -141,8 +141,5 @@ func (p *Portal) resetAccess(ctx context.Context, tx store.Tx, c *api.Call, in c
 	if err := p.mayHelp(ctx, tx, c, in.ID); err != nil {
 		return struct{}{}, err
 	}
-	if err := p.people.ChangeAccess(ctx, tx, in.ID, customers.AccessReset); err != nil {
-		return struct{}{}, err
-	}
-	return struct{}{}, revoke(ctx, tx, in.ID)
+	return struct{}{}, p.people.ChangeAccess(ctx, tx, in.ID, customers.AccessReset)
 }

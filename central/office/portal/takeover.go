@@ -5,6 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/access"
+	"meridian/central/internal/corerows"
+	"meridian/central/observe"
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/store"
@@ -15,13 +18,13 @@ const transferWait = 24 * time.Hour
 
 // onAccessChange ends what the old contact or password gave, and makes transfers wait.
 func (p *Portal) onAccessChange(ctx context.Context, tx store.Tx, change customers.AccessChange) error {
-	if change.Kind.EndsSessions() {
-		own := []byte{} // the session in which the customer makes the change goes on
-		if s := visitOf(ctx).session; s != nil {
-			own = s.TokenHash
+	if change.LocksOut {
+		if err := revoke(ctx, tx, change.Customer); err != nil {
+			return err
 		}
-		if _, err := db.Exec(ctx, tx, "end other sessions",
-			`DELETE FROM portal_sessions WHERE customer = $1 AND token_hash <> $2 AND viewer = ''`, change.Customer, own); err != nil {
+	}
+	if change.Kind.EndsSessions() {
+		if err := endOtherSessions(ctx, tx, change.Customer); err != nil {
 			return err
 		}
 		if _, err := db.Exec(ctx, tx, "void codes", `DELETE FROM portal_codes WHERE customer = $1`, change.Customer); err != nil {
@@ -33,6 +36,55 @@ func (p *Portal) onAccessChange(ctx context.Context, tx store.Tx, change custome
 	}
 	_, err := db.Exec(ctx, tx, "make transfers wait", `INSERT INTO portal_waits (customer, ends_at) VALUES ($1, $2)
 		ON CONFLICT (customer) DO UPDATE SET ends_at = excluded.ends_at`, change.Customer, p.env.Now().Add(transferWait))
+	return err
+}
+
+// endOtherSessions signs customers out. The session in which a customer makes the change continues.
+func endOtherSessions(ctx context.Context, tx store.Tx, ids ...string) error {
+	own := []byte{}
+	if s := visitOf(ctx).session; s != nil {
+		own = s.TokenHash
+	}
+	_, err := db.Exec(ctx, tx, "end other sessions",
+		`DELETE FROM portal_sessions WHERE customer = ANY($1::TEXT[]) AND token_hash <> $2 AND viewer = ''`, ids, own)
+	return err
+}
+
+// onNetworkPassword signs out the holder of a service that gets a new password, because whoever is signed in could
+// replace it again. It is an observe.Observer.
+func onNetworkPassword(ctx context.Context, tx store.Tx, changes []observe.Change) error {
+	var accounts []string
+	for i := range changes {
+		if changes[i].Kind == observe.PasswordReset {
+			accounts = append(accounts, changes[i].Account)
+		}
+	}
+	if len(accounts) == 0 {
+		return nil
+	}
+	holders, err := db.Values[string](ctx, tx, "find the holders of accounts",
+		`SELECT customer FROM published.accounts WHERE id = ANY($1::TEXT[])`, accounts)
+	if err != nil {
+		return err
+	}
+	return endOtherSessions(ctx, tx, holders...)
+}
+
+// endIssued ends a staff user's views of self-care, and the access codes that they have issued. It is an
+// access.ResetFunc.
+func (p *Portal) endIssued(ctx context.Context, tx store.Tx, user access.Principal) error {
+	since := p.env.Wall().Add(-accessLife)
+	helped, err := corerows.ActedOn(ctx, tx, user.Login, "POST /v1/customers/%/portal/%", "customer", since)
+	if len(helped) == 0 {
+		return err
+	}
+	_, err = db.Exec(ctx, tx, "end an agent's views",
+		`DELETE FROM portal_sessions WHERE customer = ANY($1::TEXT[]) AND viewer = $2`, helped, user.ID)
+	if err != nil {
+		return err
+	}
+	_, err = db.Exec(ctx, tx, "void access codes",
+		`DELETE FROM portal_codes WHERE customer = ANY($1::TEXT[]) AND purpose = $2`, helped, string(forAccess))
 	return err
 }
 

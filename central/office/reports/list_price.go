@@ -46,7 +46,7 @@ func steps() []step {
 		plain("tax", web.Mark("Tax"), 1),
 		plain(monthend.Deferred, web.Mark("Growth of deferred revenue"), 1),
 		given("write_offs", web.Mark("Write-offs")),
-		plain("bonuses", web.Mark("Bonuses"), -1),
+		given("bonuses", web.Mark("Bonuses")),
 		plain("debts", web.Mark("Growth of debts"), -1),
 		plain("prepayments", web.Mark("Growth of prepayments"), 1),
 		sum("other", web.Mark("Other movements"), other, 1),
@@ -171,6 +171,18 @@ func belowListFacts() []fact {
 	return []fact{fees, usage, gifts}
 }
 
+// bonusFacts name whoever had last changed a bonus's promotion by the day of the bonus.
+func bonusFacts() fact {
+	f := promotionFacts().and(`x.bonus <> 0`)
+	return f.join(` LEFT JOIN published.promotion_authors AS w
+		ON w.offering = ` + f.columns["offering"] + ` AND w.promotion = x.promotion
+		AND w.version = (SELECT max(n.version) FROM published.promotion_authors AS n
+			WHERE n.offering = w.offering AND n.promotion = w.promotion AND ` + dayOf(`n.since`) + ` <= x.day)`).with(columns{
+		"employee": `coalesce(w.author, '')`, "approver": `coalesce(w.approver, '')`,
+		"reason": `x.promotion`, "kind": `'bonus'`,
+	})
+}
+
 // cashSteps are what lies between earned revenue and cash, besides deferral and the tax in prices.
 func cashSteps() []fact {
 	moved := func(kinds string, more columns) fact {
@@ -182,7 +194,7 @@ func cashSteps() []fact {
 			columns: columns{"debts": sign + ` * ` + owed, "prepayments": sign + ` * (` + owed + ` - x.debt)`}}
 	}
 	payments := slices.DeleteFunc(paymentFacts(), func(f fact) bool { return f.imported })
-	return append(payments, promotionFacts(),
+	return append(payments, bonusFacts(),
 		moved(`'invoice_tax'`, columns{"tax": `0 - x.amount`}),
 		moved(`'payout'`, columns{"paid_out": `0 - x.amount`}),
 		moved(`'write_off', 'write_off_reversed'`, columns{"write_offs": `x.amount`}).givenBy(movementSource),

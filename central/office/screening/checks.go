@@ -22,7 +22,7 @@ type Listed struct {
 // checksOf selects the checks that a user may see.
 func checksOf(user access.Principal) *clause.Where {
 	where := &clause.Where{Args: []any{!user.Limited(), user.Regions}}
-	where.And(visibleSQL)
+	where.And(visibleSQL())
 	return where
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"meridian/central/access"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
@@ -35,7 +36,7 @@ func (s *Service) debtsOf(ctx context.Context, tx store.Tx, user access.Principa
 			coalesce((SELECT sum(m.amount) FROM centre_movements AS m
 			WHERE m.account = a.id AND m.kind IN ('write_off', 'write_off_reversed')), 0)::INT8 AS written_off
 		FROM published.accounts AS a WHERE a.customer = ANY($3::TEXT[])
-			AND ($1::BOOL OR coalesce((SELECT bool_or(s.home = ANY($2::TEXT[])) FROM published.subscriptions AS s WHERE s.account = a.id), true))
+			AND ($1::BOOL OR `+corerows.Scope("$2").AccountOr(`a.id`, `a.customer`)+`)
 		ORDER BY a.id`, !user.Limited(), user.Regions, ids, s.env.Now().UTC().Format(time.DateOnly))
 	if len(rows) == 0 {
 		return nil, err

@@ -65,7 +65,7 @@ func (s *Service) Screen(ctx context.Context, tx store.Tx, user access.Principal
 	rows, err := db.Rows[struct {
 		Duplicate
 		Visible bool
-	}](ctx, tx, "read duplicates", `SELECT c.id AS customer, c.name, `+visibleSQL+` AS visible,
+	}](ctx, tx, "read duplicates", `SELECT c.id AS customer, c.name, `+visibleSQL()+` AS visible,
 			EXISTS (SELECT 1 FROM published.accounts AS a JOIN published.subscriptions AS s ON s.account = a.id
 			WHERE a.customer = c.id AND NOT s.terminated) AS in_service
 		FROM published.customers AS c WHERE c.id = ANY($3::TEXT[]) ORDER BY c.name, c.id`, !user.Limited(), user.Regions, ids)

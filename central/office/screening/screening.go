@@ -8,6 +8,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/hold"
@@ -73,5 +74,4 @@ type byID struct {
 }
 
 // visibleSQL says whether a user sees the customer c. $1 is true for a user with all regions, and $2 lists the regions.
-const visibleSQL = `($1::BOOL OR coalesce((SELECT bool_or(s.home = ANY($2::TEXT[]))
-	FROM published.accounts AS a JOIN published.subscriptions AS s ON s.account = a.id WHERE a.customer = c.id), true))`
+func visibleSQL() string { return `($1::BOOL OR ` + corerows.Scope("$2").Customer(`c.id`) + `)` }

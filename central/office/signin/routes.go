@@ -100,12 +100,14 @@ func (s *Service) routes() {
 	api.Post(s.env.API, other("/link", "issue-sign-in-link", "Issue a set-password link",
 		"The link works once, for 24 hours, and replaces an earlier one. The present password works until the link is used.", access.StaffManage), s.issueLink)
 	api.Post(s.env.API, other("/password", "set-user-password", "Set a user's password",
-		"Ends the user's sessions. Prefer a link, with which only the user learns the password.", access.StaffManage), s.setUserPassword)
+		"Ends what the old password gave, as a reset does. Prefer a link, with which only the user learns the password.",
+		access.StaffManage), s.setUserPassword)
 	api.Post(s.env.API, other("/reset", "reset-sign-in", "Sign a user out everywhere, and remove credentials",
-		"Always ends the user's sessions and voids their link. The API token is not affected.", access.StaffManage), s.resetSignIn)
+		"Always ends the user's sessions, link and regional credentials, and the links and access codes that they issued. "+
+			"Removing the password also ends an API token that the user made for themselves.", access.StaffManage), s.resetSignIn)
 	api.Post(s.env.API, api.Op{
 		Path: "/v1/sign-in/oidc/reset", ID: "reset-single-sign-on", Summary: "Unlink all users from the single sign-on provider",
-		Description: "Resets each linked user as reset-sign-in does with oidc. Passwords, codes and API tokens are not affected.",
+		Description: "Unlinks each linked user, and ends their sessions. Passwords, codes and API tokens are not affected.",
 		Tag:         "Sign-in", Permission: access.StaffManage, Scope: api.National,
 	}, s.resetSingleSignOn)
 }
@@ -215,10 +217,19 @@ func (s *Service) setUserPassword(ctx context.Context, tx store.Tx, c *api.Call,
 		return Status{}, err
 	}
 	c.Before = a.summary()
-	if a.Password, err = s.newHash(ctx, in.Password, a.Login); err != nil {
+	hash, err := s.newHash(ctx, in.Password, a.Login)
+	if err != nil {
 		return Status{}, err
 	}
-	return s.replaced(ctx, tx, c, a)
+	if err := s.endOwnToken(ctx, tx, c, a); err != nil {
+		return Status{}, err
+	}
+	if err := s.replacePassword(ctx, tx, a, hash); err != nil {
+		return Status{}, err
+	}
+	a.Password = hash
+	c.After = a.summary()
+	return s.status(ctx, tx, a.Principal)
 }
 
 func (s *Service) resetSignIn(ctx context.Context, tx store.Tx, c *api.Call, in reset) (Status, error) {
@@ -228,6 +239,9 @@ func (s *Service) resetSignIn(ctx context.Context, tx store.Tx, c *api.Call, in 
 	}
 	c.Before = a.summary()
 	if in.Password {
+		if err := s.endOwnToken(ctx, tx, c, a); err != nil {
+			return Status{}, err
+		}
 		a.Password = ""
 	}
 	if in.TOTP {
@@ -236,7 +250,14 @@ func (s *Service) resetSignIn(ctx context.Context, tx store.Tx, c *api.Call, in 
 	if in.OIDC {
 		a.OIDCSubject = ""
 	}
-	return s.replaced(ctx, tx, c, a)
+	c.After = a.summary()
+	if err := s.env.Core.Access.ResetTx(ctx, tx, a.Principal); err != nil {
+		return Status{}, err
+	}
+	if err := replaceCredentials(ctx, tx, a); err != nil {
+		return Status{}, err
+	}
+	return s.status(ctx, tx, a.Principal)
 }
 
 // resetSingleSignOn serves a provider that has changed every subject, as Entra ID does for a new app registration.
@@ -267,13 +288,4 @@ func (s *Service) resetSingleSignOn(
 	slices.Sort(out.Unlinked)
 	c.Object, c.After = "sign-in/oidc", out
 	return out, nil
-}
-
-// replaced finishes an admin's change of credentials.
-func (s *Service) replaced(ctx context.Context, tx store.Tx, c *api.Call, a account) (Status, error) {
-	c.After = a.summary()
-	if err := replaceCredentials(ctx, tx, a); err != nil {
-		return Status{}, err
-	}
-	return s.status(ctx, tx, a.Principal)
 }

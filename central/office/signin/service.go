@@ -31,6 +31,7 @@ func Register(env *feature.Env, guard *throttle.Guard) {
 	s := &Service{env: env, guard: guard, hasher: make(hasher, maxHashing), oidc: newProvider(env)}
 	env.Core.Access.Watch(signOutDisabled)
 	env.Core.Access.OnTakeOver(forgetUser)
+	env.Core.Access.OnReset(s.voidIssuedLinks)
 	if s.oidc != nil && s.oidc.Claim == "email" { // only then does the address sign in
 		env.Core.Access.OnNewEmail(deleteAllTickets)
 	}
@@ -157,8 +158,7 @@ func (s *Service) changePassword(ctx context.Context, login, current, password s
 		return g, err
 	}
 	err = s.withPassword(ctx, login, current, b, wrongCurrentPassword(), func(ctx context.Context, tx store.Tx, a account) (err error) {
-		a.Password = hash
-		if err := replaceCredentials(ctx, tx, a); err != nil {
+		if err := s.replacePassword(ctx, tx, a, hash); err != nil {
 			return err
 		}
 		if err := s.audit(ctx, tx, a.Principal, b, "password changed", nil); err != nil {
@@ -185,8 +185,7 @@ func (s *Service) useLink(ctx context.Context, token, password string, b browser
 		if err != nil {
 			return grant{}, err
 		}
-		a.Password = hash
-		if err := replaceCredentials(ctx, tx, a); err != nil {
+		if err := s.replacePassword(ctx, tx, a, hash); err != nil {
 			return grant{}, err
 		}
 		if err := s.audit(ctx, tx, a.Principal, b, "password set by link", nil); err != nil {
@@ -210,14 +209,6 @@ func (s *Service) newHash(ctx context.Context, password, login string) (string, 
 		return "", err
 	}
 	return s.hasher.hash(ctx, password)
-}
-
-// replaceCredentials stores an account's credentials, and voids everything that the old ones gave.
-func replaceCredentials(ctx context.Context, tx store.Tx, a account) error {
-	if err := saveCredentials(ctx, tx, a.ID, a.credentials); err != nil {
-		return err
-	}
-	return deleteAllTickets(ctx, tx, a.ID)
 }
 
 // audit records what a user did to their own sign-in. details must hold no secret.

@@ -10,6 +10,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/internal/corerows"
 	"meridian/central/store"
 )
 
@@ -45,18 +46,18 @@ func (s *Service) reach(ctx context.Context, tx store.Tx, by Actor, customer, ac
 			return fault.New(fault.Forbidden, "", "", "the ticket is outside your regions", "ask a colleague of its region")
 		}
 		return err
+	case by.staff && by.user.Limited():
+		return fault.New(fault.Forbidden, "customer", "", "a ticket without a customer has no region",
+			"name a customer, or ask a colleague who has no region limit")
 	case by.staff, by.sender, customer != "" && slices.Contains(by.customers, customer):
 		return nil
 	}
 	return missing
 }
 
-// InRegions is the SQL condition on tickets AS t for a user who is limited to the regions in parameter n. As in
-// api.CheckScope, an account without subscriptions follows its customer, and a ticket with neither belongs to all.
+// InRegions is the SQL condition on tickets AS t for a user who is limited to the regions in parameter n.
 func InRegions(n int) string {
-	return fmt.Sprintf(`coalesce((SELECT bool_or(s.home = ANY($%[1]d::TEXT[])) FROM published.subscriptions AS s WHERE s.account = t.account),
-		(SELECT bool_or(s.home = ANY($%[1]d::TEXT[])) FROM published.accounts AS a
-		JOIN published.subscriptions AS s ON s.account = a.id WHERE a.customer = t.customer), true)`, n)
+	return corerows.Scope(fmt.Sprintf("$%d", n)).AccountOr(`t.account`, `t.customer`)
 }
 
 // checkAssignee refuses a login whose user cannot work on the ticket. An empty login passes.

@@ -44,7 +44,7 @@ func (k Kind) limit() access.Permission {
 		return access.BalancesAdjust
 	case Backdating:
 		return access.PaymentsTake
-	default: // an own price has no end, and the catalog has its own approvals
+	default: // an own price is counted when the catalog publishes it
 		return ""
 	}
 }

@@ -31,7 +31,7 @@ func rulesRow() settings.Row {
 	return settings.Row{Table: "giveaway_rules", Column: "settings", Key: settings.Key{"id": "all"}}
 }
 
-// LoadRules returns all fields. A migration has turned the rules off in installations that are older than they are.
+// LoadRules returns all fields. A rule is on until staff turn it off.
 func LoadRules(ctx context.Context, tx store.Tx) (GiveawayRules, error) {
 	return settings.Load(ctx, tx, rulesRow(), GiveawayRules{new(true), new(true), new(true)})
 }

@@ -173,6 +173,23 @@ func TestRegionalCredential(t *testing.T) {
 	}
 }
 
+func TestARegionalCredentialEndsWithThePassword(t *testing.T) {
+	c := fixture.Shared(t)
+	const password = `{"password":"correct horse battery"}`
+	olga, colleague := c.User("olga", access.NOC), issue(c.User("omar", access.NOC), "north")
+	first := issue(olga, "north")
+	c.Post("/v1/users/olga/sign-in/password", password, nil)
+	expectIn(t, c, first, "north") // no earlier password could have been stolen
+	for _, reset := range [][2]string{{"password", password}, {"reset", `{"password":true}`}} {
+		north, south := issue(olga, "north"), issue(olga, "south")
+		expectIn(t, c, south, "south")
+		c.Post("/v1/users/olga/sign-in/"+reset[0], reset[1], nil)
+		expectIn(t, c, north)
+		expectIn(t, c, south)
+	}
+	expectIn(t, c, colleague, "north")
+}
+
 //meridian:deep
 func TestRegionalAccessPage(t *testing.T) {
 	c := fixture.Start(t)

@@ -50,6 +50,8 @@ func TestTakingOverACustomer(t *testing.T) {
 	w.run(t, "shared contacts", w.sharedContacts)
 	w.run(t, "no change of access", w.harmless)
 	w.run(t, "the customer's own changes", w.ownChanges)
+	w.run(t, "the self-care password", w.oldPassword)
+	w.run(t, "a new network password", w.networkPassword)
 	w.run(t, "Telegram", w.telegram)
 	w.run(t, "the budget of codes", w.budget)
 }
@@ -273,6 +275,29 @@ func (w *takeoverWorld) ownChanges() {
 	w.site.AwaitText(f.phone, "phone number or e-mail address of your account was changed")
 }
 
+// oldPassword wants the password to survive an added contact, and to end with a replaced one.
+func (w *takeoverWorld) oldPassword() {
+	f := w.firm()
+	w.site.SignIn(f.head.Customer).Post("/my/api/password", object{"password": password}, nil)
+	old := object{"login": f.phone, "password": password}
+	w.Post("/v1/customers/change", object{"customer": f.head.Customer, "emails": []string{f.email, "2" + f.email}}, nil)
+	session := w.signIn(old)
+	w.Post("/v1/customers/change", object{"customer": f.head.Customer, "emails": []string{"2" + f.email}}, nil)
+	session.Refused(http.StatusUnauthorized, get, "/my/api/me", nil)
+	w.stranger.Refused(http.StatusBadRequest, post, "/my/api/sign-in", old)
+}
+
+func (w *takeoverWorld) networkPassword() {
+	f, bystander := w.firm(), w.site.SignIn(w.firm().head.Customer)
+	other, me := w.site.SignIn(f.head.Customer), w.site.SignIn(f.head.Customer)
+	me.Post("/my/api/services/"+f.head.Subscription+"/password", object{"password": password}, nil)
+	other.Refused(http.StatusUnauthorized, get, "/my/api/me", nil)
+	me.Get("/my/api/me", nil)
+	w.Post("/v1/subscriptions/password", object{"subscription": f.head.Subscription, "password": "from staff"}, nil)
+	me.Refused(http.StatusUnauthorized, get, "/my/api/me", nil)
+	bystander.Get("/my/api/me", nil)
+}
+
 func (w *takeoverWorld) telegram() {
 	f := w.firm()
 	route := "/v1/customers/" + f.head.Customer + "/telegram/"
@@ -292,9 +317,12 @@ func (w *takeoverWorld) telegram() {
 	w.Post("/v1/customers/change", object{"customer": f.head.Customer, "emails": []string{}}, nil)
 	w.bot.Wait(w.T, "701", "e-mail address of your account was changed")
 	w.Equal("open links", w.Number(`SELECT count(*) FROM notification_recipients WHERE link <> ''`), 0)
+	w.Equal("chats", w.Number(`SELECT count(*) FROM notification_recipients WHERE length(chat) > 0`), 0)
 	w.bot.Say(702, void)
+	w.bot.Say(704, link())
+	w.bot.Wait(w.T, "704", "connected")
 	w.bot.Say(703, link())
-	w.bot.Wait(w.T, "701", "Telegram chat")
+	w.bot.Wait(w.T, "704", "Telegram chat")
 	w.bot.Wait(w.T, "703", "connected")
 	w.Post(route+"unlink", nil, nil)
 	w.bot.Wait(w.T, "703", "Telegram chat")

@@ -119,6 +119,9 @@ func formerServices(f *branch) {
 		"bare": "0.00 to 02-05", "both": "5.00 03-01 to 03-31", "changed": "36.50 01-01 to 03-01",
 	}
 	f.wantRows(formerRows, former)
+	leaver := "/v1/accounts/" + f.Text(`SELECT account FROM branch_accounts WHERE branch = $1 AND source_id = 'left'`, f.id)
+	f.User("of-the-branch", "finance", "north").Get(leaver, nil)
+	f.User("of-another-branch", "finance", "south").Refused(403, "GET", leaver, nil)
 	f.wantRows(discountRows, map[string]string{"free": "home 100", "net": "", "lost": ""})
 	f.wantRows(chargeRows, map[string]string{
 		"left": "03-01 former/home", "bare": "01-05 former/, 02-05 former/",

@@ -119,7 +119,7 @@ func (s *service) review(ctx context.Context, tx store.Tx, id string, exists boo
 	out.file = bytes.Join(documents, []byte("---\n"))
 	review, err := s.env.API.ReviewPublishing(ctx, tx, out.file)
 	out.Warnings, out.Urgent = slices.Compact(out.Warnings), review.Early
-	out.NeedsApproval = (review.Early || len(review.Costless)+len(review.Repriced) > 0) && !review.Waived
+	out.NeedsApproval = review.NeedsApproval()
 	return out, err
 }
 
