@@ -2,6 +2,7 @@ package central
 
 import (
 	"context"
+	"encoding/hex"
 	"time"
 
 	"meridian/central/cockroach"
@@ -34,6 +35,9 @@ func (s *Server) openOffice(ctx context.Context) (err error) {
 			Statement: sv.Statement, Usage: sv.Usage, Changes: sv.Changes,
 			Feed: feed.NewAppender(s.db.Feed, sv.Sequencer.Wake), Revenue: sv.Revenue,
 		},
+	}
+	if env.Backups.AdminTokenHash, err = hex.DecodeString(s.cfg.BootstrapTokenHash); err != nil {
+		return err
 	}
 	if env.Now == nil {
 		env.Now = time.Now //meridian:wallclock

@@ -273,6 +273,9 @@ func (s *Service) storeRole(ctx context.Context, tx store.Tx, before, after Role
 	default:
 		err = staff.SaveRoleEdit(ctx, *e)
 	}
+	if err == nil && s.onRoleChange != nil {
+		err = s.onRoleChange(ctx, tx, after.Name, e)
+	}
 	if err != nil {
 		return fmt.Errorf("store role %s: %w", after.Name, err)
 	}

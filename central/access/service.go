@@ -50,6 +50,7 @@ func (r Role) Covers(need Role) bool { return r.rank() > 0 && r.rank() >= need.r
 // Feed is what the service needs of central/feed.
 type Feed interface {
 	Broadcast(ctx context.Context, tx store.Tx, kind feedrow.Kind, id string, version uint64, entity any) error
+	Append(ctx context.Context, tx store.Tx, changes ...feed.Change) error
 }
 
 // Service authenticates operators and keeps the audit log.
@@ -65,6 +66,8 @@ type Service struct {
 	onTakeOver []func(ctx context.Context, tx store.Tx, id string) error
 	onReset    []ResetFunc
 	onNewEmail func(ctx context.Context, tx store.Tx, id string) error
+
+	onRoleChange func(ctx context.Context, tx store.Tx, name Role, e *RoleEdit) error
 }
 
 // New builds the service.
@@ -97,6 +100,9 @@ func (s *Service) Authenticate(ctx context.Context, token string) (Operator, err
 	}
 	if err != nil {
 		return Operator{}, fmt.Errorf("look the token up: %w", err)
+	}
+	if err := o.RefuseWaiting(); err != nil {
+		return Operator{}, err
 	}
 	return o, nil
 }

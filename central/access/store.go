@@ -9,6 +9,8 @@ type Operator struct {
 	Role      Role
 	TokenHash [32]byte // SHA-256 of the bearer token; zero if the user has none
 	Revoked   bool
+	Waiting   bool   // after a restore, until an admin releases the staff
+	WaitingIn string // the region that was restored too, and refuses the user meanwhile
 	WasAdmin  bool   // it had the admin role before it was revoked and created again
 	Version   uint64 // of its feed row
 	CreatedAt int64  // Unix microseconds

@@ -134,6 +134,7 @@ func (s *Service) CreateUserTx(ctx context.Context, tx store.Tx, in NewUser) (be
 		after = before
 	}
 	after.Role, after.Scope, after.TokenHash, after.Revoked = in.Role, ListRegions(in.Regions), in.TokenHash, false
+	after.Waiting, after.WaitingIn = false, ""
 	after.Profile = in.Profile // single sign-on finds a user by the e-mail address
 	if after, err = s.save(ctx, tx, before, after, after.HasToken()); err != nil || before.ID == "" {
 		return before, after, err
@@ -200,12 +201,17 @@ func (s *Service) save(ctx context.Context, tx store.Tx, before, after Operator,
 	}
 	after.Version++
 	after.WasAdmin = after.WasAdmin || before.FullAdmin() || !after.FullAdmin() && roles.Principal(after).approvesEverything()
+	return after, s.publish(ctx, tx, before, after)
+}
+
+// publish stores a user without a check, and informs the regions and the watchers.
+func (s *Service) publish(ctx context.Context, tx store.Tx, before, after Operator) error {
 	keep := s.stores(tx).SaveOperator
 	if before.ID == "" {
 		keep = s.stores(tx).InsertOperator
 	}
 	if err := keep(ctx, after); err != nil {
-		return after, fmt.Errorf("store staff user %s: %w", after.Login, err)
+		return fmt.Errorf("store staff user %s: %w", after.Login, err)
 	}
 	row := after.row()
 	if !after.inFeed() {
@@ -214,10 +220,10 @@ func (s *Service) save(ctx context.Context, tx store.Tx, before, after Operator,
 	}
 	if (before.inFeed() || after.inFeed()) && (!before.inFeed() || !reflect.DeepEqual(row, before.row())) {
 		if err := s.feed.Broadcast(ctx, tx, feedrow.KindOperator, after.ID, after.Version, row); err != nil {
-			return after, err
+			return err
 		}
 	}
-	return after, s.notify(ctx, tx, []Operator{after}, "")
+	return s.notify(ctx, tx, []Operator{after}, "")
 }
 
 func (s *Service) check(ctx context.Context, tx store.Tx, roles Roles, before, after Operator, newToken bool) error {
@@ -250,7 +256,7 @@ func (s *Service) check(ctx context.Context, tx store.Tx, roles Roles, before, a
 // keepAnAdmin refuses to disable or demote the last admin, or to remove the last admin token: a
 // user without a token may have no password either.
 func keepAnAdmin(all []Operator, before, after Operator) error {
-	active := func(o Operator) bool { return o.FullAdmin() && !o.Revoked }
+	active := func(o Operator) bool { return o.FullAdmin() && !o.Revoked && !o.Waiting }
 	withToken := func(o Operator) bool { return active(o) && o.HasToken() }
 	last := func(is func(Operator) bool) bool {
 		return is(before) && !is(after) && !slices.ContainsFunc(all, func(o Operator) bool { return o.ID != before.ID && is(o) })

@@ -200,6 +200,17 @@ func write(key *datakey.Key, f *File, c *Content) error {
 	return err
 }
 
+// Replace stores other content in place of a file in dir, and brings f up to date. It is for a copy of the archive that
+// no centre serves.
+func Replace(key *datakey.Key, dir string, f *File, c *Content) error {
+	old := f.Name()
+	f.Dir, f.LastHash = dir, c.Items[len(c.Items)-1].Hash
+	if err := write(key, f, c); err != nil || f.Name() == old {
+		return err
+	}
+	return os.Remove(filepath.Join(dir, old))
+}
+
 // publishSealed encrypts a file's compressed content, unless the centre has no data key, and publishes it.
 func publishSealed(key *datakey.Key, dir string, f *File, data []byte) error {
 	if key != nil {

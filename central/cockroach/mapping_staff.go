@@ -13,7 +13,7 @@ import (
 )
 
 const operatorColumns = `id, login, role, token_hash, revoked, version, created_at, was_admin,
-	staff_role, regions, staff_token_hash, name, email, language, zone`
+	staff_role, regions, staff_token_hash, name, email, language, zone, waiting, waiting_in`
 
 // lockedHash is the token_hash of a user whom earlier releases must not admit. It is unique to the
 // user, and begins with 128 zero bits, so nobody can find a token that has it.
@@ -28,7 +28,8 @@ func scanOperator(r pgx.CollectableRow) (o access.Operator, err error) {
 	var hash, staffHash []byte
 	var role, regions string
 	err = r.Scan(&o.ID, &o.Login, &o.Role, &hash, &o.Revoked, &o.Version, &o.CreatedAt, &o.WasAdmin,
-		&role, &regions, &staffHash, &o.Profile.Name, &o.Profile.Email, &o.Profile.Language, &o.Profile.Zone)
+		&role, &regions, &staffHash, &o.Profile.Name, &o.Profile.Email, &o.Profile.Language, &o.Profile.Zone,
+		&o.Waiting, &o.WaitingIn)
 	if bytes.Equal(hash, lockedHash(o.ID)) {
 		o.Role, o.Scope, hash = access.Role(role), access.RegionList(regions), staffHash
 	}
@@ -52,19 +53,21 @@ func operatorValues(o *access.Operator) []any {
 	return []any{
 		o.ID, o.Login, string(role), hash, o.Revoked, int64(o.Version), o.CreatedAt, o.WasAdmin, //nolint:gosec // a count of changes
 		string(o.Role), string(o.Scope), staffHash, o.Profile.Name, o.Profile.Email, o.Profile.Language, o.Profile.Zone,
+		o.Waiting, o.WaitingIn,
 	}
 }
 
 func (t accessStore) InsertOperator(ctx context.Context, o access.Operator) error {
 	_, err := t.exec(ctx, "insert operator", `INSERT INTO operators (`+operatorColumns+`)
-		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15)`, operatorValues(&o)...)
+		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17)`, operatorValues(&o)...)
 	return err
 }
 
 func (t accessStore) SaveOperator(ctx context.Context, o access.Operator) error {
 	v := operatorValues(&o)
 	_, err := t.exec(ctx, "save operator", `UPDATE operators SET role = $2, token_hash = $3, revoked = $4, version = $5, was_admin = $6,
-		staff_role = $7, regions = $8, staff_token_hash = $9, name = $10, email = $11, language = $12, zone = $13 WHERE id = $1`,
+		staff_role = $7, regions = $8, staff_token_hash = $9, name = $10, email = $11, language = $12, zone = $13,
+		waiting = $14, waiting_in = $15 WHERE id = $1`,
 		append([]any{o.ID, v[2], v[3], v[4], v[5]}, v[7:]...)...)
 	return err
 }

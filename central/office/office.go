@@ -146,7 +146,7 @@ func Register(env *feature.Env) (*Office, error) {
 	o.insight(env)
 
 	simulated.PayThrough(o.Intake)
-	restored.Notice(context.Background(), env)
+	restored.Watch(context.Background(), env)
 	return o.Office, nil
 }
 

@@ -16,6 +16,7 @@ import (
 	"meridian/cmd/meridian/backup"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"
+	"meridian/cmd/meridian/internal/anonymise"
 	"meridian/cmd/meridian/settings"
 	"meridian/internal/verify"
 	"meridian/ops/logging"
@@ -28,6 +29,7 @@ type backupFlags struct {
 	file                        backup.File
 	centreOnly, trial, record   bool
 	sandbox, anonymise          bool
+	clearText                   bool
 	options                     install.Options
 	log                         *slog.Logger
 }
@@ -59,8 +61,8 @@ func backupCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "backup --dir DIR --to FILE", Short: "Back up an installation of meridian up, running or stopped", Args: cobra.NoArgs,
 		Long: "Writes the database, the usage archive, the keys, the configuration and the node's data to one file, as they were at\n" +
-			"one instant. A running node pauses while its newest files are copied. Without a passphrase, the file holds all keys\n" +
-			"in clear text. " +
+			"one instant. A running node pauses while its newest files are copied. The file is encrypted, by\n" +
+			"default with the passphrase in DIR/keys/backup.passphrase: keep a copy of that away from the machine.\n" +
 			"docs/admin/backup.md covers schedules and external databases.",
 		Example: "  meridian backup --dir billing --to billing.backup --passphrase-file passphrase",
 		RunE:    b.runE(b.create),
@@ -68,7 +70,10 @@ func backupCommand() *cobra.Command {
 	f := cmd.Flags()
 	f.StringVar(&b.dir, "dir", "", "`directory` of the installation")
 	f.StringVar(&b.file.Path, "to", "", "`file` to create")
-	f.StringVar(&b.passphraseFile, "passphrase-file", "", "`file` with the passphrase that encrypts the backup (default: backup.passphrase_file of the centre)")
+	f.StringVar(&b.passphraseFile, "passphrase-file", "",
+		"`file` with the passphrase that encrypts the backup (default: that of the scheduled backups)")
+	f.BoolVar(&b.clearText, "clear-text", false,
+		"do not encrypt the file, which then gives all keys to whoever reads it")
 	mustMark(cmd, "dir")
 	mustMark(cmd, "to")
 	return cmd
@@ -78,15 +83,22 @@ func (b *backupFlags) create(ctx context.Context) (string, error) {
 	if b.file.Path == "" {
 		return "", exitcode.Misuse("--to is empty: name the file to create")
 	}
-	m, encrypted, err := backup.Create(ctx, b.dir, b.file, b.log)
+	if b.clearText && b.passphraseFile != "" {
+		return "", exitcode.Misuse("--clear-text contradicts --passphrase-file: give only one of them")
+	}
+	m, err := backup.Create(ctx, b.dir, b.file, b.clearText, b.log)
 	text := fmt.Sprintf("Wrote %s, with the state of %s.\n", b.file.Path, m.TakenAt.Format(time.RFC3339))
 	if !m.NodeData {
 		text += "It holds the centre only, because the node has no data or is not its region's only one.\n"
 	}
-	if !encrypted {
-		text += "It is not encrypted, and holds all keys and customers' data. Keep it safe, or use --passphrase-file.\n"
+	if b.clearText {
+		text += "It is not encrypted, and holds all keys and customers' data. Keep it safe.\n"
 	}
-	return text + archiveNote(m), err
+	if m.PassphraseFile != "" {
+		text += fmt.Sprintf("A restore needs the passphrase in %s. Keep a copy of it away from this machine.\n",
+			m.PassphraseFile)
+	}
+	return text + archiveNote(m.Manifest), err
 }
 
 func restoreCommand() *cobra.Command {
@@ -102,7 +114,7 @@ func restoreCommand() *cobra.Command {
 			"For a centre on an external database, give a dump as --from and the centre's directory as --keys.",
 		Example: "  meridian restore --dir billing --from billing.backup --passphrase-file passphrase\n" +
 			"  meridian restore --trial --from billing.backup --passphrase-file passphrase\n" +
-			"  meridian restore --sandbox --dir rehearsal --from billing.backup --host 127.0.0.2 --api 127.0.0.2\n" +
+			"  meridian restore --sandbox --dir rehearsal --from billing.backup --passphrase-file passphrase\n" +
 			"  meridian restore --sandbox --dir rehearsal --from meridian.dump --keys centre\n" +
 			"  meridian restore --record --dir billing",
 		RunE: b.runE(b.restore),
@@ -110,14 +122,16 @@ func restoreCommand() *cobra.Command {
 	f := cmd.Flags()
 	f.StringVar(&b.dir, "dir", "", "`directory` of the installation")
 	f.StringVar(&b.file.Path, "from", "", "backup `file`")
-	f.StringVar(&b.passphraseFile, "passphrase-file", "", "`file` with the passphrase of an encrypted backup")
+	f.StringVar(&b.passphraseFile, "passphrase-file", "",
+		"`file` with the passphrase of an encrypted backup (default: that of the installation in --dir)")
 	f.BoolVar(&b.centreOnly, "centre-only", false, "replace only the database, and leave the node, keys and configuration as they are")
 	f.BoolVar(&b.trial, "trial", false, "restore into a scratch directory under TMPDIR, verify the result and delete it")
 	f.BoolVar(&b.record, "record", false, "only record a restore that was made with the database's own tools")
 	f.StringVar(&b.config, "config", "", "with --record: configuration `file` of a manually configured centre server")
 	f.BoolVar(&b.sandbox, "sandbox", false, "make a sandbox of the backup, to rehearse on its data")
 	f.StringVar(&b.keys, "keys", "", "with --sandbox: `directory` with the centre.yaml and keys of the centre whose pg_dump is --from")
-	f.BoolVar(&b.anonymise, "anonymise", false, "with --sandbox: replace customers' personal data with invented data")
+	f.BoolVar(&b.anonymise, "anonymise", false,
+		"with --sandbox: replace customers' personal data, network passwords and called numbers")
 	f.StringVar(&b.options.Host, "host", "", "with --sandbox: `IP` address of the sandbox's centre and nodes (default 127.0.0.1)")
 	f.StringVar(&b.options.API, "api", "", "with --sandbox: `IP[:port]` of its API and console (default 127.0.0.1:8080)")
 	f.StringVar(&b.options.RADIUS, "radius", "", "with --sandbox: `IP[:port]` for RADIUS authentication (default: --host, port 1812)")
@@ -132,11 +146,13 @@ func restoreCommand() *cobra.Command {
 }
 
 const (
-	recordedText = "The restore is in the audit log, and all console sessions have ended. Staff users who were disabled after the\n" +
-		"backup are enabled again, with their old tokens and passwords: disable them again.\n" +
+	recordedText = "The restore is in the audit log, and all console sessions have ended.\n" +
 		"No invoice is issued until you confirm the last number of each series: run meridian ctl series list.\n" +
 		"Vouchers, card charges, payouts, messages and other outgoing work are on hold until you release them: open\n" +
 		"/console/recovery, or run meridian ctl recovery holds.\n"
+	staffWaitText = "Meridian cannot tell whose access ended after the backup, " +
+		"so only the token in bootstrap_token_file works.\n" +
+		"Disable those users again, then let the others in with meridian ctl recovery release --kind staff.\n"
 	centreBehindText = "A region that has exchanged anything with the centre since the backup is now ahead of it. Start the centre,\n" +
 		"wait for the regions, and run meridian ctl recovery list: see docs/admin/recovery.md.\n"
 )
@@ -148,9 +164,9 @@ func (b *backupFlags) restore(ctx context.Context) (string, error) {
 	case b.anonymise || b.keys != "" || b.options != install.Options{}:
 		return "", exitcode.Misuse("--anonymise, --keys, --host, --api and --radius describe a sandbox: add --sandbox")
 	case b.record && b.config != "":
-		return recordedText, backup.RecordByConfig(ctx, b.config, b.log)
+		return recordedText + staffWaitText, backup.RecordByConfig(ctx, b.config, b.log)
 	case b.record:
-		return recordedText, backup.RecordInDir(ctx, b.dir, b.log)
+		return recordedText + staffWaitText, backup.RecordInDir(ctx, b.dir, b.log)
 	case b.trial:
 		scratch, err := os.MkdirTemp("", "meridian-trial-")
 		if err != nil {
@@ -179,6 +195,11 @@ func (b *backupFlags) restore(ctx context.Context) (string, error) {
 	} else if !r.CentreOnly {
 		fmt.Fprintf(&text, "It is a sandbox, and its clock continues at %s.\n", r.SandboxTime.Format(time.RFC3339))
 	}
+	if r.Admin != "" {
+		text.WriteString(staffWaitText)
+		fmt.Fprintf(&text, "That token is new, in keys/admin.token. Its user, %s, must choose a new password.\n",
+			r.Admin)
+	}
 	fmt.Fprintf(&text, "Start the installation with:\n  %s up --dir %s\n", program(), shellWord(b.dir))
 	return text.String(), err
 }
@@ -203,8 +224,9 @@ func (b *backupFlags) restoreSandbox(ctx context.Context) (string, error) {
 		"Staff sign in with their passwords. %s has a new API token, in keys/admin.token.\n",
 		s.Start.Format(time.RFC3339), strings.Join(s.Regions, ", "), s.Admin)
 	if b.anonymise {
-		text.WriteString("Customers' personal data is replaced or removed. Logins, passwords, IP addresses and usage records are real:\n" +
-			"docs/admin/backup.md lists what stays.\n")
+		fmt.Fprintf(&text, "Customers' personal data and called numbers are replaced or removed.\n"+
+			"Every network password is %q. Logins, IP addresses and the times of sessions are real:\n"+
+			"docs/admin/backup.md lists what stays.\n", anonymise.Password)
 	} else {
 		text.WriteString("It holds customers' real personal data. To replace that with invented data, restore with --anonymise.\n")
 	}

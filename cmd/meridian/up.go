@@ -65,7 +65,8 @@ func upCommand() *cobra.Command {
 		Use: "up --dir DIR", Short: "Run an installation, and create it on the first run", Args: cobra.NoArgs,
 		Long: "In an empty directory, up creates a complete installation on this machine: an embedded database, the centre, and a\n" +
 			"region \"main\" with one node. It generates keys, certificates and the first admin, whose token is in\n" +
-			"DIR/keys/admin.token. Later runs continue with the same data and remember the flags.\n\n" +
+			"DIR/keys/admin.token. Later runs continue with the same data and remember the flags.\n" +
+			"It makes an encrypted backup each day: keep a copy of DIR/keys/backup.passphrase elsewhere.\n\n" +
 			"In a directory from meridian init or meridian join, up runs that centre or node.\n\n" +
 			"It restarts a part that dies, renews certificates, and stops cleanly on Ctrl-C or SIGTERM. Everything listens on\n" +
 			"loopback unless you give --radius (for a NAS), --api (for remote ctl) or --host (for more nodes and regions).\n\n" +
@@ -108,10 +109,15 @@ func (i *installFlags) run(cmd *cobra.Command, d *install.Dir) error {
 	if err != nil {
 		return exitcode.Misuse("%w", err)
 	}
+	scheduler := backup.NewScheduler(d, log)
 	var backups sync.WaitGroup
 	defer backups.Wait() // once it is ready, Run returns only when the context ends
 	return d.Run(cmd.Context(), log, func(s install.Serving) {
-		backups.Go(func() { backup.Supervise(cmd.Context(), d, verifyRestored(log), log) })
+		s.Backups, s.PassphraseFile = scheduler.Begin()
+		backups.Go(func() { scheduler.Run(cmd.Context(), verifyRestored(log)) })
+		if s.Backups != "" && isTerminal(out) { // a log must not keep it
+			s.Passphrase = backup.PassphraseToShow(d)
+		}
 		if s.API != "" && isTerminal(out) { // other output goes to a log, where a link must not stay
 			s.SignInLink = d.FirstSignInLink(cmd.Context())
 		}
@@ -135,9 +141,17 @@ func readyText(s install.Serving) string {
 		fmt.Fprintf(&b, "  Region  %s: RADIUS %s, accounting %s, node at %s\n", o.Region, o.Auth, o.Acct, o.NodeAPI)
 	}
 	fmt.Fprintf(&b, "  Logs    %s/logs\n", s.Dir)
+	if s.Backups != "" {
+		fmt.Fprintf(&b, "  Backups %s (passphrase in %s; keep a copy away from this machine)\n", s.Backups,
+			s.PassphraseFile)
+	}
 	self, dir := program(), " --dir "+shellWord(s.Dir)
 	if s.Sandbox {
 		fmt.Fprintf(&b, "  Sandbox it sends nothing out; move its clock with %s ctl clock advance --by 1month%s\n", self, dir)
+	}
+	if s.Passphrase != "" {
+		fmt.Fprintf(&b, "\nNo backup can be restored without this passphrase. "+
+			"It is shown only once, so store it safely now:\n  %s\n", s.Passphrase)
 	}
 	b.WriteString(signInText(s))
 	switch {

@@ -141,7 +141,7 @@ func TestVerifyContinuesFromItsCheckpoint(t *testing.T) {
 	b.write(b.read()[:100])
 	b.verify(exitcode.Done, "this was the full check", "the file is damaged")
 	err := b.db.Do(b.Ctx, "test", func(ctx context.Context, tx store.Tx) error {
-		return restored.Record(ctx, tx, time.Now(), time.Time{})
+		return restored.Record(ctx, tx, time.Now(), restored.Restore{})
 	})
 	if err != nil {
 		t.Fatal(err)

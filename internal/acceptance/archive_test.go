@@ -39,7 +39,7 @@ func TestDeepArchiveKeepsVerifyAndBackupsWhole(t *testing.T) {
 	prints(statement, "49.99")
 	prints("meridian archive list", `"archived"`)
 	prints("meridian verify --dir billing", "archive files are whole")
-	prints("rm -f b.backup; meridian backup --dir billing --to b.backup", "includes the archive")
+	prints("rm -f b.backup; meridian backup --dir billing --to b.backup --clear-text", "includes the archive")
 	h.run(`test -z "$(grep -rL meridian-sealed-archive billing/archive)"`)
 
 	h.run("mv billing/archive elsewhere")
@@ -48,7 +48,7 @@ func TestDeepArchiveKeepsVerifyAndBackupsWhole(t *testing.T) {
 	prints("meridian verify --dir copy", "archive files are whole")
 	h.run("meridian restore --sandbox --dir rehearsal --from b.backup --host 127.0.0.2 --api 127.0.0.2")
 	h.run("diff -r elsewhere rehearsal/archive && grep -q 'dir: .\\?archive' rehearsal/centre.yaml")
-	prints("meridian backup --dir billing --to lacking.backup", "The backup lacks")
+	prints("meridian backup --dir billing --to lacking.backup --clear-text", "The backup lacks")
 	if out, err := h.try("meridian verify --dir billing"); err == nil || !strings.Contains(fmt.Sprint(out, err), "is missing") {
 		t.Errorf("verify without the files: %v: %s", err, out)
 	}

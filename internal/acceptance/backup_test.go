@@ -2,12 +2,16 @@ package acceptance
 
 import (
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
+
+	"meridian/central/office/backups"
+	"meridian/central/office/officetest"
 )
 
 // newBilling starts an installation in the directory billing, with a NAS and two subscribers.
@@ -61,14 +65,16 @@ func TestBackupUnderTrafficRestoresOnAnotherMachine(t *testing.T) {
 	h.run("meridian ctl customer erase gone --yes")
 	h.statementIs("anna", "0.20", "9.80")
 	up.stop(t, patience)
+	h.write("billing/data/eap.crl", "newer\n")
 
 	other := newHost(t)
 	other.env = h.env
 	other.run(fmt.Sprintf("meridian restore --dir billing --from %[1]s/b.backup --passphrase-file %[1]s/passphrase", h.dir))
 	other.run("diff -r billing/languages " + h.dir + "/billing/languages")
 	other.run("cp -p " + h.dir + "/passphrase .; meridian verify --dir billing")
-	h.refuses("meridian restore --dir billing --from b.backup", "is encrypted")
+	h.refuses("meridian restore --dir empty --from b.backup", "is encrypted")
 	h.run("meridian restore --dir billing --from b.backup --passphrase-file passphrase; test -d billing/replaced-*/store -a -d billing/replaced-*/data")
+	h.run("grep -x newer billing/data/eap.crl; rm billing/data/eap.crl")
 	for _, m := range []*host{other, h} {
 		up := m.serve("meridian up --dir billing")
 		m.statementIs("anna", "0.10", "9.90")
@@ -90,8 +96,9 @@ func TestRestoreOfTheCentreIsRecordedAndASilentOneDetected(t *testing.T) {
 	t.Parallel()
 	h, up := newBilling(t)
 	up.stop(t, patience)
-	if out := h.run("meridian backup --dir billing --to b.backup; cp -a billing/store old-store"); !strings.Contains(out, "not encrypted") {
-		t.Errorf("no warning about the keys:\n%s", out)
+	said := h.run("meridian backup --dir billing --to b.backup --clear-text; cp -a billing/store old-store")
+	if !strings.Contains(said, "not encrypted") {
+		t.Errorf("no warning about the keys:\n%s", said)
 	}
 	h.run(`cp -a billing/data old-data
 		meridian restore --dir billing --from b.backup --centre-only
@@ -108,7 +115,7 @@ func TestRestoreRefusesTheNodeOfARegionThatHasGrown(t *testing.T) {
 	plug := newLAN(t)
 	h, second := plug(newHost(t), "192.0.2.1"), plug(newHost(t), "192.0.2.2")
 	up := h.serve("meridian up --dir billing --host 192.0.2.1")
-	h.run("meridian backup --dir billing --to alone.backup")
+	h.run("meridian backup --dir billing --to alone.backup --clear-text")
 	second.write("invitation", h.run("meridian ctl region invite main --dir billing"))
 	second.run("meridian join --dir node --no-start < invitation")
 	if out := h.run("meridian backup --dir billing --to grown.backup"); !strings.Contains(out, "centre only") {
@@ -116,7 +123,7 @@ func TestRestoreRefusesTheNodeOfARegionThatHasGrown(t *testing.T) {
 	}
 	up.stop(t, patience)
 	h.refuses("meridian restore --dir billing --from alone.backup", "other nodes have joined")
-	h.run("meridian restore --trial --from grown.backup")
+	h.run("meridian restore --trial --from grown.backup --passphrase-file billing/keys/backup.passphrase")
 }
 
 func TestScheduledBackups(t *testing.T) {
@@ -138,6 +145,61 @@ func TestScheduledBackups(t *testing.T) {
 	h.refuses("meridian restore --trial --from billing/backups/meridian-scheduled-*.backup", "is encrypted")
 	h.run("meridian restore --trial --from billing/backups/meridian-scheduled-*.backup --passphrase-file passphrase")
 }
+
+// TestDefaultBackupsSurviveTheMachine follows an operator who changes no setting, and then loses the machine.
+func TestDefaultBackupsSurviveTheMachine(t *testing.T) {
+	t.Parallel()
+	h := newHost(t)
+	h.run("meridian up --dir billing --no-start; mkdir billing/backups")
+	h.run("echo 'keys of an earlier release' > " + oldBackup + "; touch -d '1 hour ago' " + oldBackup)
+	up := h.serve("meridian up --dir billing")
+	passphrase, api := readFile(t, h.dir, "billing", "keys", "backup.passphrase"), h.client("billing", "8080")
+	if up.prints(t, "keys/backup.passphrase", patience); strings.Contains(up.output(), passphrase) {
+		t.Errorf("the log has the passphrase:\n%s", up.output())
+	}
+	const metrics = `exec 3<>/dev/tcp/127.0.0.1/8080; printf 'GET /metrics HTTP/1.0\r\n\r\n' >&3; grep backup <&3`
+	h.printsSoon(metrics, `alarm="backup_at_risk",severity="warning"} 1`)
+	api.Refused(http.StatusBadRequest, http.MethodPost, "/v1/backups/passphrase", map[string]any{"passphrase": "a guess"})
+	api.Post("/v1/backups/passphrase", map[string]any{"passphrase": passphrase}, nil)
+	api.Post("/v1/backups/elsewhere", map[string]any{"elsewhere": true}, nil)
+	h.printsSoon(metrics, `alarm="backup_at_risk",severity="warning"} 0`)
+	const clerk = "the-token-of-a-clerk-who-is-dismissed-later"
+	api.Post("/v1/operators", map[string]any{"login": "clerk", "role": "admin", "token": clerk}, nil)
+	api.Post("/v1/backups", "{}", nil)
+	h.printsSoon("ls billing/backups/*.backup | wc -l", "2")
+	wrong := h.run("grep -L age-encryption.org billing/backups/* || true; find " + oldBackup + " -mmin -50")
+	if strings.TrimSpace(wrong) != "" {
+		t.Errorf("these backups are in clear text, or look newer than they are:\n%s", wrong)
+	}
+	api.Post("/v1/users/clerk/disable", "{}", nil)
+	up.stop(t, patience)
+
+	h.write("passphrase", passphrase)
+	h.run("rm " + oldBackup + "; meridian restore --dir new --from billing/backups/*.backup " +
+		"--passphrase-file passphrase")
+	up = h.serve("meridian up --dir new")
+	base, admin := h.expose("8080"), h.client("new", "8080")
+	dismissed := officetest.NewClient(t, base, clerk)
+	dismissed.Refused(http.StatusForbidden, http.MethodGet, "/v1/customers", nil)
+	api.Refused(http.StatusUnauthorized, http.MethodGet, "/v1/customers", nil) // the backup's token may have leaked
+	var state backups.BackupState
+	if admin.Get("/v1/backups", &state); !state.Scheduled || state.NeedsDisk || state.NeedsPassphrase {
+		t.Errorf("the restored installation has %+v", state)
+	}
+	admin.Post("/v1/users/clerk/disable", "{}", nil)
+	h.run("meridian ctl recovery release --kind staff --dir new; meridian verify --dir new")
+	dismissed.Refused(http.StatusUnauthorized, http.MethodGet, "/v1/customers", nil)
+	admin.Post("/v1/backups/schedule", map[string]any{"scheduled": false}, nil)
+	h.run("meridian backup --dir new --to own.backup; grep -q age-encryption.org own.backup")
+	h.refuses("meridian backup --dir new --to clear.backup --clear-text --passphrase-file passphrase", "only one")
+	h.run("meridian backup --dir new --to clear.backup --clear-text")
+	h.run(`test -z "$(tar tzf clear.backup | grep passphrase)"`)
+	up.stop(t, patience)
+	h.run("meridian restore --dir new --from own.backup") // the directory has the passphrase
+	h.run("meridian restore --dir third --from clear.backup; grep -x off third/backup.schedule")
+}
+
+const oldBackup = "billing/backups/meridian-scheduled-20200101-000000.backup"
 
 func TestNodeThatAKilledBackupLeftPausedIsResumed(t *testing.T) {
 	t.Parallel()

@@ -43,7 +43,7 @@ func TestDeepBranchIsRehearsedInASandbox(t *testing.T) {
 	}
 	x.step(1, "rehearse lake", "needs a sandbox")
 
-	x.run("meridian backup --dir billing --to billing.backup && " + restoreBeside + "rehearsal")
+	x.run("meridian backup --dir billing --to billing.backup --clear-text && " + restoreBeside + "rehearsal")
 	x.serve("meridian up --dir rehearsal")
 	x.step(0, "rehearse lake --dir rehearsal", "Scheduled billing is off", "ctl branch outcomes lake")
 	x.step(0, "outcomes lake --dir rehearsal --outcome cut_off", "Bo Short")

@@ -130,9 +130,24 @@ func (f *founder) issue(currency string) {
 	f.b.See("Nothing is deleted until")
 	f.b.Check("retention")
 	f.b.Click("Save")
+	if strings.Contains(f.b.Text(), "Secure the backups") { // a sandbox needs none
+		f.secureBackups()
+	}
 	f.b.See("Meridian is set up.")
 	f.b.Open("/console/")
 	f.b.NotSee("Meridian is set up.", "A router")
+}
+
+func (f *founder) secureBackups() {
+	b := f.b
+	b.Click("Secure the backups")
+	b.Check("backups-new")
+	b.Click("I keep backups on another machine")
+	b.Click("Confirm the passphrase")
+	b.Fill("Passphrase", readFile(f.t, f.dir, "billing", "keys", "backup.passphrase"))
+	f.submit()
+	b.See("The passphrase is right.")
+	b.Open("/console/")
 }
 
 // TestBrowserFirstHour takes a production installation to a paid invoice, with a customer entered in the form.

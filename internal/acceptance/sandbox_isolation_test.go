@@ -133,7 +133,7 @@ func TestRestoredSandboxReachesNothing(t *testing.T) {
 		}
 		return nil
 	})
-	h.run("meridian backup --dir billing --to billing.backup")
+	h.run("meridian backup --dir billing --to billing.backup --clear-text")
 	up.stop(t, patience)
 	w.listen("production's link", "tcp", "127.0.0.1:7000")
 	w.listen("production's enrolment", "tcp", "127.0.0.1:7010")

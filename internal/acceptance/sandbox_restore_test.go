@@ -41,8 +41,13 @@ func (h *host) client(dir, port string) *officetest.Client {
 // accepts waits until a node accepts a subscriber's login.
 func (h *host) accepts(login, radius string) {
 	h.t.Helper()
-	h.printsSoon(fmt.Sprintf("echo 'User-Name=%[1]s, User-Password=%[1]s-password' | radclient -r 2 -t 1 %[2]s auth my-radius-secret",
-		login, radius), "Access-Accept")
+	h.acceptsWith(login, login+"-password", radius)
+}
+
+func (h *host) acceptsWith(login, password, radius string) {
+	h.t.Helper()
+	h.printsSoon(fmt.Sprintf("echo 'User-Name=%s, User-Password=%s' | radclient -r 2 -t 1 %s auth my-radius-secret",
+		login, password, radius), "Access-Accept")
 }
 
 // addPostpaid adds a customer with every kind of personal data, and issues their first invoice. Their fee is daily,
@@ -104,7 +109,7 @@ func TestRestoreAsSandbox(t *testing.T) {
 	production.Post("/v1/leads", `{"name":"Leopold Vantongeren","phone":"+15550109911"}`, nil)
 	production.Post("/v1/deposits", `{"account":"a1","amount":"5.00","method":"bank","reference":"from Zelda Quimby"}`, nil)
 	h.statementIs("u2", "20.00", "50.00")
-	h.run("meridian backup --dir billing --to billing.backup")
+	h.run("meridian backup --dir billing --to billing.backup --clear-text")
 	reads := []string{"/v1/customers", "/v1/customers/c1/export", "/v1/invoices", "/v1/leads", "/v1/tickets/" + ticket.ID, "/v1/audit"}
 	originals := strings.Fields(`zelda quimby krumholtz vantongeren 5550107733 wombat gorseham px4471902 tn8830155
 		axolotl marzipan hortensia`)
@@ -146,12 +151,13 @@ func TestRestoreAsSandbox(t *testing.T) {
 	h.statementIs("u2", "20.00", "50.00")
 	h.run("meridian ctl clock advance --by 35days")
 	h.statementIs("u2", "40.00", "30.00")
-	h.accepts("u1", "127.0.0.2:1812")
-	h.accepts("u2", "127.0.0.2:1912")
+	h.acceptsWith("u1", "sandbox", "127.0.0.2:1812")
+	h.acceptsWith("u2", "sandbox", "127.0.0.2:1912")
 	if n, original := invoiceCount(sandbox), invoiceCount(production); n < 2 || original != 1 {
 		t.Errorf("the sandbox has %d invoices and production %d, want at least 2 and 1", n, original)
 	}
-	h.run("meridian verify --dir rehearsal; meridian ctl region create east; meridian backup --dir rehearsal --to rehearsal.backup")
+	h.run("meridian verify --dir rehearsal; meridian ctl region create east")
+	h.run("meridian backup --dir rehearsal --to rehearsal.backup --clear-text")
 	up.stop(t, patience)
 
 	h.run("meridian restore --dir again --from rehearsal.backup")

@@ -138,7 +138,7 @@ func TestScreenshotsOfBackups(t *testing.T) {
 	f := newFounder(t, "--currency EUR --zone Europe/Berlin")
 	b := f.b
 	b.Open("/console/backups")
-	b.Click("Turn on the schedule")
+	b.Click("Back up now")
 	b.See("The last backup succeeded")
 	b.Eval(fmt.Sprintf(`document.body.innerHTML = document.body.innerHTML.replace(%q, "/srv")`, f.dir))
 	firstScreen(b, "backup")

@@ -23,3 +23,9 @@ func NextNumber(ctx context.Context, tx store.Tx, table string) (int64, error) {
 	}
 	return last + 1, exec(ctx, tx, what, `UPDATE counters SET used = $2 WHERE name = $1`, table, last+1)
 }
+
+// SkipNumbers keeps NextNumber from giving out the numbers up to last.
+func SkipNumbers(ctx context.Context, tx store.Tx, table string, last int64) error {
+	return exec(ctx, tx, "skip numbers of "+table, `INSERT INTO counters (name, used) VALUES ($1, $2)
+		ON CONFLICT (name) DO UPDATE SET used = greatest(counters.used, excluded.used)`, table, last)
+}

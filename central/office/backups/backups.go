@@ -1,17 +1,15 @@
-// Package backups watches the directory that backups are written to, and raises an alarm when
-// the newest is too old. Its page shows their state, and passes requests to meridian up, which makes them.
+// Package backups watches the backups, and raises alarms when there is no recent one or when they would not survive the
+// machine. Its page shows their state, and passes requests to meridian up, which makes them.
 package backups
 
 import (
 	"context"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"time"
 
 	"meridian/central/office/feature"
-	"meridian/ops/alarm"
 	"meridian/ops/metrics"
 )
 
@@ -23,45 +21,23 @@ func Metrics() []metrics.Metric {
 	return []metrics.Metric{{Name: "backup_age_seconds", Kind: metrics.Gauge, Help: "Age of the newest backup in backup.dir; absent if there is none."}}
 }
 
-// Register adds the routes, the page, the alarm and the metric. The last two are silent unless backups are scheduled.
+type service struct {
+	env *feature.Env
+	cfg feature.Backups
+}
+
+// Register adds the routes, the page, the alarms and the metric.
 func Register(env *feature.Env) {
-	registerRoutes(env)
+	s := service{env, env.Backups}
+	s.routes()
+	s.alarms()
 	registerPages(env.Console)
-	started := time.Now()
-	env.Alarm(alarm.Definition{Name: "backup_overdue", Severity: alarm.Warning,
-		Means: "The newest backup is older than backup.max_age. A restore would lose everything since then."},
-		func(context.Context) error { return overdue(watched(env.Backups), started, time.Now()) })
 	env.Sample(func(context.Context) []metrics.Sample {
-		if at := Newest(watched(env.Backups).Dir); !at.IsZero() {
-			return []metrics.Sample{{Name: "backup_age_seconds", Value: time.Since(at).Seconds()}}
+		if state := s.state(answers{}); state.Scheduled && len(state.Files) > 0 {
+			return []metrics.Sample{{Name: "backup_age_seconds", Value: time.Since(state.Files[0].WrittenAt).Seconds()}}
 		}
 		return nil
 	})
-}
-
-// watched adds the directory of the schedule that an admin has turned on in the console.
-func watched(cfg feature.Backups) feature.Backups {
-	if home := Home(cfg.Home); cfg.Dir == "" && home.Scheduled() {
-		cfg.Dir = home.DefaultDir()
-	}
-	return cfg
-}
-
-// firstBackupWithin is how long a server waits for the first backup. It is short, or else a
-// server that is restarted daily would never report that there is none.
-const firstBackupWithin = time.Hour
-
-func overdue(cfg feature.Backups, started, now time.Time) error {
-	if cfg.Dir == "" {
-		return nil
-	}
-	switch at := Newest(cfg.Dir); {
-	case at.IsZero() && now.Sub(started) > min(cfg.MaxAge, firstBackupWithin):
-		return fmt.Errorf("%s has no backup, or cannot be read", cfg.Dir)
-	case !at.IsZero() && now.Sub(at) > cfg.MaxAge:
-		return fmt.Errorf("the newest backup in %s was written at %s", cfg.Dir, at.UTC().Format(time.RFC3339))
-	}
-	return nil
 }
 
 // Newest returns when the newest backup in dir was written, or the zero time if there is none.

@@ -16,8 +16,13 @@ type Home string
 const (
 	reportFile   = "backup.report"   // meridian up writes it
 	requestFile  = "backup.request"  // it exists until meridian up starts the backup
-	scheduleFile = "backup.schedule" // it exists while the console has turned on the schedule
+	scheduleFile = "backup.schedule" // if it exists, the schedule is on unless it says off
+	usedFile     = "backup.sealed"   // it exists once the installation's passphrase has encrypted a backup
 	defaultDir   = "backups"
+	off          = "off"
+
+	// PassphraseFile is where meridian up keeps the passphrase that it has generated.
+	PassphraseFile = "keys/backup.passphrase" //nolint:gosec // a file's name
 )
 
 // SchedulerReport is what meridian up says about the backups that it makes.
@@ -37,38 +42,52 @@ func (h Home) has(name string) bool {
 	return h != "" && err == nil
 }
 
-func (h Home) set(name string, on bool) error {
-	if on {
-		return os.WriteFile(h.path(name), nil, 0o600)
-	}
-	if err := os.Remove(h.path(name)); !errors.Is(err, fs.ErrNotExist) {
+func (h Home) replace(name string, content []byte) error {
+	if err := os.WriteFile(h.path(name+".tmp"), content, 0o600); err != nil {
 		return err
 	}
-	return nil
+	return os.Rename(h.path(name+".tmp"), h.path(name))
 }
 
 // DefaultDir is where backups go if the configuration names no directory.
 func (h Home) DefaultDir() string { return h.path(defaultDir) }
 
-// Scheduled reports whether the console has turned on scheduled backups into DefaultDir.
-func (h Home) Scheduled() bool { return h.has(scheduleFile) }
+// Schedule reports whether backups into DefaultDir are scheduled, and whether that was ever decided.
+func (h Home) Schedule() (on, decided bool) {
+	text, err := os.ReadFile(h.path(scheduleFile))
+	decided = h != "" && err == nil
+	return decided && string(text) != off, decided
+}
+
+// SetSchedule turns those backups on or off.
+func (h Home) SetSchedule(on bool) error {
+	if on {
+		return h.replace(scheduleFile, nil)
+	}
+	return h.replace(scheduleFile, []byte(off))
+}
+
+// NotePassphraseUse records that a backup cannot be restored without the installation's passphrase.
+func (h Home) NotePassphraseUse() error { return os.WriteFile(h.path(usedFile), nil, 0o600) }
 
 // Requested reports whether the console has asked for a backup.
 func (h Home) Requested() bool { return h.has(requestFile) }
 
 // EndRequest records that the backup which was asked for has started.
-func (h Home) EndRequest() error { return h.set(requestFile, false) }
+func (h Home) EndRequest() error {
+	if err := os.Remove(h.path(requestFile)); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}
 
 // Report replaces the report of meridian up.
 func (h Home) Report(r SchedulerReport) error {
 	text, err := json.Marshal(r)
-	if err == nil {
-		err = os.WriteFile(h.path(reportFile+".tmp"), text, 0o600)
-	}
 	if err != nil {
 		return err
 	}
-	return os.Rename(h.path(reportFile+".tmp"), h.path(reportFile))
+	return h.replace(reportFile, text)
 }
 
 // report returns nil unless meridian up makes this installation's backups.

@@ -22,6 +22,39 @@ func registerPages(c *console.Console) {
 	p.Post(page+"/schedule", access.JobsManage, func(r *console.Request) error {
 		return act(r, route+"/schedule", backupSchedule{r.Query("on") != ""}, web.T(r, "The schedule was changed."))
 	})
+	p.Post(page+"/elsewhere", access.JobsManage, func(r *console.Request) error {
+		return act(r, route+"/elsewhere", backupsElsewhere{r.Query("on") != ""}, web.T(r, "The setting is saved."))
+	})
+	p.Form(page+"/passphrase", access.JobsManage, passphrasePage)
+}
+
+func passphrasePage(r *console.Request) error {
+	if r.Submitted() && r.Submit(route+"/passphrase", backupPassphrase{r.Form.Get("passphrase")}, nil) {
+		return r.Redirect(page, web.T(r, "The passphrase is right. Keep it away from this machine."))
+	}
+	title := web.T(r, "Confirm the passphrase")
+	return r.Render(title, web.Header(web.Head{Title: title}), passphraseView(r.Form))
+}
+
+// openSteps asks for what is missing before the backups survive the machine.
+func openSteps(ctx context.Context, s BackupState, manages bool) (notices []templ.Component) {
+	elsewhere := web.Action{Label: web.T(ctx, "I keep backups on another machine"), Href: page + "/elsewhere?on=1",
+		Post: true, Hide: !manages}
+	if s.NeedsBackups {
+		notices = append(notices, web.Notice(web.Warn, "", web.T(ctx, "No backups are scheduled."), elsewhere))
+	}
+	if s.NeedsDisk {
+		text := web.T(ctx, "The backups are on the installation's own disk, and would be lost with it. "+
+			"Set {key} to another disk, or copy the files to another machine every day.", web.LTR(ctx, "backup.dir"))
+		notices = append(notices, web.Notice(web.Warn, "", text, elsewhere))
+	}
+	if s.NeedsPassphrase {
+		text := web.T(ctx, "No backup can be restored without its passphrase. "+
+			"Copy it from {file} to a safe place, and confirm it.", web.LTR(ctx, s.PassphraseFile))
+		confirm := web.Action{Label: web.T(ctx, "Confirm the passphrase"), Href: page + "/passphrase", Hide: !manages}
+		notices = append(notices, web.Notice(web.Warn, "", text, confirm))
+	}
+	return notices
 }
 
 func act(r *console.Request, target string, in any, done string) error {
@@ -41,9 +74,11 @@ func statePage(r *console.Request) error {
 	head := web.Head{Title: web.T(r, "Backups"), Actions: []web.Action{
 		{Label: web.T(r, "Turn on the schedule"), Href: page + "/schedule?on=1", Post: true, Primary: true, Hide: !chooses || s.Scheduled},
 		{Label: web.T(r, "Turn off the schedule"), Href: page + "/schedule", Post: true, Hide: !chooses || !s.Scheduled},
+		{Label: web.T(r, "I no longer keep backups elsewhere"), Href: page + "/elsewhere", Post: true,
+			Hide: !r.Can(access.JobsManage) || !s.Elsewhere},
 		{Label: web.T(r, "Back up now"), Href: page, Post: true, Hide: !manages},
 	}}
-	return r.Render(head.Title, web.Header(head), stateView(s))
+	return r.Render(head.Title, web.Header(head), stateView(s, r.Can(access.JobsManage)))
 }
 
 func stateNotice(ctx context.Context, s BackupState) templ.Component {
@@ -55,6 +90,10 @@ func stateNotice(ctx context.Context, s BackupState) templ.Component {
 	case by == nil && s.Dir == "":
 		return web.Notice(web.Info, "",
 			web.T(ctx, "Meridian does not back up this database. Use the database's own tools, and set {key} to have their backups watched.", "backup.dir"))
+	case len(s.Files) == 0 && s.Scheduled && by != nil && by.EverySeconds > 0:
+		return web.Notice(web.Info, "", web.T(ctx, "The first backup will be made within minutes."))
+	case s.Elsewhere && !s.Scheduled:
+		return web.Notice(web.Info, "", web.T(ctx, "You make the backups yourself, so Meridian does not watch them."))
 	case len(s.Files) == 0:
 		return web.Notice(web.Warn, "", web.T(ctx, "There is no backup. If this disk fails, all data is lost."))
 	case s.Overdue:
@@ -64,8 +103,7 @@ func stateNotice(ctx context.Context, s BackupState) templ.Component {
 }
 
 func stateFacts(ctx context.Context, s BackupState) []web.Fact {
-	dir := web.Text(web.LTR(ctx, s.Dir)).
-		WithNote(web.T(ctx, "This is the installation's own disk. Copy the files elsewhere, or set {key} in the centre's configuration.", "backup.dir"))
+	dir := web.Text(web.LTR(ctx, s.Dir))
 	if s.Fixed {
 		dir.Note = web.T(ctx, "Set by {key} in the centre's configuration.", "backup.dir")
 	}
@@ -78,14 +116,9 @@ func stateFacts(ctx context.Context, s BackupState) []web.Fact {
 	if s.Scheduled && by.EverySeconds > 0 {
 		schedule = web.Text(web.T(ctx, "Every {duration}", web.Duration(ctx, time.Duration(by.EverySeconds)*time.Second)))
 	}
-	encrypted := web.Text(web.T(ctx, "Yes"))
-	if !by.Encrypted {
-		encrypted = web.Text(web.T(ctx, "No")).
-			WithNote(web.T(ctx, "A backup holds all keys. Set {key} before you copy one to another machine.",
-				"backup.passphrase_file"))
-	}
 	return append(facts, web.Fact{Label: web.T(ctx, "Schedule"), Value: schedule},
-		web.Fact{Label: web.T(ctx, "Backups kept"), Value: web.Text(web.Number(ctx, by.Keep))}, web.Fact{Label: web.T(ctx, "Encrypted"), Value: encrypted})
+		web.Fact{Label: web.T(ctx, "Backups kept"), Value: web.Text(web.Number(ctx, by.Keep))},
+		web.Fact{Label: web.T(ctx, "File with the passphrase"), Value: web.Text(web.LTR(ctx, s.PassphraseFile))})
 }
 
 func fileColumns(ctx context.Context) []web.Column[BackupFile] {

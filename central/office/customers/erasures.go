@@ -13,6 +13,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/loop"
+	"meridian/central/office/internal/platform/revocation"
 	"meridian/central/store"
 )
 
@@ -67,7 +68,7 @@ func (s *Service) compareErasures(ctx context.Context) error {
 	listed := map[erasure]bool{}
 	for line := range bytes.Lines(data) {
 		var e erasure
-		if json.Unmarshal(line, &e) == nil { // a line that a crash tore is written again
+		if !revocation.IsLine(line) && json.Unmarshal(line, &e) == nil { // a line that a crash tore is written again
 			listed[e] = true
 		}
 	}
@@ -88,25 +89,7 @@ func (s *Service) compareErasures(ctx context.Context) error {
 		}
 		delete(listed, e)
 	}
-	return errors.Join(appendErasures(file, unlisted), s.eraseAgain(ctx, listed))
-}
-
-func appendErasures(file string, erasures []erasure) error {
-	if len(erasures) == 0 {
-		return nil
-	}
-	lines := bytes.NewBufferString("\n") // ends a torn line
-	for _, e := range erasures {
-		if err := json.NewEncoder(lines).Encode(e); err != nil {
-			return err
-		}
-	}
-	f, err := os.OpenFile(file, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600) //nolint:gosec // named in the configuration
-	if err != nil {
-		return err
-	}
-	_, err = lines.WriteTo(f)
-	return errors.Join(err, f.Sync(), f.Close())
+	return errors.Join(revocation.Append(file, unlisted), s.eraseAgain(ctx, listed))
 }
 
 // eraseAgain erases those of the listed customers that the database has. It does so even if the

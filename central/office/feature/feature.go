@@ -24,6 +24,7 @@ import (
 	"meridian/central/office/events"
 	"meridian/central/office/internal/platform/agenda"
 	"meridian/central/office/internal/platform/hold"
+	"meridian/central/office/internal/platform/revocation"
 	"meridian/central/office/internal/platform/roster"
 	"meridian/central/office/jobs"
 	"meridian/central/orders"
@@ -124,6 +125,8 @@ type Env struct {
 	Events *events.Log
 	// Holds stops, after a restore, whatever acts on the outside world or can be spent twice.
 	Holds *hold.Holds
+	// Revocations must be told of each change that ends a secret or a right, so that it outlives a restore.
+	Revocations *revocation.Log
 	// AlarmStates returns all of this server's alarms, active or not. It returns none while the server starts.
 	AlarmStates func() []alarm.Alarm
 

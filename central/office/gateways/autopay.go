@@ -66,6 +66,9 @@ func (s *service) saveCard(ctx context.Context, tx store.Tx, l link, token strin
 	if err != nil {
 		return err
 	}
+	if err := s.recordCardEnd(ctx, tx, l.Account); err != nil {
+		return err
+	}
 	if _, err := db.Exec(ctx, tx, "save a card", `INSERT INTO card_tokens (account, gateway, sealed, saved_at,
 		top_up_below, top_up_amount) VALUES ($1, $2, $3, $4, $5, $6)
 		ON CONFLICT (account) DO UPDATE SET gateway = excluded.gateway, sealed = excluded.sealed, saved_at = excluded.saved_at,
@@ -82,6 +85,9 @@ func (s *service) saveCard(ctx context.Context, tx store.Tx, l link, token strin
 
 // removeCard also withdraws the offers of earlier links, whose payment would bring a card back.
 func (s *service) removeCard(ctx context.Context, tx store.Tx, account string) error {
+	if err := s.recordCardEnd(ctx, tx, account); err != nil {
+		return err
+	}
 	if _, err := db.Exec(ctx, tx, "withdraw offers to save a card", `UPDATE card_links SET save_card = false
 		WHERE account = $1 AND save_card`, account); err != nil {
 		return err

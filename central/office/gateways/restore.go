@@ -12,6 +12,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/gateways/provider"
 	"meridian/central/office/internal/platform/hold"
+	"meridian/central/office/internal/platform/revocation"
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
@@ -46,6 +47,21 @@ type CardCheck struct {
 func (s *service) holdAfterRestore() {
 	s.Jobs.Register(jobs.Kind{Name: checkJob, Run: s.check})
 	s.Holds.Add(hold.Kind{Name: hold.Cards, Jobs: []string{runJob, chargeJob}, Ready: s.mayRelease})
+	revocation.On(s.Revocations, revokedCard,
+		func(ctx context.Context, tx store.Tx, account string, _ revocation.Ended) error {
+			return s.removeCard(ctx, tx, account)
+		})
+}
+
+const revokedCard revocation.Kind = "card"
+
+// recordCardEnd keeps a restore from bringing back the card that an account is about to lose, if it has one.
+func (s *service) recordCardEnd(ctx context.Context, tx store.Tx, account string) error {
+	c, err := readCard(ctx, tx, account)
+	if err != nil || c.Account == "" {
+		return err
+	}
+	return s.Revocations.Record(ctx, tx, revokedCard, account, revocation.Ended{})
 }
 
 // listers returns the gateways that can say what they have charged. A disabled one counts while it has saved cards,

@@ -7,6 +7,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/platform/revocation"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 )
@@ -42,8 +43,13 @@ func (s *Service) exportOwn(ctx context.Context, tx store.Tx, customer string) (
 	}), err
 }
 
-func erase(ctx context.Context, tx store.Tx, customer string) error {
-	_, err := remove(ctx, tx, ofCustomerSQL, customer)
+// erase records each lead, because a backup may have it without its customer.
+func (s *Service) erase(ctx context.Context, tx store.Tx, customer string) error {
+	ids, err := db.Values[string](ctx, tx, "find a customer's leads", `SELECT id FROM leads WHERE `+ofCustomerSQL,
+		customer)
+	for i := 0; i < len(ids) && err == nil; i++ {
+		err = s.eraseLead(ctx, tx, ids[i])
+	}
 	return err
 }
 
@@ -65,9 +71,13 @@ func (s *Service) unlinked(ctx context.Context, tx store.Tx, user access.Princip
 	}
 }
 
-func eraseLead(ctx context.Context, tx store.Tx, id string) error {
-	_, err := remove(ctx, tx, `id = $1`, id)
-	return err
+const revokedLead revocation.Kind = "lead"
+
+func (s *Service) eraseLead(ctx context.Context, tx store.Tx, id string) error {
+	if _, err := remove(ctx, tx, `id = $1`, id); err != nil {
+		return err
+	}
+	return s.env.Revocations.Record(ctx, tx, revokedLead, id, revocation.Ended{})
 }
 
 type deleted struct {
@@ -77,7 +87,7 @@ type deleted struct {
 func (s *Service) delete(ctx context.Context, tx store.Tx, c *api.Call, in byID) (deleted, error) {
 	_, err := s.load(ctx, tx, c.User, in.ID)
 	if c.Object = "lead/" + in.ID; err == nil {
-		err = eraseLead(ctx, tx, in.ID)
+		err = s.eraseLead(ctx, tx, in.ID)
 	}
 	return deleted(in), err
 }

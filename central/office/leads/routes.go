@@ -1,6 +1,7 @@
 package leads
 
 import (
+	"context"
 	"time"
 
 	"meridian/central/access"
@@ -8,8 +9,10 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/readtx"
+	"meridian/central/office/internal/platform/revocation"
 	"meridian/central/office/jobs"
 	"meridian/central/office/throttle"
+	"meridian/central/store"
 )
 
 // Service keeps the leads.
@@ -24,8 +27,12 @@ func Register(env *feature.Env, people *customers.Service, guard *throttle.Guard
 	s := &Service{env: env, people: people, guard: guard}
 	s.routes()
 	registerPages(env.Console)
-	people.Hold(customers.Holder{Name: "leads", Export: s.export, Own: s.exportOwn, Erase: erase, Unlinked: s.unlinked, EraseUnlinked: eraseLead,
-		Tables: []string{"leads"}})
+	people.Hold(customers.Holder{Name: "leads", Export: s.export, Own: s.exportOwn, Erase: s.erase,
+		Unlinked: s.unlinked, EraseUnlinked: s.eraseLead, Tables: []string{"leads"}})
+	revocation.On(env.Revocations, revokedLead,
+		func(ctx context.Context, tx store.Tx, id string, _ revocation.Ended) error {
+			return s.eraseLead(ctx, tx, id)
+		})
 	env.Jobs.ScheduleChore(jobs.Kind{Name: "leads.purge", Run: jobs.Steps(s.purge)}, jobs.Every(24*time.Hour))
 	return s
 }

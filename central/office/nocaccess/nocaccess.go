@@ -12,6 +12,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/loop"
+	"meridian/central/office/internal/platform/revocation"
 	"meridian/internal/feed"
 	"meridian/internal/setting/grant"
 )
@@ -35,6 +36,7 @@ func Register(env *feature.Env) {
 	env.Core.Access.Watch(s.usersChanged)
 	env.Core.Access.OnReset(s.endCredentials)
 	env.Core.Recovery.OnLostGrant(s.replaceLost)
+	revocation.On(env.Revocations, revokedCredential, s.endAgain)
 	loop.Start(env, loop.Loop{Name: "check the regions' staff grants", RealTime: true, Every: reconcileEvery, AtOnce: true,
 		Step: s.reconcile})
 	s.routes()
@@ -56,7 +58,7 @@ type sent struct {
 // wanted returns the feed row that the region should have, or nil if it should have none. A credential that its user
 // may no longer hold is forgotten, so it does not come back when the user does.
 func (s *sent) wanted(user access.Principal) *feed.Operator {
-	admitted := !user.Revoked && user.InRegion(s.Region)
+	admitted := !user.Revoked && user.WaitingIn != s.Region && user.InRegion(s.Region)
 	g := grant.Grant{Kind: s.Kind, User: user.ID, Login: user.Login, Role: string(user.Role)}
 	for _, p := range s.Kind.Permissions() {
 		if user.Can(access.Permission(p)) {

@@ -1,9 +1,14 @@
 package nocaccess
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"slices"
+	"strings"
 
+	"meridian/central/access"
+	"meridian/central/office/internal/platform/revocation"
 	"meridian/central/store"
 	"meridian/internal/setting/grant"
 )
@@ -32,4 +37,37 @@ func (s *service) replaceLost(ctx context.Context, tx store.Tx, region string, k
 		return err
 	}
 	return s.env.Core.Feed.Append(ctx, tx, change)
+}
+
+// revokedCredential has the subject REGION/USER.
+const revokedCredential revocation.Kind = "regional-credential"
+
+// recordEnded records the regional credentials that the rows revoke or replace.
+func (s *service) recordEnded(ctx context.Context, tx store.Tx, before map[[3]string]sent, rows []sent) error {
+	for _, row := range rows {
+		old := before[[3]string{row.UserID, row.Region, string(row.Kind)}].SecretHash
+		if old == nil || bytes.Equal(old, row.SecretHash) {
+			continue
+		}
+		subject := row.Region + "/" + row.UserID
+		if err := s.env.Revocations.Record(ctx, tx, revokedCredential, subject, revocation.Ended{}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *service) endAgain(ctx context.Context, tx store.Tx, subject string, _ revocation.Ended) error {
+	region, id, _ := strings.Cut(subject, "/")
+	if _, err := s.env.Core.Registry.GetTx(ctx, tx, "region", region); err != nil {
+		return err
+	}
+	user, err := s.env.Core.Access.PrincipalByIDTx(ctx, tx, id)
+	if errors.Is(err, store.ErrNotFound) {
+		return access.NoSuchUser(id)
+	}
+	if err != nil {
+		return err
+	}
+	return s.sync(ctx, tx, []access.Principal{user}, []string{region}, func(row *sent) { row.SecretHash = nil })
 }

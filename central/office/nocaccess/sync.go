@@ -78,6 +78,9 @@ func (s *service) sync(ctx context.Context, tx store.Tx, users []access.Principa
 	if len(rows) == 0 {
 		return nil
 	}
+	if err := s.recordEnded(ctx, tx, before, rows); err != nil {
+		return err
+	}
 	if err := saveSent(ctx, tx, rows); err != nil {
 		return err
 	}

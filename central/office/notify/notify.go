@@ -94,6 +94,7 @@ func Register(env *feature.Env, people *customers.Service, documents *invoices.S
 	} else {
 		s.startServing()
 	}
+	s.keepChatsEnded()
 	people.OnAccessChange(s.onAccessChange)
 	env.Events.ConsumeBatches(batchJob, eventJob, followed(), wanted, s.onEvents)
 	s.holdAfterRestore()

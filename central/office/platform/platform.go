@@ -8,10 +8,12 @@ import (
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/hold"
+	"meridian/central/office/internal/platform/revocation"
 	"meridian/central/office/jobs"
 )
 
-// Register sets env.Jobs, env.Events and env.Holds, and the clocks that env lacks. It must run before the features that use them.
+// Register sets env.Jobs, env.Events, env.Holds and env.Revocations, and the clocks that env lacks. It must run before
+// the features that use them.
 func Register(env *feature.Env) {
 	if env.Wall == nil {
 		env.Wall = env.Now
@@ -20,6 +22,7 @@ func Register(env *feature.Env) {
 		env.CoreNow = env.Now
 	}
 	env.Holds = hold.New(env.Sandbox != nil, env.Now)
+	env.Revocations = revocation.New(env.DataKey)
 	if env.Server != "" {
 		joinRoster(env)
 	}

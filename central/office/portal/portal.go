@@ -95,6 +95,7 @@ func Register(env *feature.Env, people *customers.Service, messages *notify.Serv
 	for range codeSenders {
 		env.Run(p.sendWanted)
 	}
+	p.outliveRestores()
 	p.watchBudget()
 	people.OnAccessChange(p.onAccessChange)
 	env.Core.Access.OnReset(p.endIssued)

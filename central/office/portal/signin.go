@@ -226,6 +226,9 @@ func (p *Portal) setPassword(ctx context.Context, c *Call, in passwordRequest) (
 		if n == 0 {
 			return errSignedOut()
 		}
+		if err := p.recordPasswordEnd(ctx, tx, c.Customer); err != nil {
+			return err
+		}
 		if _, err := db.Exec(ctx, tx, "set a password", `INSERT INTO portal_passwords (customer, hash) VALUES ($1, $2)
 			ON CONFLICT (customer) DO UPDATE SET hash = excluded.hash`, c.Customer, hash); err != nil {
 			return err

@@ -7,15 +7,20 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"meridian/central/access"
 	"meridian/central/feed"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/platform/revocation"
 	"meridian/central/store"
 	feedrow "meridian/internal/feed"
 	"meridian/internal/setting"
+	"meridian/internal/setting/entitlement"
+	"meridian/internal/setting/realm"
+	"meridian/replication/identity"
 )
 
 // Ref names one setting. An empty Region means all regions.
@@ -40,8 +45,19 @@ func (r row) change(region string) (feed.Change, error) {
 	return feed.NewChange(region, feedrow.KindOperator, r.ref().ID(), uint64(r.Version), r.ref().Row(r.Value))
 }
 
+const revokedSetting revocation.Kind = "region-setting"
+
+// givesAccess reports whether a kind says which certificates or tokens are valid. Its changes outlive a restore.
+func givesAccess(kind setting.Kind) bool {
+	return slices.Contains([]setting.Kind{identity.RevocationKind, realm.KindClient, realm.KindClientCA,
+		entitlement.KindToken}, kind)
+}
+
 // Register sends the settings to regions that are created later, and recovers those that a restore has lost.
 func Register(env *feature.Env) {
+	revocation.On(env.Revocations, revokedSetting, func(ctx context.Context, tx store.Tx, _ string, lost row) error {
+		return save(ctx, env, tx, lost.ref(), lost.Value, lost.Version)
+	})
 	env.Core.Access.Watch(func(ctx context.Context, tx store.Tx, _ []access.Principal, newRegion string) error {
 		if newRegion == "" {
 			return nil
@@ -134,6 +150,11 @@ func save(ctx context.Context, env *feature.Env, tx store.Tx, ref Ref, value str
 		string(r.Kind), r.Key, r.Region, r.Value, max(env.Now().UnixMilli(), after+1))
 	if err != nil {
 		return err
+	}
+	if givesAccess(r.Kind) {
+		if err := env.Revocations.Record(ctx, tx, revokedSetting, ref.ID(), r); err != nil {
+			return err
+		}
 	}
 	change, err := r.change(ref.Region)
 	switch {

@@ -69,7 +69,7 @@ func sumMissing(ctx context.Context, tx store.Tx) ([]missingMoney, error) {
 
 // HoldRelease asks to end a hold.
 type HoldRelease struct {
-	Kind    string `enum:"cards,vouchers,payouts,background,collections,messages,campaigns,webhooks,reports,mailbox,credit_checks,exports" json:"kind"`
+	Kind    string `enum:"staff,cards,vouchers,payouts,background,collections,messages,campaigns,webhooks,reports,mailbox,credit_checks,exports" json:"kind"`
 	Discard *bool  `doc:"First drop what may have been sent already. The default is true for messages, campaigns, webhooks and reports." json:"discard,omitempty"`
 	Force   bool   `doc:"Release cards although the gateways were not checked, or payments are not booked." json:"force,omitempty"`
 }
@@ -80,10 +80,13 @@ type ReleasedHold struct {
 	Discarded int64 `json:"discarded"`
 }
 
+// Restore is what the command that records a restore knows about it.
+type Restore = hold.Restore
+
 // Record holds every kind, and ends the console's sessions and the invitations for nodes. It is called when a restore
-// is recorded. backupAt is zero if it is not known.
-func Record(ctx context.Context, tx store.Tx, now, backupAt time.Time) error {
-	if err := hold.Begin(ctx, tx, now, backupAt); err != nil {
+// is recorded.
+func Record(ctx context.Context, tx store.Tx, now time.Time, r Restore) error {
+	if err := hold.Begin(ctx, tx, now, r); err != nil {
 		return err
 	}
 	return void(ctx, tx)
@@ -210,6 +213,11 @@ func (s service) release(ctx context.Context, tx store.Tx, c *api.Call, in HoldR
 				return out, err
 			}
 			out.Discarded += n
+		}
+		if k.Released != nil {
+			if err := k.Released(ctx, tx); err != nil {
+				return out, err
+			}
 		}
 	}
 	if state.Released == nil {

@@ -51,6 +51,9 @@ type words struct{ title, first, discard string }
 
 func wordsOf(kind string) words {
 	return map[hold.Name]words{
+		hold.Staff: {title: web.Mark("Staff users"),
+			first: web.Mark("Disable the users who were disabled after the backup, and repeat the changes of roles, " +
+				"tokens and passwords.")},
 		hold.Cards: {title: web.Mark("Saved cards and payment links"),
 			first: web.Mark("Check the gateways, so that no invoice is charged twice.")},
 		hold.Vouchers: {title: web.Mark("Vouchers issued before the restore"),

@@ -16,8 +16,8 @@ import (
 	"meridian/central/office/internal/platform/clause"
 	"meridian/central/office/internal/platform/giveaway"
 	"meridian/central/office/internal/platform/hold"
-	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/readtx"
+	"meridian/central/office/internal/platform/revocation"
 	"meridian/central/recovery"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -90,17 +90,11 @@ func Register(env *feature.Env) {
 		Means: "The centre was restored from a backup. " +
 			"Scheduled orders, billing, vouchers, card charges, payouts and messages wait until a person releases them."},
 		feature.Probe{State: hold.Mark}, s.holdsProblem)
-	loop.Start(env, loop.Loop{Name: "look for a restore", RealTime: true, Every: time.Second, AtOnce: true, Step: s.notice,
-		When: feature.Probe{State: hold.Mark}})
+	env.Holds.Add(hold.Kind{Name: hold.Staff, Waiting: s.waitingStaff,
+		Released: func(ctx context.Context, tx store.Tx) error {
+			return env.Core.Access.ReleaseUsersTx(revocation.Unrecorded(ctx), tx)
+		}})
 	s.registerPages()
-}
-
-// Notice stores a restore that nobody has recorded, and at the first start the marks by which to tell one. Call it
-// after all features have registered and before any request is served. After a failure, a loop tries again.
-func Notice(ctx context.Context, env *feature.Env) {
-	if err := (service{env}).notice(ctx); err != nil {
-		env.Log.Warn("the database cannot be checked for a restore yet", "error", err)
-	}
 }
 
 func (s service) problem(ctx context.Context) error {

@@ -19,6 +19,7 @@ func Register(env *feature.Env) {
 	s.userRoutes()
 	s.roleRoutes()
 	s.limitRoutes()
+	s.outliveRestores()
 	registerPages(env)
 }
 

@@ -217,7 +217,7 @@ func (s *Service) admitIdentity(ctx context.Context, tx store.Tx, who identity, 
 		return g, "the user is disabled", nil
 	case a.OIDCSubject == "":
 		a.OIDCSubject = who.subject
-		if err := saveCredentials(ctx, tx, a.ID, a.credentials); err != nil {
+		if err := s.changeCredentials(ctx, tx, a.ID, a.credentials); err != nil {
 			return g, "", err
 		}
 	case a.OIDCSubject != who.subject:

@@ -10,8 +10,8 @@ import (
 )
 
 // replaceCredentials stores an account's credentials, and ends its sessions, link and known devices.
-func replaceCredentials(ctx context.Context, tx store.Tx, a account) error {
-	if err := saveCredentials(ctx, tx, a.ID, a.credentials); err != nil {
+func (s *Service) replaceCredentials(ctx context.Context, tx store.Tx, a account) error {
+	if err := s.changeCredentials(ctx, tx, a.ID, a.credentials); err != nil {
 		return err
 	}
 	return deleteAllTickets(ctx, tx, a.ID)
@@ -25,7 +25,7 @@ func (s *Service) replacePassword(ctx context.Context, tx store.Tx, a account, h
 		}
 	}
 	a.Password = hash
-	return replaceCredentials(ctx, tx, a)
+	return s.replaceCredentials(ctx, tx, a)
 }
 
 // voidIssuedLinks voids the set-password links that a user has issued to others. It is an access.ResetFunc.

@@ -254,7 +254,7 @@ func (s *Service) resetSignIn(ctx context.Context, tx store.Tx, c *api.Call, in 
 	if err := s.env.Core.Access.ResetTx(ctx, tx, a.Principal); err != nil {
 		return Status{}, err
 	}
-	if err := replaceCredentials(ctx, tx, a); err != nil {
+	if err := s.replaceCredentials(ctx, tx, a); err != nil {
 		return Status{}, err
 	}
 	return s.status(ctx, tx, a.Principal)
@@ -280,7 +280,7 @@ func (s *Service) resetSingleSignOn(
 			return out, err
 		}
 		a.OIDCSubject = ""
-		if err := replaceCredentials(ctx, tx, a); err != nil {
+		if err := s.replaceCredentials(ctx, tx, a); err != nil {
 			return out, err
 		}
 		out.Unlinked = append(out.Unlinked, a.Login)

@@ -14,6 +14,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/fault"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/platform/revocation"
 	"meridian/central/office/throttle"
 	"meridian/central/store"
 )
@@ -30,7 +31,8 @@ type Service struct {
 func Register(env *feature.Env, guard *throttle.Guard) {
 	s := &Service{env: env, guard: guard, hasher: make(hasher, maxHashing), oidc: newProvider(env)}
 	env.Core.Access.Watch(signOutDisabled)
-	env.Core.Access.OnTakeOver(forgetUser)
+	env.Core.Access.OnTakeOver(s.forgetUser)
+	revocation.On(env.Revocations, revokedCredentials, saveCredentials)
 	env.Core.Access.OnReset(s.voidIssuedLinks)
 	if s.oidc != nil && s.oidc.Claim == "email" { // only then does the address sign in
 		env.Core.Access.OnNewEmail(deleteAllTickets)

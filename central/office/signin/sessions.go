@@ -67,7 +67,7 @@ func (s *Service) redeem(ctx context.Context, tx store.Tx, kind, token string) (
 	if t, err = findTicket(ctx, tx, id, kind, secret, s.env.Wall()); err == nil {
 		user, err = s.env.Core.Access.PrincipalByIDTx(ctx, tx, id)
 	}
-	if errors.Is(err, store.ErrNotFound) || (err == nil && (user.Revoked || s.idle(t))) {
+	if errors.Is(err, store.ErrNotFound) || (err == nil && (user.Revoked || user.Waiting || s.idle(t))) {
 		return ticket{}, access.Principal{}, errNoTicket
 	}
 	return t, user, err
@@ -106,6 +106,9 @@ func (s *Service) resume(ctx context.Context, token string, active bool) (access
 
 // startSession signs a user in, and remembers the browser as theirs.
 func (s *Service) startSession(ctx context.Context, tx store.Tx, user access.Principal, b browser) (grant, error) {
+	if err := user.RefuseWaiting(); err != nil {
+		return grant{}, err
+	}
 	if err := corerows.SaveTicket(ctx, tx, s.newTicket(user.ID, kindDevice, b.device, deviceLife, b)); err != nil {
 		return grant{}, err
 	}
@@ -160,8 +163,8 @@ func signOutDisabled(ctx context.Context, tx store.Tx, users []access.Principal,
 }
 
 // forgetUser keeps the earlier holder of a login from signing in with the new holder's role.
-func forgetUser(ctx context.Context, tx store.Tx, id string) error {
-	if err := deleteCredentials(ctx, tx, id); err != nil {
+func (s *Service) forgetUser(ctx context.Context, tx store.Tx, id string) error {
+	if err := s.changeCredentials(ctx, tx, id, credentials{}); err != nil {
 		return err
 	}
 	return deleteAllTickets(ctx, tx, id)

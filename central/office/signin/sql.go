@@ -7,6 +7,7 @@ import (
 
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/platform/revocation"
 	"meridian/central/store"
 )
 
@@ -30,6 +31,24 @@ func loadCredentials(ctx context.Context, tx store.Tx, user string) (credentials
 	return rows[0], err
 }
 
+const revokedCredentials revocation.Kind = "password"
+
+// changeCredentials stores credentials that replace others, so that a restore does not bring those back.
+func (s *Service) changeCredentials(ctx context.Context, tx store.Tx, user string, c credentials) error {
+	if err := saveCredentials(ctx, tx, user, c); err != nil {
+		return err
+	}
+	return s.env.Revocations.Record(ctx, tx, revokedCredentials, user, c)
+}
+
+// EndPassword removes a user's password and second factor. It is for the admin to whom a restore gives a new token.
+func EndPassword(ctx context.Context, tx store.Tx, user string) error {
+	if err := revocation.Supersede(ctx, tx, revokedCredentials, user); err != nil {
+		return err
+	}
+	return saveCredentials(ctx, tx, user, credentials{})
+}
+
 func saveCredentials(ctx context.Context, tx store.Tx, user string, c credentials) error {
 	_, err := db.Exec(ctx, tx, "save credentials", `INSERT INTO staff_credentials (user_id, password, totp_seed, totp_step, oidc_subject)
 		VALUES ($1, $2, $3, $4, $5) ON CONFLICT (user_id) DO UPDATE
@@ -44,11 +63,6 @@ func linkedUsers(ctx context.Context, tx store.Tx) ([]string, error) {
 	rows, err := db.Rows[row](ctx, tx, "list linked users",
 		`SELECT user_id FROM staff_credentials WHERE oidc_subject <> '' ORDER BY user_id`)
 	return db.Column(rows, func(r row) string { return r.UserID }), err
-}
-
-func deleteCredentials(ctx context.Context, tx store.Tx, user string) error {
-	_, err := db.Exec(ctx, tx, "delete credentials", `DELETE FROM staff_credentials WHERE user_id = $1`, user)
-	return err
 }
 
 // Kinds of ticket.

@@ -184,7 +184,7 @@ func (s *Service) disableCodes(ctx context.Context, user access.Principal, passw
 func (s *Service) setSeed(ctx context.Context, user access.Principal, password string, seed []byte, step int64, action string, b browser) (g grant, err error) {
 	err = s.withPassword(ctx, user.Login, password, b, wrongCurrentPassword(), func(ctx context.Context, tx store.Tx, a account) (err error) {
 		a.TOTPSeed, a.TOTPStep = seed, step
-		if err := saveCredentials(ctx, tx, a.ID, a.credentials); err != nil {
+		if err := s.changeCredentials(ctx, tx, a.ID, a.credentials); err != nil {
 			return err
 		}
 		if err := corerows.DeleteTickets(ctx, tx, a.ID, kindSession, kindCode); err != nil {

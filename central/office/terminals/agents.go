@@ -182,6 +182,9 @@ func (s *service) save(ctx context.Context, tx store.Tx, call *api.Call, a *agen
 		return Agent{}, fmt.Errorf("encode an agent: %w", err)
 	}
 	call.Object = "agent/" + a.ID
+	if err := s.Revocations.Record(ctx, tx, revokedAgent, a.ID, agentAccess{string(text), a.Secret}); err != nil {
+		return Agent{}, err
+	}
 	_, err = db.Exec(ctx, tx, "store an agent", `INSERT INTO payment_agents (id, settings, secret) VALUES ($1, $2::TEXT::JSONB, $3)
 		ON CONFLICT (id) DO UPDATE SET settings = excluded.settings, secret = excluded.secret`, a.ID, string(text), a.Secret)
 	return s.view(*a), err

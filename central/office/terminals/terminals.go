@@ -18,6 +18,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/intake"
 	"meridian/central/office/internal/platform/readtx"
+	"meridian/central/office/internal/platform/revocation"
 	"meridian/central/office/terminals/osmp"
 	"meridian/central/store"
 	"meridian/ops/alarm"
@@ -40,6 +41,7 @@ type service struct {
 func Register(env *feature.Env, c *customers.Service, payments *intake.Service) {
 	s := &service{Env: env, customers: c, intake: payments}
 	s.routes()
+	revocation.On(env.Revocations, revokedAgent, restoreAgent)
 	env.Public("GET "+osmpPath+"{agent}", maxOSMPBody, s)
 	env.Public("POST "+osmpPath+"{agent}", maxOSMPBody, s)
 	c.Hold(customers.Holder{Name: "terminals", Export: exportCustomer, Erase: eraseCustomer})

@@ -12,7 +12,6 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
-	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
@@ -137,7 +136,7 @@ func (s *service) createBatch(ctx context.Context, tx store.Tx, c *api.Call, in 
 			return Batch{}, err
 		}
 	}
-	number, err := corerows.NextNumber(ctx, tx, "voucher_batches")
+	number, err := s.nextBatchNumber(ctx, tx)
 	if err != nil {
 		return Batch{}, err
 	}

@@ -8,10 +8,27 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/hold"
+	"meridian/central/office/internal/platform/revocation"
 	"meridian/central/store"
 )
+
+const (
+	batchCounter = "voucher_batches"
+	// usedNumbers has the counter as its subject, and the last number as its state.
+	usedNumbers revocation.Kind = "voucher-numbers"
+)
+
+// nextBatchNumber takes a number that a restore does not free, because it is printed on the vouchers.
+func (s *service) nextBatchNumber(ctx context.Context, tx store.Tx) (int64, error) {
+	number, err := corerows.NextNumber(ctx, tx, batchCounter)
+	if err != nil {
+		return 0, err
+	}
+	return number, s.Revocations.Record(ctx, tx, usedNumbers, batchCounter, number)
+}
 
 // countHeld counts the vouchers that could be redeemed but for a restore.
 func (s *service) countHeld(ctx context.Context, tx store.Tx, restoredAt time.Time) (int64, error) {

@@ -8,10 +8,12 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/feature"
 	"meridian/central/office/intake"
 	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/internal/platform/readtx"
+	"meridian/central/office/internal/platform/revocation"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/throttle"
 )
@@ -40,6 +42,7 @@ func Register(env *feature.Env, payments *intake.Service, guard *throttle.Guard)
 	s := &service{Env: env, intake: payments, guard: guard, zone: tz.Of(env.Installation)}
 	s.routes()
 	env.Holds.Add(hold.Kind{Name: hold.Vouchers, Waiting: s.countHeld})
+	revocation.On(env.Revocations, usedNumbers, corerows.SkipNumbers)
 	registerPages(env.Console)
 }
 

@@ -24,6 +24,7 @@ import (
 	"filippo.io/age"
 
 	"meridian/central/cockroach"
+	"meridian/central/office/backups"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"
 )
@@ -58,19 +59,30 @@ type Manifest struct {
 	ArchiveDir      string `json:"archive_dir,omitempty"`
 	// SandboxTime is what the clock of a sandbox showed. It is zero for production.
 	SandboxTime time.Time `json:"sandbox_time,omitzero"`
+	// Scheduled says whether backups into the installation's directory were on. It is nil if that was never decided.
+	Scheduled *bool `json:"scheduled,omitempty"`
 }
 
 // File is a backup file. Passphrase is empty if it is not encrypted.
 type File struct{ Path, Passphrase string }
 
+func encrypt(out io.Writer, passphrase string) (io.WriteCloser, error) {
+	recipient, err := age.NewScryptRecipient(passphrase)
+	if err != nil {
+		return nil, err
+	}
+	return age.Encrypt(out, recipient)
+}
+
+func isEncrypted(in *bufio.Reader) bool {
+	magic, _ := in.Peek(len(ageMagic)) // a shorter file is not
+	return string(magic) == ageMagic
+}
+
 // pack writes the manifest, everything in dir and further files to out.
 func pack(ctx context.Context, out io.Writer, passphrase string, m Manifest, dir string, further ...entry) (err error) {
 	if passphrase != "" {
-		recipient, failed := age.NewScryptRecipient(passphrase)
-		if failed != nil {
-			return failed
-		}
-		encrypted, failed := age.Encrypt(out, recipient)
+		encrypted, failed := encrypt(out, passphrase)
 		if failed != nil {
 			return failed
 		}
@@ -144,11 +156,13 @@ func (f File) damaged(err error) error {
 }
 
 func (f File) decrypt(in *bufio.Reader) (io.Reader, error) {
-	if magic, _ := in.Peek(len(ageMagic)); string(magic) != ageMagic { // a shorter file fails later
+	if !isEncrypted(in) {
 		return in, nil
 	}
 	if f.Passphrase == "" {
-		return nil, exitcode.Misuse("%s is encrypted: give --passphrase-file", f.Path)
+		return nil, exitcode.Misuse("%s is encrypted: give --passphrase-file; "+
+			"unless you chose a passphrase, it is in %s of the installation that made the backup",
+			f.Path, backups.PassphraseFile)
 	}
 	identity, err := age.NewScryptIdentity(f.Passphrase)
 	if err != nil {

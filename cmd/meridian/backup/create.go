@@ -1,9 +1,11 @@
 package backup
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -14,6 +16,8 @@ import (
 	"meridian/central/cockroach"
 	"meridian/central/embedded"
 	"meridian/central/enrolment"
+	"meridian/central/office/backups"
+	"meridian/central/office/restored"
 	"meridian/central/store"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"
@@ -45,44 +49,42 @@ func centreSettings(d *install.Dir) (settings.Central, error) {
 	return settings.ReadCentral(d.Resolve(install.CentreConfig), os.Environ())
 }
 
-// Create backs up a running or stopped installation. Without a passphrase it uses the configured
-// one, if any, and reports whether the file is encrypted.
-func Create(ctx context.Context, dir string, to File, log *slog.Logger) (m Manifest, encrypted bool, err error) {
+// Created describes a backup that Create has written.
+type Created struct {
+	Manifest
+	PassphraseFile string // set if the installation's own passphrase encrypts the file
+}
+
+// Create backs up a running or stopped installation. Without a passphrase it uses the installation's own, unless clear
+// text is asked for.
+func Create(ctx context.Context, dir string, to File, clearText bool, log *slog.Logger) (c Created, err error) {
 	d, err := install.Load(dir)
 	if err == nil {
 		err = requireSingle(d)
 	}
 	if err != nil {
-		return m, false, err
-	}
-	if to.Passphrase == "" {
-		if to.Passphrase, err = configuredPassphrase(d); err != nil {
-			return m, false, err
-		}
+		return c, err
 	}
 	if exists(to.Path) {
-		return m, false, exitcode.Misuse("%s exists: choose another --to", to.Path)
+		return c, exitcode.Misuse("%s exists: choose another --to", to.Path)
+	}
+	if to.Passphrase == "" && !clearText {
+		if to.Passphrase, c.PassphraseFile, err = usePassphrase(d); err != nil {
+			return c, err
+		}
 	}
 	locked, err := install.Open(dir)
 	running := errors.Is(err, install.ErrRunning)
 	if err != nil && !running {
-		return m, false, err
+		return c, err
 	}
 	if !running {
 		defer locked.Close()
 	}
-	if m, err = write(ctx, d, running, File{to.Path + partial, to.Passphrase}, log); err != nil {
-		return m, false, err
+	if c.Manifest, err = write(ctx, d, running, File{to.Path + partial, to.Passphrase}, log); err != nil {
+		return c, err
 	}
-	return m, to.Passphrase != "", publish(to.Path+partial, to.Path)
-}
-
-func configuredPassphrase(d *install.Dir) (string, error) {
-	cfg, err := centreSettings(d)
-	if err != nil || cfg.Backup.PassphraseFile == "" {
-		return "", err
-	}
-	return settings.ReadSecret(d.Resolve(cfg.Backup.PassphraseFile))
+	return c, publish(to.Path+partial, to.Path)
 }
 
 func publish(from, to string) error {
@@ -99,8 +101,8 @@ func write(ctx context.Context, d *install.Dir, running bool, to File, log *slog
 		return m, err
 	}
 	defer func() { _ = lock.Close() }() // nothing was written to it
-	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
-		return m, fmt.Errorf("another backup is being made: wait until it has ended (%w)", err)
+	if err := awaitLock(ctx, lock); err != nil {
+		return m, fmt.Errorf("wait for the backup that is being made: %w", err)
 	}
 	out, err := os.OpenFile(to.Path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
@@ -122,7 +124,35 @@ func write(ctx context.Context, d *install.Dir, running bool, to File, log *slog
 	if err := stageSetup(d, staging); err != nil { // afterwards, so that no key of the data is missing
 		return m, err
 	}
+	if to.Passphrase == "" { // this file must not open the encrypted backups
+		if err := os.RemoveAll(filepath.Join(staging, backups.PassphraseFile)); err != nil {
+			return m, err
+		}
+	}
+	if on, decided := homeOf(d).Schedule(); decided {
+		m.Scheduled = &on
+	}
 	return m, pack(ctx, out, to.Passphrase, m, staging, usage...)
+}
+
+func awaitLock(ctx context.Context, lock *os.File) error {
+	for {
+		err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
+		if !errors.Is(err, syscall.EWOULDBLOCK) || !sleep(ctx, time.Second) {
+			return err
+		}
+	}
+}
+
+func stageErasures(file, to string) error {
+	data, err := os.ReadFile(file) //nolint:gosec // named in the configuration
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return writeFile(to, bytes.NewReader(restored.RevocationsForBackup(data)))
 }
 
 func stageSetup(d *install.Dir, staging string) error {
@@ -138,7 +168,7 @@ func stageSetup(d *install.Dir, staging string) error {
 		err = errors.Join(err, files.update(d.Resolve(name), filepath.Join(staging, name)))
 	}
 	if cfg.ErasureFile != "" {
-		err = errors.Join(err, files.update(d.Resolve(cfg.ErasureFile), filepath.Join(staging, erasuresName)))
+		err = errors.Join(err, stageErasures(d.Resolve(cfg.ErasureFile), filepath.Join(staging, erasuresName)))
 	}
 	return errors.Join(err, files.update(languagesDir(d, cfg), filepath.Join(staging, languagesName)))
 }

@@ -23,6 +23,15 @@ func writeFile(path string, content io.Reader) error {
 	return errors.Join(err, f.Close())
 }
 
+// replaceFile writes a private file durably. After a crash it has the old content or the new.
+func replaceFile(path string, content io.Reader) error {
+	next := path + partial
+	if err := errors.Join(os.RemoveAll(next), writeFile(next, content), syncPath(next)); err != nil {
+		return err
+	}
+	return publish(next, path)
+}
+
 func syncPath(path string) error {
 	f, err := os.Open(path) //nolint:gosec // a file that this package wrote
 	if err != nil {
@@ -38,6 +47,17 @@ func syncTree(root string) error {
 		}
 		return syncPath(path)
 	})
+}
+
+// treeSize adds up the files that it can read below root.
+func treeSize(root string) (size uint64) {
+	_ = filepath.Walk(root, func(_ string, info fs.FileInfo, err error) error {
+		if err == nil && info.Mode().IsRegular() {
+			size += uint64(info.Size()) //nolint:gosec // not negative
+		}
+		return nil
+	})
+	return size
 }
 
 func exists(path string) bool {

@@ -63,7 +63,14 @@ func recordIn(ctx context.Context, dir string, running bool, r *Restored, log *s
 		}
 		defer func() { err = errors.Join(err, server.Close()) }()
 	}
-	return record(ctx, d.Resolve(install.CentreConfig), r, log)
+	if r != nil && !r.CentreOnly && d.Node != nil {
+		r.region = d.Node.Region
+	}
+	if err := record(ctx, d.Resolve(install.CentreConfig), r, log); err != nil || r == nil || d.Sandbox {
+		return err
+	}
+	r.Admin, err = renewAdmin(ctx, d)
+	return err
 }
 
 // record writes the restore to the audit log, ends all sessions, and holds the number series and the outgoing work of
@@ -105,12 +112,12 @@ func recordWith(ctx context.Context, cfg *settings.Central, r *Restored, log *sl
 			return err
 		}
 	}
-	var backupAt time.Time
+	restore := restored.Restore{WithFiles: true} // other tools may have restored the whole machine
 	if r != nil {
-		backupAt = r.TakenAt
+		restore = restored.Restore{BackupAt: r.TakenAt, Region: r.region}
 	}
 	err = db.Do(ctx, "restore.record", func(ctx context.Context, tx store.Tx) error {
-		if err := restored.Record(ctx, tx, now(), backupAt); err != nil {
+		if err := restored.Record(ctx, tx, now(), restore); err != nil {
 			return err
 		}
 		if err := portal.EndSessions(ctx, tx); err != nil {
@@ -156,6 +163,7 @@ func peekResolved(config string, environ []string) (settings.Central, error) {
 	cfg, err := settings.PeekCentral(config, environ)
 	for _, path := range []*string{
 		&cfg.StoreURLFile, &cfg.AuditKeyFile, &cfg.AuditCheckpointFile, &cfg.SandboxClock, &cfg.DataKeyFile, &cfg.BootstrapTokenFile,
+		&cfg.ErasureFile,
 	} {
 		if *path != "" && !filepath.IsAbs(*path) {
 			*path = filepath.Join(filepath.Dir(config), *path)

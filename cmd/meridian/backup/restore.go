@@ -15,6 +15,7 @@ import (
 
 	"meridian/central/cockroach"
 	"meridian/central/embedded"
+	"meridian/central/office/backups"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"
 	"meridian/cmd/meridian/settings"
@@ -28,10 +29,17 @@ type Restored struct {
 	CentreOnly bool   // the node's data was not restored
 	Replaced   string // the directory that keeps what was replaced; empty if nothing was
 	Archive    string // the directory that got the usage archive; empty if the backup has none
+	// Admin is set if the revocations since the backup are unknown. That user has a new token, and all others wait.
+	Admin string
+
+	region string // whose node was restored
 }
 
 // Restore replaces a stopped installation with a backup, or fills an empty directory.
 func Restore(ctx context.Context, dir string, from File, centreOnly bool, log *slog.Logger) (r Restored, err error) {
+	if present, err := install.Load(dir); err == nil && from.Passphrase == "" {
+		from.Passphrase = ownPassphrase(present)
+	}
 	if r.Manifest, err = from.unpack(ctx, ""); err != nil {
 		return r, err
 	}
@@ -76,6 +84,11 @@ func Restore(ctx context.Context, dir string, from File, centreOnly bool, log *s
 	}
 	if r.Replaced, err = swap(d.Resolve(""), staging, names); err != nil {
 		return r, err
+	}
+	if _, decided := homeOf(d).Schedule(); !decided && r.Scheduled != nil {
+		if err := homeOf(d).SetSchedule(*r.Scheduled); err != nil {
+			log.Warn("the schedule of backups was not restored", "error", err)
+		}
 	}
 	// An interrupt must not leave a restore without its record.
 	if err := recordIn(context.WithoutCancel(ctx), dir, false, &r, log); err != nil {
@@ -169,6 +182,9 @@ func prepare(d *install.Dir, staging, config string, centreOnly bool) ([]string,
 	if !centreOnly || d.Kind == "" {
 		names = append(names, setup()...)
 	}
+	if err := keepPresent(d, staging); err != nil {
+		return nil, err
+	}
 	for _, name := range names[1:] { // the database has synced its own files
 		if err := syncTree(filepath.Join(staging, name)); err != nil {
 			return nil, err
@@ -178,6 +194,18 @@ func prepare(d *install.Dir, staging, config string, centreOnly bool) ([]string,
 		return nil, err
 	}
 	return names, mergeErasures(d, config, filepath.Join(staging, erasuresName))
+}
+
+// keepPresent stages the directory's own version of the files that must not go back: the first admin's token, the
+// passphrase of its newer backups, and the revoked certificates of EAP-TLS.
+func keepPresent(d *install.Dir, staging string) (err error) {
+	revoked := filepath.Join(install.DataDir, "eap.crl")
+	for _, name := range []string{install.TokenFile, backups.PassphraseFile, revoked} {
+		if exists(d.Resolve(name)) {
+			err = errors.Join(err, newMirror().update(d.Resolve(name), filepath.Join(staging, name)))
+		}
+	}
+	return err
 }
 
 // withSandboxFiles adds the clock of a sandbox, and the nodes of its further regions, to the names that are replaced.
@@ -204,7 +232,7 @@ func useOwnDataDir(config string) error {
 	return os.WriteFile(config, s.Describe(), 0o600)
 }
 
-// mergeErasures adds the erasures that the backup and the present installation know to the file
+// mergeErasures adds the erasures and revocations that the backup and the present installation know to the file
 // that config names.
 func mergeErasures(d *install.Dir, config, backedUp string) error {
 	next, err := settings.PeekCentral(config, os.Environ())
@@ -225,11 +253,7 @@ func mergeErasures(d *install.Dir, config, backedUp string) error {
 		lines = append(lines, strings.Split(string(data), "\n")...)
 	}
 	slices.Sort(lines)
-	merged := strings.NewReader(strings.Join(slices.Compact(lines), "\n") + "\n")
-	if err := errors.Join(os.RemoveAll(target+partial), writeFile(target+partial, merged), syncPath(target+partial)); err != nil {
-		return err
-	}
-	return publish(target+partial, target)
+	return replaceFile(target, strings.NewReader(strings.Join(slices.Compact(lines), "\n")+"\n"))
 }
 
 // swap moves names from root into a new directory, which it returns, and then from staging to root.

@@ -94,7 +94,7 @@ func (s *Sandbox) build(ctx context.Context, d *install.Dir, from source, stagin
 	}
 	dump := filepath.Join(staging, dumpName)
 	if invent {
-		if dump, err = anonymisedDump(ctx, staging, cfg.DataKeyFile, log); err != nil {
+		if dump, err = anonymisedDump(ctx, d, staging, &cfg, log); err != nil {
 			return fmt.Errorf("replace personal data: %w", err)
 		}
 	}
@@ -116,8 +116,10 @@ func openPatiently(ctx context.Context, url string) (*cockroach.DB, error) {
 
 // anonymisedDump replaces the personal data in a scratch database, and dumps that. The sandbox is loaded from the new
 // dump, because a database's files and its write-ahead log keep the old versions of rows.
-func anonymisedDump(ctx context.Context, staging, dataKeyFile string, log *slog.Logger) (string, error) {
-	key, err := datakey.Load(dataKeyFile)
+func anonymisedDump(
+	ctx context.Context, d *install.Dir, staging string, cfg *settings.Central, log *slog.Logger,
+) (string, error) {
+	key, err := datakey.Load(cfg.DataKeyFile)
 	if err != nil {
 		return "", err
 	}
@@ -134,7 +136,9 @@ func anonymisedDump(ctx context.Context, staging, dataKeyFile string, log *slog.
 		if err := detach.New(db, time.Now).ForgetServers(ctx); err != nil {
 			return err
 		}
-		if err := anonymise.Run(ctx, db, key); err != nil {
+		data := anonymise.Copy{DB: db, Key: key, RegionKeyDir: d.Resolve(cfg.Enrolment.RegionKeyDir),
+			ArchiveDir: d.Resolve(install.ArchiveDir)}
+		if err := data.Run(ctx); err != nil {
 			return err
 		}
 		tools, err := embedded.ToolsFor(scratch)
@@ -168,7 +172,10 @@ func (s *Sandbox) detach(ctx context.Context, cfg *settings.Central) error {
 	if err := c.ForgetServers(ctx); err != nil {
 		return err
 	}
-	if s.Admin, err = c.ReplaceToken(ctx, cfg.BootstrapLogin, sha256.Sum256([]byte(token))); err != nil {
+	if err := c.ReleaseStaff(ctx); err != nil {
+		return err
+	}
+	if s.Admin, err = c.ReplaceToken(ctx, cfg.BootstrapLogin, "sandbox", sha256.Sum256([]byte(token))); err != nil {
 		return err
 	}
 	s.Regions, err = c.Regions(ctx)

@@ -12,6 +12,7 @@ const (
 	RegionsDir   = regionsDir
 	ClockFile    = clockFile
 	StoreURLFile = storeURLFile
+	TokenFile    = tokenFile
 )
 
 // ArchiveDir holds the usage archive in a backup, and in a sandbox that is made from one.

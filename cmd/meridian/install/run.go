@@ -44,6 +44,8 @@ type Serving struct {
 	Portal     string // and of self-care
 	Admin      string // the first admin's login
 	SignInLink string // see Dir.FirstSignInLink; Run leaves it empty
+
+	Backups, PassphraseFile, Passphrase string // of the scheduled backups; Run leaves them empty
 }
 
 // supervisor runs the parts of one directory.

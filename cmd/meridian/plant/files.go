@@ -51,6 +51,7 @@ func (l Layout) centreSettings(clock string) settings.Central {
 	s.CatalogLeadTime = 0 // its story changes a price at once, while the region is cut off
 	s.BootstrapLogin, s.BootstrapTokenFile = "admin", l.rel("admin.token")
 	s.AuditKeyFile, s.AuditCheckpointFile = l.rel("audit.key"), "audit.checkpoint"
+	s.Backup.MaxAge = 0 // invented data needs no backup
 	s.DataKeyFile, s.DefaultCurrency = l.rel("data.key"), "EUR"
 	s.PublicURL, s.PrivateTargets, s.TestGateway = "http://"+l.CentreHTTP(), []string{"127.0.0.0/8"}, true
 	return s

@@ -58,7 +58,7 @@ type Central struct {
 
 	DataKeyFile string `yaml:"data_key_file" doc:"file with the centre's data key (openssl rand -hex 32), the same on every server; it encrypts personal data and TOTP seeds, which are refused without it" is:"secret file"`
 
-	ErasureFile string `yaml:"erasure_file" doc:"file in which this server lists the ids of erased customers, so that it erases them again after a restore; best on another disk than the database"`
+	ErasureFile string `yaml:"erasure_file" doc:"file in which this server lists erasures and revocations, so that it repeats them after a restore; without it, staff wait after a restore; best on another disk than the database"`
 	Backup      Backup `yaml:"backup" doc:"scheduled backups and their alarm"`
 
 	Archive      Archive       `yaml:"archive" doc:"moves old usage records and their charges from the database to files"`

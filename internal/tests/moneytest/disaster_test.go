@@ -30,7 +30,7 @@ func (w *world) endOutage(how ending) {
 	case nodeRestarts:
 		w.killNode()
 	case centreIsRestored:
-		w.run("backup", "--to", backup)
+		w.run("backup", "--to", backup, "--clear-text")
 	}
 	if w.setCut(false); how == centreIsRestored {
 		w.settle()

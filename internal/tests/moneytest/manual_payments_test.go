@@ -151,7 +151,7 @@ func restoreLosesTheMorning(e *example) {
 	c := e.prepaid(e.usagePlan("0.01 per MB"), "5.00")
 	e.at("2028-02-02 03:00")
 	backup := filepath.Join(e.t.TempDir(), "daily.backup")
-	e.site.run("backup", "--to", backup)
+	e.site.run("backup", "--to", backup, "--clear-text")
 	atThree := e.balance(c.id)
 	e.at("2028-02-02 10:00")
 	c.pay("30.00", "")

@@ -101,7 +101,7 @@ func TestEachActionSurvivesARestoreOfTheCentre(t *testing.T) {
 	})
 	each(func(l *pairLine) { l.post("/v1/accounts/"+l.holder().account+"/invoices", object{}, nil) })
 	backup := filepath.Join(t.TempDir(), "centre.backup")
-	w.run("backup", "--to", backup)
+	w.run("backup", "--to", backup, "--clear-text")
 
 	each(func(l *pairLine) { l.pair.actions[0].do(l) })
 	before := map[*pair]string{}

@@ -38,7 +38,9 @@ func (v *view) rehearsal() error {
 			web.Notice(web.Info, intro,
 				web.T(v, "It runs in a sandbox. Make one from a backup, and open this page there.")),
 			card("", web.Code("meridian backup --dir DIR --to billing.backup\n"+
-				"meridian restore --sandbox --dir rehearsal --from billing.backup --host 127.0.0.2 --api 127.0.0.2\nmeridian up --dir rehearsal")))
+				"meridian restore --sandbox --dir rehearsal --from billing.backup \\\n"+
+				"  --host 127.0.0.2 --api 127.0.0.2 --passphrase-file DIR/keys/backup.passphrase\n"+
+				"meridian up --dir rehearsal")))
 	case r.State == branches.NotStarted:
 		return v.Render(title, web.Header(head),
 			web.Notice(web.Info, intro, web.T(v, "Nothing is sent to customers or routers. The sandbox's clock cannot go back."), start), v.caveats(r))

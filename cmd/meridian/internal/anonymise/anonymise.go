@@ -10,18 +10,47 @@ import (
 	"fmt"
 	"strings"
 
+	"meridian/central/cockroach"
 	"meridian/central/datakey"
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/cmd/meridian/invented"
+	"meridian/internal/journal"
 )
 
-const customerPage = 500
+const (
+	customerPage = 500
+	pageRows     = 1000
+)
 
-// Run replaces customers' names and details, also on their invoices, and removes texts that may be about a person.
-func Run(ctx context.Context, runner store.Runner, key *datakey.Key) error {
+// Copy is a copy of an installation's data.
+type Copy struct {
+	DB           *cockroach.DB
+	Key          *datakey.Key
+	RegionKeyDir string
+	ArchiveDir   string // the copy's own
+}
+
+// Run replaces customers' details, their network passwords and the numbers that they called.
+func (c Copy) Run(ctx context.Context) error {
+	if err := c.replacePasswords(ctx); err != nil {
+		return fmt.Errorf("replace network passwords: %w", err)
+	}
+	called := newNumbers()
+	if err := (ledgers{c, called, map[string]journal.Hash{}}).rewrite(ctx); err != nil {
+		return fmt.Errorf("replace called numbers: %w", err)
+	}
+	if err := inPages(ctx, c.DB, "", called.sessions); err != nil {
+		return err
+	}
+	return replaceDetails(ctx, c.DB, c.Key)
+}
+
+// replaceDetails replaces customers' names and details, also on their invoices, and removes texts that may be about
+// a person.
+func replaceDetails(ctx context.Context, runner store.Runner, key *datakey.Key) error {
 	for after, done := "", 0; ; done += customerPage {
 		ids, err := store.Run(ctx, runner, "anonymise.customers", func(ctx context.Context, tx store.Tx) ([]string, error) {
 			return replacePage(ctx, tx, key, after, done)
@@ -99,6 +128,7 @@ func statements() []string {
 		`UPDATE adjustments SET reason = 'Removed' WHERE reason <> ''`,
 		`UPDATE giveaways SET reason = 'Removed' WHERE reason <> ''`,
 		`UPDATE region_actions SET reason = 'Removed' WHERE reason <> ''`,
+		`UPDATE region_actions SET data = '{}' WHERE kind = 'password_reset'`,
 		`UPDATE payments SET reference = '' WHERE reference <> ''`,
 		`UPDATE claims SET reason = 'Removed' WHERE reason <> ''`,
 		`UPDATE centre_movements SET reason = 'Removed' WHERE reason <> ''`,
@@ -132,7 +162,7 @@ func statements() []string {
 		region_queries customer_notes bank_import_parts bank_payers bank_terms notifications notification_health webhook_deliveries
 		ticket_files lead_history leads blocklist partner_differences credit_checks portal_codes portal_passwords portal_sessions
 		portal_devices portal_waits branch_answers branch_chunks branch_lines branch_sessions sandbox_outbox
-		notification_bounces`) {
+		notification_bounces late_forks heads_late`) {
 		list = append(list, `DELETE FROM `+table)
 	}
 	return list

@@ -20,7 +20,7 @@ const columnsFile = "central/office/columns.txt"
 const replacedInGo = `customers customer_labels customer_profiles customer_terms`
 
 // stayReal hold only what docs/admin/backup.md lists as kept in an anonymised sandbox.
-const stayReal = `card_tokens feed_pending feed_rows invoice_lines late_entries late_forks ledger_entries network_sessions
+const stayReal = `card_tokens feed_pending feed_rows invoice_lines late_entries ledger_entries network_sessions
 	orders region_settings sales_holds session_addresses subscriptions throttles former_addresses nat_events burst_periods
 	address_changes`
 

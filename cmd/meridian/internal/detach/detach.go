@@ -39,8 +39,8 @@ func New(db *cockroach.DB, now func() time.Time) *Copy {
 }
 
 // ReplaceToken gives the first admin a token that production does not know, and returns their login. If that user is
-// no longer an active admin, it returns an unused login, which the centre creates when it starts.
-func (c *Copy) ReplaceToken(ctx context.Context, login string, hash [32]byte) (string, error) {
+// no longer an active admin, it returns an unused login with a prefix, which the centre creates when it starts.
+func (c *Copy) ReplaceToken(ctx context.Context, login, prefix string, hash [32]byte) (string, error) {
 	users, err := c.services.Access.Operators(ctx)
 	if err != nil {
 		return "", err
@@ -52,9 +52,14 @@ func (c *Copy) ReplaceToken(ctx context.Context, login string, hash [32]byte) (s
 		})
 	}
 	for n := 1; slices.ContainsFunc(users, func(u access.Operator) bool { return u.Login == login }); n++ {
-		login = fmt.Sprintf("sandbox%d", n)
+		login = fmt.Sprintf("%s%d", prefix, n)
 	}
 	return login, nil
+}
+
+// ReleaseStaff admits the users who waited after a restore of production. A sandbox has no hold that could be released.
+func (c *Copy) ReleaseStaff(ctx context.Context) error {
+	return c.db.Do(ctx, "detach.staff", c.services.Access.ReleaseUsersTx)
 }
 
 // ForgetServers removes production's servers, and the copy of its regions' keys.

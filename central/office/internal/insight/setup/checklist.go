@@ -8,6 +8,7 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/api"
+	"meridian/central/office/backups"
 	"meridian/central/office/billing"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
@@ -76,6 +77,9 @@ func (s *service) checklist(r *console.Request, p progress) (*checklist, error) 
 	c.steps = []step{c.company(), plan, c.router()}
 	c.steps = append(c.steps, c.customersAndInvoice(plan.done)...)
 	c.steps = append(c.steps, c.retention())
+	if s.env.Sandbox == nil {
+		c.steps = append(c.steps, c.backups())
+	}
 	if c.err != nil {
 		return nil, c.err
 	}
@@ -211,6 +215,18 @@ func (c *checklist) offerInvoice(st *step) {
 		}
 		return
 	}
+}
+
+func (c *checklist) backups() step {
+	var state backups.BackupState
+	c.get("/v1/backups", &state)
+	st := step{key: "backups", title: web.T(c.r, "Backups"),
+		text: web.T(c.r, "Keep the backups on another disk, and their passphrase in a safe place.")}
+	st.done = !state.NeedsBackups && !state.NeedsDisk && !state.NeedsPassphrase
+	if !st.done {
+		st.actions = []web.Action{{Label: web.T(c.r, "Secure the backups"), Href: "/console/backups"}}
+	}
+	return st
 }
 
 func invoicePage(account string) string { return web.Path("/console/accounts", account, "invoice-now") }

@@ -100,7 +100,7 @@ func (s *service) homeSection(r *console.Request) templ.Component {
 	case err != nil: // such as a role without the steps' permissions; the checklist's own page shows the error
 		return nil
 	case c.finished() && !web.Background(r.HTTP):
-		return web.Notice(web.OK, web.T(r, "Meridian is set up."), web.T(r, "Before you go live, turn on backups."), laterSteps(r)...)
+		return web.Notice(web.OK, "", web.T(r, "Meridian is set up."), laterSteps(r)...)
 	}
 	return checklistView(c, web.T(r, "First steps"), web.Action{Label: web.T(r, "Hide"), Href: checklistPath + "?hide=1", Post: true})
 }
@@ -135,7 +135,6 @@ func hidePage(r *console.Request) error {
 // laterSteps are what the first invoice does not need, but a working installation does.
 func laterSteps(ctx context.Context) []web.Action {
 	return []web.Action{
-		{Label: web.T(ctx, "Backups"), Href: "/console/backups"},
 		{Label: web.T(ctx, "Public address"), Href: publicURLPath},
 		{Label: web.T(ctx, "Add colleagues"), Href: "/console/users"},
 	}

@@ -44,7 +44,7 @@ var exceptions = sync.OnceValue(func() []string {
 		"clear exported towns and tags", "partners.forget",
 
 		// The installation itself.
-		"look for a restore", "read the roster", "renew the server's lease", "load the installation's settings",
+		"read the roster", "renew the server's lease", "load the installation's settings",
 		"read the receivers of alarms", "store the regions' heartbeats", "sample the NAS", "delete expired throttles",
 		"delete old notifications", "archive.run", "archive.restore", "series.years",
 		"store the versions of servers and nodes", "refresh statistics after imports",

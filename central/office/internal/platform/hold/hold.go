@@ -23,6 +23,7 @@ type Name string
 
 // The kinds.
 const (
+	Staff        Name = "staff"
 	Cards        Name = "cards"
 	Vouchers     Name = "vouchers"
 	Payouts      Name = "payouts"
@@ -42,8 +43,8 @@ var ErrHeld = errors.New("on hold after a restore")
 
 // Names lists the kinds in the order in which to release them.
 func Names() []Name {
-	return []Name{Cards, Vouchers, Payouts, Background, Collections, Messages, Campaigns, Webhooks, Reports, Mailbox,
-		CreditChecks, Exports}
+	return []Name{Staff, Cards, Vouchers, Payouts, Background, Collections, Messages, Campaigns, Webhooks, Reports,
+		Mailbox, CreditChecks, Exports}
 }
 
 // Kind is what one feature holds under a name. All other fields are optional.
@@ -56,6 +57,8 @@ type Kind struct {
 	Discard func(ctx context.Context, tx store.Tx, restoredAt time.Time) (int64, error)
 	// Ready returns a fault while a release is known to be unsafe.
 	Ready func(ctx context.Context, tx store.Tx, s State) error
+	// Released is called in the transaction of the release.
+	Released func(ctx context.Context, tx store.Tx) error
 }
 
 // LastNumber is the last document that a series issued before a restore.
@@ -129,16 +132,33 @@ type State struct {
 	Released   map[Name]Release `json:"released"`
 	CardCheck  string           `json:"card_check"` // the job that last asked the gateways
 	Background bool             `json:"background"` // false for a restore under a release without that kind
+	Staff      StaffState       `json:"staff"`
+	Region     string           `json:"region"` // whose node was restored too
 
 	// Unsaved says that the database shows more than is stored: this is its first start, or a restore nobody recorded.
 	Unsaved bool `json:"-"`
 }
 
+// StaffState says whether staff must wait after a restore. It is empty if they need not.
+type StaffState string
+
+// The states of the staff.
+const (
+	StaffUnchecked StaffState = "unchecked" // no server has looked at its file of revocations yet
+	StaffUnproven  StaffState = "unproven"  // the same, and no file can be trusted
+	StaffWaiting   StaffState = "waiting"
+)
+
 // Holds reports whether a kind is held.
 func (s State) Holds(name Name) bool {
-	_, released := s.Released[name]
-	return !s.RestoredAt.IsZero() && !released && (name != Background || s.Background)
+	if _, released := s.Released[name]; released || s.RestoredAt.IsZero() {
+		return false
+	}
+	return (name != Background || s.Background) && (name != Staff || s.Staff != "")
 }
+
+// StaffUndecided reports whether a server has yet to decide if staff must wait.
+func (s State) StaffUndecided() bool { return s.Holds(Staff) && s.Staff != StaffWaiting }
 
 // reportsWithin is how long after a restore the regions' reports of lost history are taken to be about that restore.
 // A region that connects late, or again and again, then does not undo the releases.
@@ -152,7 +172,7 @@ func identity(c corerows.Copy) string { return c.Table + " " + c.Server }
 
 func restoredAt(c corerows.Copy, now time.Time) State {
 	return State{Copy: identity(c), Covers: max(now.UnixMicro(), c.Reported) + reportsWithin.Microseconds(),
-		Failover: c.Failover, RestoredAt: now.UTC().Truncate(time.Microsecond), Background: true}
+		Failover: c.Failover, RestoredAt: now.UTC().Truncate(time.Microsecond), Background: true, Staff: StaffUnchecked}
 }
 
 // Load returns the state. A restore that shows in the database counts from now, even before it is saved.
@@ -191,14 +211,25 @@ func RestoredAt(ctx context.Context, tx store.Tx) (time.Time, error) {
 // Save stores the state.
 func Save(ctx context.Context, tx store.Tx, s State) error { return settings.Save(ctx, tx, row(), s) }
 
-// Begin holds every kind, for a restore that is being recorded. backupAt may be zero.
-func Begin(ctx context.Context, tx store.Tx, now, backupAt time.Time) error {
+// Restore describes a restore that is being recorded.
+type Restore struct {
+	BackupAt time.Time // zero if it is not known
+	Region   string    // whose only node was restored too; other regions send back what the centre has lost
+	// WithFiles says that the server's files may have gone back with the database, as in a snapshot of the machine.
+	WithFiles bool
+}
+
+// Begin holds every kind.
+func Begin(ctx context.Context, tx store.Tx, now time.Time, r Restore) error {
 	c, err := corerows.Identify(ctx, tx)
 	if err != nil {
 		return err
 	}
 	s := restoredAt(c, now)
-	s.BackupAt = backupAt
+	s.BackupAt, s.Region = r.BackupAt, r.Region
+	if r.WithFiles {
+		s.Staff = StaffUnproven
+	}
 	return Save(ctx, tx, s)
 }
 

@@ -145,5 +145,6 @@ func Register(env *feature.Env, deps Deps) Waves {
 	loop.Start(env, loop.Loop{Name: "follow mass changes", Every: 2 * time.Second, Step: s.follow, FirstOnly: true,
 		When: feature.Probe{Due: []string{`SELECT 1 FROM mass_rows WHERE ` + awaited}, Args: env.AtNow}})
 	s.watchDisabledUsers()
+	s.keepWithdrawals()
 	return Waves{s}
 }

@@ -148,6 +148,11 @@ func (s *service) move(to string, from ...string) api.Writer[byID, MassChange] {
 			return c.MassChange, saveChange(ctx, tx, &c)
 		}
 		c.Actor, c.Problem = call.User.ID, ""
+		if to == Cancelling {
+			if err := s.Revocations.Record(ctx, tx, withdrawnChange, c.ID, c.Actor); err != nil {
+				return out, err
+			}
+		}
 		err = s.handOver(ctx, tx, &c, runJob, time.Time{})
 		return c.MassChange, err
 	}

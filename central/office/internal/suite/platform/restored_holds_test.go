@@ -50,11 +50,16 @@ func TestARestoreIsNoticedHeldAndReleased(t *testing.T) {
 	c.Equal("held at once", alarm.Find(t.Context()) != nil, true)
 	noticed(1)
 	c.Want("0", c.Number(`SELECT count(*) FROM invitations`))
+	c.Await("staff wait, because this centre has no erasure file", func() bool { return c.Waiting("staff") == 2 })
+	c.Release("staff", false)
 	c.Contains(c.Page(finance, page).Text(), "On hold after a restore", "Debt collection", "The centre lost 9 entries")
 	finance.Refused(http.StatusForbidden, http.MethodPost, release, restored.HoldRelease{Kind: "payouts"})
 	c.Refused(http.StatusBadRequest, http.MethodPost, release, restored.HoldRelease{Kind: "payouts", Discard: new(true)})
 	c.Refused(http.StatusBadRequest, http.MethodPost, release, restored.HoldRelease{Kind: "all"})
 	for _, name := range hold.Names() {
+		if name == hold.Staff { // released above
+			continue
+		}
 		form := page + "/release/" + string(name)
 		c.Equal(form, c.Page(admin, form).Status, http.StatusOK)
 		c.Equal(form, c.SubmitPage(admin, form).Status, http.StatusSeeOther)

@@ -18,7 +18,7 @@ func TestNothingIsSentAgainAfterARestore(t *testing.T) {
 	crm := listen(t, f.Centre, "CRM", http.StatusOK, "payment.received")
 	f.email(body{})
 	f.Tx(func(ctx context.Context, tx store.Tx) error { // a message that waited at the backup
-		if err := restored.Record(ctx, tx, f.Env.Now(), time.Time{}); err != nil {
+		if err := restored.Record(ctx, tx, f.Env.Now(), restored.Restore{}); err != nil {
 			return err
 		}
 		return f.Server.Office().Notify.Tell(ctx, tx, notify.Notice{Key: "queued", Topic: "ticket.reply", Customer: f.anna.Customer})

@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS revocations_at ON revocations (at_us)

@@ -1,0 +1,4 @@
+CREATE TABLE IF NOT EXISTS backup_settings (
+    id   TEXT NOT NULL PRIMARY KEY,
+    body TEXT NOT NULL
+)
