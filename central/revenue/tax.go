@@ -184,6 +184,9 @@ func (s *Service) TaxesOfTx(ctx context.Context, tx store.Tx, records []ledger.R
 	if err := s.gatherCorrections(ctx, tx, corrected, all); err != nil {
 		return nil, err
 	}
+	if len(all) == 0 {
+		return nil, nil
+	}
 	usual, err := s.DefaultTaxTx(ctx, tx)
 	if err != nil {
 		return nil, err
