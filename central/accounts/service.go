@@ -63,6 +63,9 @@ type Deps struct {
 	Now     func() time.Time
 	NewID   func() string
 	Changes *observe.Hub // may be nil
+
+	// Aliases returns the aliases with these names whose subscriptions are not terminated. It may be nil.
+	Aliases func(ctx context.Context, tx store.Tx, names []string) ([]RegionLogin, error)
 }
 
 // Service creates and reads accounts.

@@ -65,6 +65,9 @@ func (s *Service) SubscribeTx(ctx context.Context, tx store.Tx, in []NewSubscrip
 			Offering: n.Offering, Version: 1, CreatedAt: s.Now().UnixMicro(), Address: n.Address, Birthday: n.Birthday, ReferredBy: n.ReferredBy, OverdueSince: known.accounts[n.Account].OverdueSince}
 		out[i].Since, _ = sinceOf(n.Since) // the rules have read it
 		out[i].FirstDay = n.FirstDay
+		if n.TakenOver && len(known.offerings[n.Offering].OneTime) > 0 { // an import charges no set-up
+			out[i].CutOver = s.Now().Unix()
+		}
 		if n.Continues {
 			out[i].CutOver, out[i].Since, out[i].PaidUntil = s.Now().Unix(), s.Now().Unix(), n.PaidUntil
 			out[i].Barred = n.Barred
@@ -125,6 +128,7 @@ func (s *Service) sealPassword(home, id, clear string) (password, hash []byte, e
 type references struct {
 	accounts  map[string]Account
 	taken     map[string]bool
+	aliases   map[RegionLogin]bool
 	offerings map[string]tariff.Offering
 	epochs    map[string]uint64
 	states    []buckets.State
@@ -139,8 +143,10 @@ func (s *Service) references(ctx context.Context, tx store.Tx, in []NewSubscript
 		epochs: map[string]uint64{}, byBucket: map[string]int{}, changed: map[string]bool{}, buyers: map[string]*Buyer{}}
 	var c fault.Collector
 	ids, cash, logins := make([]string, len(in)), make([]string, len(in)), make([]string, len(in))
+	names := make([]RegionLogin, len(in))
 	for i, n := range in {
 		ids[i], cash[i], logins[i] = n.Account, buckets.CashID(n.Account), n.Login
+		names[i] = RegionLogin{n.Home, n.Login}
 		if _, ok := k.offerings[n.Offering]; !ok {
 			o, err := s.Catalog.Latest(ctx, tx, Path(len(in), i, "offering"), n.Offering)
 			k.offerings[n.Offering] = o
@@ -169,6 +175,9 @@ func (s *Service) references(ctx context.Context, tx store.Tx, in []NewSubscript
 	for _, l := range taken {
 		k.taken[l] = true
 	}
+	if k.aliases, err = s.AliasesTx(ctx, tx, names); err != nil {
+		return nil, err
+	}
 	k.states, err = s.Buckets(tx).Load(ctx, cash)
 	if err != nil {
 		return nil, fmt.Errorf("read money buckets: %w", err)
@@ -190,6 +199,10 @@ func (k *references) admit(c *fault.Collector, n, i int, in NewSubscription) err
 	}
 	if k.taken[in.Login] {
 		c.Add(fault.New(fault.Exists, Path(n, i, "login"), in.Login, "the login is taken", "choose another login"))
+		return nil
+	}
+	if k.aliases[RegionLogin{in.Home, in.Login}] {
+		c.Add(AliasFault(Path(n, i, "login"), in.Login))
 		return nil
 	}
 	k.taken[in.Login] = true

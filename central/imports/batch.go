@@ -31,6 +31,8 @@ type batch struct {
 	addresses       map[regionAddress]bool
 	offerings       map[string]*tariff.Offering // nil: not published
 	regions         map[string]region
+	aliases         map[accounts.RegionLogin]bool
+	balances        map[string]money.Amount // by account id, since any of an account's rows may have its balance
 	offeringHint    string
 	fieldCheck      func(*fault.Collector, map[string]string)
 
@@ -94,7 +96,7 @@ func values(rows []Row, field func(*Row) string) []string {
 	return slices.Compact(out)
 }
 
-// load reads everything stored that the rows name. For new logins without ids that is one query.
+// load reads everything stored that the rows name.
 func (b *batch) load(ctx context.Context, rows []Row) error {
 	existing, err := b.Stores(b.tx).SubscriptionsByLogin(ctx, values(rows, func(r *Row) string { return r.Login }))
 	if err != nil {
@@ -133,7 +135,26 @@ func (b *batch) load(ctx context.Context, rows []Row) error {
 			b.subscriptionIDs[found[i].ID] = true
 		}
 	}
+	b.balances = map[string]money.Amount{}
+	logins := make([]accounts.RegionLogin, len(rows))
+	for i := range rows {
+		r := &rows[i]
+		logins[i] = accounts.RegionLogin{Region: r.Region, Login: r.Login}
+		if balance, err := money.Parse(r.Balance); err == nil && balance != 0 && r.AccountID != "" {
+			b.balances[r.AccountID] = balance
+		}
+	}
+	if b.aliases, err = b.Accounts.AliasesTx(ctx, b.tx, logins); err != nil {
+		return err
+	}
 	return b.loadAddresses(ctx, rows)
+}
+
+func (b *batch) checkAlias(region, login string) error {
+	if b.aliases[accounts.RegionLogin{Region: region, Login: login}] {
+		return accounts.AliasFault("login", "")
+	}
+	return nil
 }
 
 func (b *batch) loadAccounts(ctx context.Context, ids []string) error {

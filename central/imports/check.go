@@ -93,6 +93,7 @@ func (b *batch) checkFormats(c *fault.Collector, r *Row) money.Amount {
 	if _, err := time.Parse(time.DateOnly, r.DueDate); err != nil && r.DueDate != "" {
 		c.Add(refusal("due_date", "not a date", "write a date such as 2027-01-31, or leave it empty"))
 	}
+	b.checkState(c, r)
 	if r.Balance == "" {
 		return 0
 	}
@@ -134,6 +135,12 @@ func (b *batch) compare(c *fault.Collector, r *Row, balance money.Amount, sub *a
 	if since, err := time.Parse(time.RFC3339, r.Since); err == nil && since.Unix() != sub.Since {
 		differs("since", "another start date")
 	}
+	if paidUntil := paidEnd(r, b.offerings[r.Offering]); paidUntil != 0 && paidUntil != sub.PaidUntil {
+		differs("paid_until", "another paid time")
+	}
+	if statusOf(r) == blocked && !sub.Barred {
+		differs("status", "a service that is not barred")
+	}
 	// The balance of a shared account may stand on just one of its rows.
 	if balance != a.opening && (balance != 0 || len(a.subscriptions) < 2) {
 		c.Add(refusal("balance", "the login already exists with an opening balance of "+a.opening.String(),
@@ -160,6 +167,7 @@ func (b *batch) checkNew(ctx context.Context, c *fault.Collector, r *Row, balanc
 		return err
 	}
 	c.Add(home.refusal)
+	c.Add(b.checkAlias(r.Region, r.Login))
 	if b.subscriptionIDs[r.SubscriptionID] {
 		c.Add(refusal("subscription_id", "another login has this subscription id", "choose another, or leave it empty"))
 	}

@@ -51,6 +51,9 @@ type Row struct {
 	IMSI           string `json:"imsi,omitempty"`
 	MSISDN         string `json:"msisdn,omitempty"` // with the country's code
 
+	PaidUntil string `json:"paid_until,omitempty"` // the last day that the old system has charged: 2027-01-31
+	Status    string `json:"status,omitempty"`     // active (default), suspended or blocked
+
 	Fields *map[string]string `json:"fields,omitempty"` // the operator's own, by key; a pointer keeps Row comparable
 }
 
@@ -67,6 +70,10 @@ type Result struct {
 	Unchanged int        `json:"unchanged"` // rows that were already stored with the same data
 	Errors    []RowError `json:"errors"`    // in row order; a row may have several
 	Totals    []Total    `json:"totals"`    // opening balances of the imported rows
+
+	Blocked int `json:"blocked,omitempty"` // imported rows that start barred
+	// AssumedPaid counts the imported rows without paid_until whose running period counts as paid.
+	AssumedPaid int `json:"assumed_paid,omitempty"`
 }
 
 // Imported names what a row became. A dry run leaves the ids empty.

@@ -111,6 +111,7 @@ func (b *batch) checkMigrated(ctx context.Context, m *Migration, i int) (out []R
 		if _, taken := b.logins[sub.Login]; taken {
 			c.Add(refusal("login", "the login is taken", "give the subscriber another login"))
 		}
+		c.Add(b.checkAlias(m.Region, sub.Login))
 		if b.addresses[regionAddress{m.Region, sub.Address}] {
 			c.Add(refusal("ip_address", "another subscription in the region has this address", "change one of the two"))
 		}

@@ -1,6 +1,7 @@
 package imports
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -59,6 +60,7 @@ func (b *batch) accept(i int, r *Row, balance money.Amount) error {
 		return err
 	}
 	sub.OverdueSince = a.OverdueSince
+	b.continueService(&sub, r, a, cmp.Or(a.opening, balance, b.balances[r.AccountID]))
 	if err := b.subscribe(a, sub); err != nil {
 		return err
 	}

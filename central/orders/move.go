@@ -35,6 +35,15 @@ func (s *Service) checkMove(ctx context.Context, tx store.Tx, to string, sub *ac
 		return fault.New(fault.Conflict, "subscription", sub.ID, fmt.Sprintf("the account has %d subscriptions, and at most %d can move together", len(all), feed.MaxMoved),
 			"leave this account where it is, and use a new account in the other region")
 	}
+	if s.CheckAliases != nil {
+		logins := make([]accounts.RegionLogin, len(all))
+		for i := range all {
+			logins[i] = accounts.RegionLogin{Region: to, Login: all[i].Login}
+		}
+		if err := s.CheckAliases(ctx, tx, "to", logins...); err != nil {
+			return err
+		}
+	}
 	return accounts.Sealable(all, to, s.Reseal) // as is done when the home has released them
 }
 

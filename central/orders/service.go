@@ -57,6 +57,8 @@ type Deps struct {
 	Promote func(ctx context.Context, tx store.Tx, sale accounts.Sale, subscription, command string) (string, error)
 	// MayMove is a fault if one region cannot take accounts from another. It may be nil.
 	MayMove func(ctx context.Context, tx store.Tx, from, to string) error
+	// CheckAliases is accounts.Service.CheckAliasesTx. It may be nil.
+	CheckAliases func(ctx context.Context, tx store.Tx, field string, logins ...accounts.RegionLogin) error
 }
 
 // Feed is what orders need of central/feed.

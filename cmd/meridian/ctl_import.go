@@ -31,7 +31,9 @@ func (c *ctl) imports() *cobra.Command {
 		Long: "Each row becomes a customer, an account and a subscription. FILE is - for standard input.\n\n" +
 			"Required columns: name, login, password, offering, balance. A negative balance is a debt that the next payment clears.\n" +
 			"Optional columns: region, currency, account_id, customer_id, subscription_id, kind, segment, channel, ip_address,\n" +
-			"since, birthday, phone, email, imsi, msisdn, due_date (of a debt). Other columns are ignored with a warning.\n\n" +
+			"since, birthday, phone, email, imsi, msisdn, due_date (of a debt), paid_until (the last paid day), status (active,\n" +
+			"suspended or blocked). Other columns are ignored with a warning, unless they resemble one of these.\n" +
+			"No set-up charge is due, and no fee before the end of paid_until.\n\n" +
 			"Good rows are imported, and each bad row is reported on standard error with its line. The exit status is 1 if any row\n" +
 			"was refused. Run the command again after an interruption or a correction: rows that are already there are skipped.",
 		Example: "  printf 'name,login,password,offering,balance\\nBo Berg,bo,secret,prepaid-volume,10.00\\n' > subscribers.csv\n" +

@@ -178,7 +178,10 @@ func (r *Reader) checkOtherColumns() error {
 		}
 		withoutUnit, _, _ := strings.Cut(strings.NewReplacer("[", "(", "（", "(").Replace(cell), "(")
 		for _, c := range r.schema.Columns {
-			if key := headerKey(c.Name); !r.Has(c.Name) && (headerKey(withoutUnit) == key || oneEditApart(headerKey(cell), key)) {
+			key, written := headerKey(c.Name), headerKey(cell)
+			misspelt := !r.Has(c.Name) && (headerKey(withoutUnit) == key || oneEditApart(written, key))
+			hasPart := func(part string) bool { return strings.Contains(written, part) }
+			if misspelt || slices.ContainsFunc(strings.Fields(c.Resembles), hasPart) {
 				return &Error{Line: r.header.line, Value: shorten(cell), What: "is not a column, but resembles " + c.Name,
 					Remedy: "rename it to " + c.Name + ", or to something else to have it ignored"}
 			}

@@ -100,11 +100,14 @@ func validSeparator(c byte) bool { return strings.IndexByte(",;\t|:^~!@$%&*=/\\"
 
 // Column is a column that the caller wants. A header matches it regardless of letter case, spaces and punctuation.
 type Column struct {
-	Name     string
-	Aliases  []string // other headers for it; a header that is Name itself wins
-	Required bool     // the header must have it; its cells may still be empty
-	Money    bool     // the header may end with a currency, as in "Balance, EUR"; Row.Money checks it, and is stricter about 1,250
-	Secret   bool     // messages about this file never quote a cell that might be of this column
+	Name    string
+	Aliases []string // other headers for it; a header that is Name itself wins
+	// Resembles has parts of headers, in lower case and separated by spaces. An unknown header with one is an error.
+	Resembles string
+
+	Required bool // the header must have it; its cells may still be empty
+	Money    bool // the header may end with a currency, as in "Balance, EUR"; Row.Money checks it, and is stricter about 1,250
+	Secret   bool // messages about this file never quote a cell that might be of this column
 }
 
 // Schema describes the table that the caller expects.

@@ -87,7 +87,8 @@ func (h *history) recorded(d day) bool {
 }
 
 const selectSpans = `SELECT s.account, s.id AS subscription, false AS away,
-		CASE WHEN s.since > 0 OR s.cut_over <> 0 THEN s.since * 1000000 ELSE s.created_at END AS since,
+		CASE WHEN s.since > 0 OR s.cut_over <> 0 AND EXISTS (SELECT 1 FROM branch_accounts AS m WHERE m.account = s.account)
+			THEN s.since * 1000000 ELSE s.created_at END AS since,
 		CASE WHEN s.terminated THEN coalesce((SELECT min(o.done_at) FROM published.orders AS o
 			WHERE o.subscription = s.id AND o.action = 'terminate' AND o.status = 'executed'), s.closed_at) END AS till
 		FROM published.subscriptions AS s WHERE s.account = ANY($1::TEXT[])

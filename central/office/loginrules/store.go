@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"meridian/central/access"
+	"meridian/central/accounts"
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
@@ -28,7 +29,8 @@ func SetAlias(ctx context.Context, env *feature.Env, tx store.Tx, region, alias,
 		return fault.Bad("value", alias, "not a login in a region", "name the region, and write 1 to 253 bytes without control characters")
 	}
 	shadowed, err := db.Values[string](ctx, tx, "login behind an alias",
-		`SELECT id FROM published.subscriptions WHERE login = $1 AND home = $2 AND id <> $3 AND NOT terminated`, alias, region, subscription)
+		`SELECT id FROM published.subscriptions WHERE login = $1 AND (home = $2 OR moving_to = $2)
+			AND id <> $3 AND NOT terminated`, alias, region, subscription)
 	if err != nil {
 		return err
 	}
@@ -36,6 +38,13 @@ func SetAlias(ctx context.Context, env *feature.Env, tx store.Tx, region, alias,
 		return fault.New(fault.Conflict, "value", alias, "another subscription of the region has this login", "choose another alias")
 	}
 	return give(ctx, env, tx, aliasRef(region, alias), alias, subscription)
+}
+
+// aliasesInUse is accounts.Deps.Aliases. It leaves out the alias that is its own subscription's login.
+func aliasesInUse(ctx context.Context, tx store.Tx, names []string) ([]accounts.RegionLogin, error) {
+	return db.Rows[accounts.RegionLogin](ctx, tx, "find aliases", `SELECT r.region, r.key AS login FROM region_settings AS r
+		WHERE r.kind = $1 AND r.key = ANY($2::TEXT[]) AND (SELECT NOT s.terminated AND s.home = r.region AND s.login <> r.key
+			FROM published.subscriptions AS s WHERE s.id = btrim(r.value, '"'))`, string(loginrule.KindAlias), names)
 }
 
 // RemoveAlias removes an alias, if it exists.

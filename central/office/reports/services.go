@@ -24,11 +24,12 @@ func planChanges(scope string) string {
 }
 
 // lifetimes has when each subscription began and ended, in Unix microseconds. A migrated one began in its old system.
-// If nothing says when, it began at 0, so that it is in no period's additions.
+// If nothing says when, it began at 0, so that it is in no period's additions. One from a subscriber file began with its import.
 func lifetimes(scope string) string {
 	return `(SELECT s.id, s.account, s.home, s.offering, s.created_at, s.referred_by, CASE
 		WHEN s.since > 0 THEN s.since * 1000000 WHEN s.cut_over = 0 THEN s.created_at
-			ELSE coalesce((SELECT ` + microsOf(`m.began`) + ` FROM branch_lifetimes AS m WHERE m.account = s.account), 0) END AS began,
+			ELSE coalesce((SELECT ` + microsOf(`m.began`) + ` FROM branch_lifetimes AS m WHERE m.account = s.account),
+				(SELECT 0::INT8 FROM branch_accounts AS b WHERE b.account = s.account), s.created_at) END AS began,
 		coalesce(t.done_at, nullif(s.closed_at, 0), CASE WHEN s.terminated THEN s.created_at ELSE ` + forever + ` END) AS ended
 	FROM published.subscriptions AS s LEFT JOIN (SELECT subscription,
 			min(least(done_at, ` + microsOf(`past.as_of`) + `)) AS done_at

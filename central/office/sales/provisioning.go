@@ -66,6 +66,10 @@ func (s *service) checkFree(ctx context.Context, tx store.Tx, o *record) error {
 	if len(taken) > 0 {
 		return fault.New(fault.Exists, "login", o.Login, "the login is taken", "choose another login")
 	}
+	if err != nil {
+		return err
+	}
+	err = s.Core.Accounts.CheckAliasesTx(ctx, tx, "login", accounts.RegionLogin{Region: o.Region, Login: o.Login})
 	if err != nil || o.IPAddress == "" {
 		return err
 	}

@@ -34,6 +34,7 @@ func textFields(r *imports.Row) map[string]string {
 		"account_id": r.AccountID, "customer_id": r.CustomerID, "subscription_id": r.SubscriptionID, "kind": r.Kind,
 		"segment": r.Segment, "channel": r.Channel, "ip_address": r.IPAddress, "since": r.Since, "birthday": r.Birthday,
 		"due_date": r.DueDate, "phone": r.Phone, "email": r.Email, "imsi": r.IMSI, "msisdn": r.MSISDN,
+		"paid_until": r.PaidUntil, "status": r.Status,
 	}
 }
 
@@ -88,7 +89,7 @@ func (p *parser) parse(row *tabular.Row) (entry, error) {
 		AccountID: code("account_id"), CustomerID: code("customer_id"), SubscriptionID: code("subscription_id"),
 		Kind: strings.ToLower(row.Text("kind")), Segment: row.Text("segment"), Channel: row.Text("channel"), IPAddress: row.Text("ip_address"),
 		Phone: code("phone"), Email: row.Text("email"),
-		IMSI: code("imsi"), MSISDN: code("msisdn"),
+		IMSI: code("imsi"), MSISDN: code("msisdn"), Status: row.Text("status"),
 	}
 	fields, refused := row.OwnValues()
 	e.row.Fields, e.errors = fields, append(e.errors, refused...)
@@ -179,6 +180,11 @@ func (p *parser) readDates(e *entry, row *tabular.Row) {
 	due, err := row.Date("due_date")
 	if e.refuse(err); !due.IsZero() {
 		e.row.DueDate = due.Format(time.DateOnly)
+	}
+	paid, err := row.Date("paid_until")
+	e.refuse(err)
+	if !paid.IsZero() {
+		e.row.PaidUntil = paid.Format(time.DateOnly)
 	}
 	if _, _, ok := tariff.MonthDay(row.Text("birthday")); ok {
 		e.row.Birthday = row.Text("birthday")

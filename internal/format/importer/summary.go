@@ -24,6 +24,9 @@ type Summary struct {
 	Errors    []RowError      `json:"errors"` // the first MaxErrors
 
 	EmptyBalances int `json:"empty_balances"` // good rows whose balance cell is empty
+
+	Blocked     int `json:"blocked,omitempty"`      // imported rows that start barred
+	AssumedPaid int `json:"assumed_paid,omitempty"` // see imports.Result
 }
 
 // RowError is one reason why a row was refused.
@@ -45,6 +48,8 @@ func hideRows(e *tabular.Error) *tabular.Error {
 
 func (s *Summary) add(batch []entry, result *imports.Result) error {
 	s.Rows, s.Imported, s.Unchanged = s.Rows+len(batch), s.Imported+len(result.Imported), s.Unchanged+result.Unchanged
+	s.Blocked += result.Blocked
+	s.AssumedPaid += result.AssumedPaid
 	for i := range batch {
 		problems := batch[i].errors
 		if len(problems) > 0 {
@@ -109,6 +114,13 @@ func (s *Summary) String() string {
 	}
 	if s.EmptyBalances > 0 {
 		lines = append(lines, fmt.Sprintf("rows with an empty balance, read as 0: %d", s.EmptyBalances))
+	}
+	if s.Blocked > 0 {
+		lines = append(lines, fmt.Sprintf("rows that start barred: %d", s.Blocked))
+	}
+	if s.AssumedPaid > 0 {
+		lines = append(lines, fmt.Sprintf("rows without paid_until whose balance is less than their fees, "+
+			"so that the running period counts as paid: %d", s.AssumedPaid))
 	}
 	if s.DryRun {
 		lines = append(lines, "dry run: nothing was written")
