@@ -113,7 +113,8 @@ func companyDescriptions() map[string]map[string]description {
 				"Show which regions have which version", "offering limit after"),
 			"GET /v1/tables": fetched[tablesResponse]("list-tables", "List versions of destination tables", "after"),
 			"POST /v1/offerings": uploaded[publishedBody]("publish-offerings",
-				"Publish a catalog file. To publish within the lead time, give the reason in urgent.", "urgent", "application/yaml"),
+				"Publish a catalog file. To publish within the lead time, give the reason in urgent. "+
+					"To cancel a scheduled version, set cancel_scheduled to true.", "urgent cancel_scheduled", "application/yaml"),
 			"POST /v1/tables": uploaded[tableBody]("publish-table", "Publish a destination table. Its columns are prefix and zone.", "id!", "text/csv"),
 		},
 		"Books": {

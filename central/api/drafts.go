@@ -22,6 +22,9 @@ func (a *API) readDrafts(ctx context.Context, tx store.Tx, name string, body []b
 	if err != nil {
 		return nil, nil, err
 	}
+	if err := a.checkRegions(ctx, tx, drafts); err != nil {
+		return nil, nil, err
+	}
 	notes = map[string][]string{}
 	for i := range drafts {
 		o := &drafts[i]

@@ -57,6 +57,10 @@ func (a *API) publish(ctx context.Context, tx store.Tx, r request) (outcome, err
 	if err != nil {
 		return outcome{}, err
 	}
+	asked := r.query.Get("cancel_scheduled") == "true"
+	if err := a.keepScheduled(ctx, tx, drafts, func(string) bool { return asked }); err != nil {
+		return outcome{}, err
+	}
 	urgent := r.query.Get("urgent")
 	if len(review.Early) > 0 && urgent == "" {
 		return outcome{}, a.tooEarly(ctx, tx, review)
@@ -106,7 +110,7 @@ func (a *API) publish(ctx context.Context, tx store.Tx, r request) (outcome, err
 	for i := range drafts {
 		_, nowhere := ratedBy(&drafts[i], given)
 		for _, what := range slices.Concat(warnings(&drafts[i], overtaken), nowhere, notes[drafts[i].ID]) {
-			says = append(says, "warning: "+drafts[i].ID+": "+what)
+			says = append(says, proposalWarning(drafts[i].ID, what))
 		}
 	}
 	p, did, err := a.propose(ctx, tx, r, approvals.Publish, r.body, urgent, says)
@@ -205,6 +209,10 @@ func (a *API) carryOut(ctx context.Context, tx store.Tx, r request, p approvals.
 	case approvals.Publish:
 		drafts, notes, err := a.readDrafts(ctx, tx, "proposal", p.Body)
 		if err != nil {
+			return outcome{}, err
+		}
+		named := func(warning string) bool { return slices.Contains(p.Says, warning) }
+		if err := a.keepScheduled(ctx, tx, drafts, named); err != nil {
 			return outcome{}, err
 		}
 		return a.publishNow(ctx, tx, drafts, notes)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/url"
 	"slices"
+	"strconv"
 	"time"
 
 	"meridian/central/store"
@@ -19,6 +20,8 @@ type PublishingReview struct {
 	OwnPrices []string          // why own prices need approval
 	Early     bool              // it starts within the lead time, which needs a reason and approval
 	Waived    bool              // a proposal is approved at once
+
+	CancelsScheduled bool // a scheduled version would not take effect, which must be asked for
 }
 
 // NeedsApproval reports whether the file would wait for a second person.
@@ -49,6 +52,7 @@ func (a *API) ReviewPublishing(ctx context.Context, tx store.Tx, file []byte) (o
 		return out, err
 	}
 	out = PublishingReview{Offerings: drafts, Costless: review.Costless, Early: len(review.Early) > 0}
+	out.CancelsScheduled = len(overtaken) > 0
 	for i := range drafts {
 		_, unserved := ratedBy(&drafts[i], given)
 		out.Notes = slices.Concat(out.Notes, []string{overtaken[drafts[i].ID]}, unserved, notes[drafts[i].ID])
@@ -75,10 +79,12 @@ func (a *API) EarliestStart(ctx context.Context, tx store.Tx) (time.Time, error)
 
 // PublishFile does what POST /v1/offerings does, within another write. It returns the version of the file's first
 // offering if that was published, and otherwise the id of the proposal that waits.
-func (a *API) PublishFile(ctx context.Context, tx store.Tx, c *Call, file []byte, urgent string) (version uint32, proposal string, err error) {
+func (a *API) PublishFile(
+	ctx context.Context, tx store.Tx, c *Call, file []byte, urgent string, cancelScheduled bool,
+) (version uint32, proposal string, err error) {
 	did, err := a.publish(ctx, tx, request{
 		operator: c.User.Operator, user: c.User, from: c.From, key: c.Key, body: file,
-		query: url.Values{"urgent": {urgent}},
+		query: url.Values{"urgent": {urgent}, "cancel_scheduled": {strconv.FormatBool(cancelScheduled)}},
 	})
 	if err != nil {
 		return 0, "", err

@@ -80,7 +80,8 @@ func TestPublishingNeedsLeadTime(t *testing.T) {
 		}
 	}
 	c.post(201, "/v1/offerings", adminToken, at(72*time.Hour+time.Minute))
-	out := c.post(201, "/v1/offerings?urgent="+url.QueryEscape("the price of the wrong decimal point"), adminToken, offering)
+	c.post(409, "/v1/offerings?urgent=now", adminToken, offering)
+	out := c.post(201, "/v1/offerings?cancel_scheduled=true&urgent="+url.QueryEscape("the price of the wrong decimal point"), adminToken, offering)
 	p := out["proposal"].(map[string]any)
 	if says := fmt.Sprint(p["says"]); !strings.Contains(says, "warning: prepaid: valid_from: version 1, which was to start on ") {
 		t.Errorf("nobody is told that the version to come will not: %s", says)
@@ -183,7 +184,7 @@ func TestPublishingTellsOfAVersionThatWillNotCome(t *testing.T) {
 		return offering + "valid_from: " + now.AddDate(years, 0, 0).Format(time.RFC3339) + "\n"
 	}
 	said := func(sheet string) string {
-		list := c.post(201, "/v1/offerings", adminToken, sheet)["offerings"].([]any)
+		list := c.post(201, "/v1/offerings?cancel_scheduled=true", adminToken, sheet)["offerings"].([]any)
 		return fmt.Sprint(list[0].(map[string]any)["warnings"])
 	}
 	const gone = "which was to start on"

@@ -12,7 +12,7 @@ func TestCatalogStatusMarksSupersededVersions(t *testing.T) {
 	c := newClient(t, memstore.New())
 	for _, days := range []int{0, 0, 20, 10, 30} {
 		from := time.Now().AddDate(0, 0, days).UTC().Format(time.RFC3339)
-		c.post(201, "/v1/offerings", adminToken, offering+"valid_from: "+from+"\n")
+		c.post(201, "/v1/offerings?cancel_scheduled=true", adminToken, offering+"valid_from: "+from+"\n")
 	}
 	for limit, want := range map[string]string{
 		"9": "[superseded in_force superseded to_come to_come]",

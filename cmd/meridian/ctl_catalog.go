@@ -33,6 +33,7 @@ func (c *ctl) catalog() *cobra.Command {
 
 func (c *ctl) publish() *cobra.Command {
 	var urgent, key string
+	var cancelScheduled bool
 	cmd := &cobra.Command{
 		Use: "publish FILE", Short: "Publish the offerings of a catalog file", Args: cobra.ExactArgs(1),
 		Long: "Publishes each offering of FILE as its next version and sends it to every region. FILE may be - for standard input.\n" +
@@ -46,6 +47,7 @@ func (c *ctl) publish() *cobra.Command {
 			"  meridian ctl catalog publish starter.yaml --dir .demo --urgent 'launch today'",
 	}
 	cmd.Flags().StringVar(&urgent, "urgent", "", "publish within the lead time, for this `reason`")
+	cmd.Flags().BoolVar(&cancelScheduled, "cancel-scheduled", false, "publish although a scheduled version then does not take effect")
 	cmd.Flags().StringVar(&key, "key", "", keyUsage)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		text, err := catalogText(cmd, args[0])
@@ -56,14 +58,19 @@ func (c *ctl) publish() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		path := "/v1/offerings"
+		query := url.Values{}
 		if urgent != "" {
-			path += "?urgent=" + url.QueryEscape(urgent)
+			query.Set("urgent", urgent)
 		}
+		if cancelScheduled {
+			query.Set("cancel_scheduled", "true")
+		}
+		path := strings.TrimSuffix("/v1/offerings?"+query.Encode(), "?")
 		answer, err := client.SendText(cmd.Context(), path, newKey(key), "application/yaml", text)
 		var refused *apiclient.APIError
 		if errors.As(err, &refused) { // the API's remedy names its query parameter
 			refused.Remedy = strings.Replace(refused.Remedy, "ask with ?urgent=REASON", "add --urgent 'REASON'", 1)
+			refused.Remedy = strings.Replace(refused.Remedy, "?cancel_scheduled=true", "--cancel-scheduled", 1)
 		}
 		return c.print(cmd, answer, err)
 	}

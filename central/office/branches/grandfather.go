@@ -137,7 +137,7 @@ func (s *service) publish(ctx context.Context, c *call, drafts []drafted) (propo
 			documents = append(documents, sheet.Write(&d.Offering))
 		}
 		file := bytes.Join(documents, []byte("\n---\n"))
-		_, proposal, err := s.API.PublishFile(ctx, c.tx, new(*c.Call), file, "migration of branch "+c.branch.ID)
+		_, proposal, err := s.API.PublishFile(ctx, c.tx, new(*c.Call), file, "migration of branch "+c.branch.ID, false)
 		if err != nil {
 			return nil, err
 		}

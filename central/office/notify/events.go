@@ -195,6 +195,10 @@ func (f *facts) values(language string) map[string]string {
 		}
 	}
 	v["effects"] = planEffects(ctx, language, d)
+	if f.Kind == "plan.altered" && f.Amount > 0 {
+		rise := strings.ReplaceAll(phrase(language, "effect_rise"), "{value}", v["amount"])
+		v["effects"] = strings.TrimSpace(rise + " " + v["effects"])
+	}
 	if f.Kind == "balance.low" {
 		v["balance"] = v["amount"] // as the region saw it
 	}

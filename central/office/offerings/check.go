@@ -55,6 +55,8 @@ type Checked struct {
 	ZeroPrices    []string  `doc:"Components that cost nothing."                                              json:"zero_prices,omitempty"`
 	NeedsApproval bool      `doc:"Publishing would make a proposal that waits for a second person."           json:"needs_approval,omitempty"`
 
+	CancelsScheduled bool `doc:"A scheduled version would not take effect, so publishing needs cancel_scheduled." json:"cancels_scheduled,omitempty"`
+
 	offering tariff.Offering
 }
 
@@ -166,6 +168,7 @@ func (s *service) review(ctx context.Context, tx store.Tx, in *Content, out *Che
 	} else if err != nil {
 		return err
 	}
+	out.CancelsScheduled = review.CancelsScheduled
 	out.Form, out.offering = FormOf(&out.offering), review.Offerings[0]
 	o := &out.offering
 	for _, f := range tariff.Faults(o.Warnings()) {

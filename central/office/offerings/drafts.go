@@ -172,6 +172,8 @@ type publishRequest struct {
 	ID       string `json:"-"                                                       path:"id"`
 	Revision int64  `doc:"The revision that was reviewed."                          json:"revision"`
 	Urgent   string `doc:"Why it must start within the lead time, if it does." json:"urgent,omitempty" maxLength:"250"`
+
+	CancelScheduled bool `doc:"Publish it although a scheduled version then does not take effect." json:"cancel_scheduled,omitempty"`
 }
 
 // Publication is the result of publishing a draft: a version, or a proposal.
@@ -197,7 +199,8 @@ func (s *service) publishDraft(ctx context.Context, tx store.Tx, c *api.Call, in
 		return out, fault.Bad("urgent", "", "the offering would start within the lead time", "give the reason, or choose a later start")
 	}
 	out.Offering = checked.offering.ID
-	if out.Version, out.Proposal, err = s.env.API.PublishFile(ctx, tx, c, []byte(checked.YAML), in.Urgent); err != nil {
+	out.Version, out.Proposal, err = s.env.API.PublishFile(ctx, tx, c, []byte(checked.YAML), in.Urgent, in.CancelScheduled)
+	if err != nil {
 		return out, err
 	}
 	if out.Proposal == "" {

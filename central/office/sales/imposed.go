@@ -81,7 +81,7 @@ func (f *Flows) Move(ctx context.Context, tx store.Tx, in moves.Request) (out mo
 	}
 	o.move.Rise, out.Taper = out.Rise, o.move.Taper
 	o.move.AddOnsStay = len(out.Effects.AddOns) == 0
-	o.move.Told = !o.move.Notice && len(out.Effects.Data()) > 0
+	o.move.Told = !o.move.Notice && (out.Rise > 0 || len(out.Effects.Data()) > 0)
 	if err := s.placeMove(ctx, tx, o, &out); err != nil {
 		return out, err
 	}
@@ -91,7 +91,7 @@ func (f *Flows) Move(ctx context.Context, tx store.Tx, in moves.Request) (out mo
 	}
 	if o.move.Told {
 		err = s.Events.Emit(ctx, tx, events.Event{Kind: moves.EventAltered, Customer: o.Customer, Account: o.Account,
-			Subscription: o.Subscription, Data: out.NoticeData(o.Offering)})
+			Subscription: o.Subscription, Amount: max(out.Rise, 0), Data: out.NoticeData(o.Offering)})
 	}
 	return out, err
 }

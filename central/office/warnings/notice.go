@@ -14,7 +14,7 @@ import (
 
 // PriceNotice is the state of the notice about one version's prices.
 type PriceNotice struct {
-	Automatic bool   `doc:"Every new version with other prices is announced."               json:"automatic"`
+	Automatic bool   `doc:"Also a version that raises no price is announced."              json:"automatic"`
 	State     string `doc:"Sent means that the messages were handed to the notifications." enum:"not_sent,sending,sent,stopped" json:"state"`
 }
 
@@ -31,7 +31,7 @@ func Announces(old, next *tariff.Offering) bool { return !old.Grandfathered && !
 
 // ReadPriceNotice returns the state of a published version's notice.
 func ReadPriceNotice(ctx context.Context, tx store.Tx, env *feature.Env, offering string, version uint32) (PriceNotice, error) {
-	p := publication{offering, int64(version)}
+	p := publication{ID: offering, Version: int64(version)}
 	set, err := loadSettings(ctx, tx)
 	if err != nil {
 		return PriceNotice{}, err
@@ -64,5 +64,5 @@ func SendPriceNotice(ctx context.Context, tx store.Tx, env *feature.Env, offerin
 		return notice, err
 	}
 	notice.State = NoticeSending
-	return notice, startNotices(ctx, tx, env.Jobs, publication{offering, int64(version)})
+	return notice, startNotices(ctx, tx, env.Jobs, publication{ID: offering, Version: int64(version)})
 }

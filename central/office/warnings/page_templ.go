@@ -112,7 +112,8 @@ func settingsForm(f *web.Form, rows int) templ.Component {
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
-				templ_7745c5c3_Err = f.Checkbox(web.Field{Name: "price_changes", Label: web.T(ctx, "Tell subscribers when their prices change")}).Render(ctx, templ_7745c5c3_Buffer)
+				templ_7745c5c3_Err = f.Checkbox(web.Field{Name: "price_changes", Label: web.T(ctx, "Also tell subscribers when their prices fall"),
+					Hint: web.T(ctx, "A rise is always announced.")}).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

@@ -4,8 +4,10 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math"
 	"reflect"
 	"slices"
+	"time"
 
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
@@ -22,23 +24,48 @@ const (
 	subscriptionsPerStep = 200
 )
 
-// publication is the argument of a priceJob.
+// publication is the argument of a priceJob. It names a version, or else the instant of a rise: see remind.
 type publication struct {
 	ID      string `json:"id"`
 	Version int64  `json:"version"`
+	RisesAt int64  `db:"-" json:"rises_at,omitempty"` // Unix seconds
 }
 
-// findVersions starts a job for each version that was published after a time and has had none.
-func (s *service) findVersions(ctx context.Context, after int64) error {
+// findVersions starts a job for each version that needs a notice and has had none. A rise always needs one, if it is
+// new or still to come. Other changes need one if they were published while the settings ask for it.
+func (s *service) findVersions(ctx context.Context, set *storedSettings) error {
+	now := s.Now()
+	recent, asked := now.AddDate(0, 0, -1).UnixMicro(), int64(math.MaxInt64)
+	if set.PriceChanges {
+		asked = set.publishedAfter
+	}
 	found, err := store.Read(ctx, s.DB, "warnings.versions", func(ctx context.Context, tx store.Tx) ([]publication, error) {
-		return db.Rows[publication](ctx, tx, "find new versions", `SELECT o.id, o.version::INT8 AS version FROM published.offerings AS o
-			WHERE o.id > '' AND o.version > 1 AND o.published_at > $1
-				AND NOT EXISTS (SELECT 1 FROM warning_marks AS m WHERE m.kind = $2 AND m.object = o.id || '@' || o.version::TEXT)`, after, markVersion)
+		list, err := db.Rows[publication](ctx, tx, "find new versions", `SELECT o.id, o.version::INT8 AS version
+			FROM published.offerings AS o WHERE o.id > '' AND o.version > 1 AND (o.published_at > $1 OR o.valid_from > $3)
+				AND NOT EXISTS (SELECT 1 FROM warning_marks AS m WHERE m.kind = $2 AND m.object = o.id || '@' || o.version::TEXT)`,
+			min(recent, asked), markVersion, now.Unix())
+		if err != nil {
+			return nil, err
+		}
+		var catalog timeline.Catalog
+		if err := catalog.Read(ctx, tx, db.Column(list, func(p publication) string { return p.ID })...); err != nil {
+			return nil, err
+		}
+		return slices.DeleteFunc(list, func(p publication) bool {
+			o := catalog.Version(p.ID, uint32(p.Version))
+			return catalog.PublishedAt(o).UnixMicro() <= asked && !raises(catalog.Versions(p.ID), o)
+		}), nil
 	})
 	if err != nil || len(found) == 0 {
 		return err
 	}
 	return s.DB.Do(ctx, "warnings.announce", func(ctx context.Context, tx store.Tx) error { return startNotices(ctx, tx, s.Jobs, found...) })
+}
+
+// raises reports whether a version costs more than the one that it follows, or one that it replaces on its first day.
+func raises(all []*tariff.Offering, o *tariff.Offering) bool {
+	before := all[:slices.Index(all, o)]
+	return Rises(tariff.OnSale(before, o.ValidFrom-1), o) || Rises(tariff.OnSale(before, o.ValidFrom), o)
 }
 
 func (p publication) name() string { return fmt.Sprintf("%s@%d", p.ID, p.Version) }
@@ -89,11 +116,21 @@ func (s *service) announcePrice(ctx context.Context, tx store.Tx, job *jobs.Job,
 	if err != nil {
 		return err
 	}
+	notice, since := published.reminder, time.Unix(0, 0)
+	if published.RisesAt == 0 && len(schedules) > 0 {
+		notice = published.notice
+		if o := schedules[0].Catalog.Version(published.ID, uint32(published.Version)); o != nil {
+			since = schedules[0].Catalog.PublishedAt(o)
+		}
+	}
 	var list []events.Event
 	for _, schedule := range schedules {
-		if e, affected := published.notice(schedule, &set.WarningSettings); affected {
+		if e, affected := notice(schedule, &set.WarningSettings); affected {
 			list = append(list, e)
 		}
+	}
+	if list, err = untold(ctx, tx, list, since); err != nil {
+		return err
 	}
 	p.Done, p.Finished = p.Done+int64(len(page)), len(page) < subscriptionsPerStep
 	return s.Events.Emit(ctx, tx, list...)
@@ -134,14 +171,19 @@ func (p publication) notice(s *timeline.Schedule, set *WarningSettings) (_ event
 		if samePrices(old, o) || old.Grandfathered && t.Bought != 0 {
 			continue
 		}
-		data := map[string]string{"offering": o.ID, "plan": o.Name, "old": mainFee(old).String(), "from": dateIn(o, o.ValidFrom)}
-		if end := set.exitDeadline(timeIn(o, o.ValidFrom)); !end.IsZero() && rises(t.Version(without, o.ValidFrom-1), o) {
-			data["leave_by"] = dateIn(o, end.Unix()-1)
+		e := priceEvent(s, old, o, o.ValidFrom)
+		if end := set.exitDeadline(timeIn(o, o.ValidFrom)); !end.IsZero() && Rises(t.Version(without, o.ValidFrom-1), o) {
+			e.Data["leave_by"] = dateIn(o, end.Unix()-1)
 		}
-		return events.Event{Kind: PriceChanged, Account: s.Account, Subscription: s.ID, Amount: mainFee(o),
-			Currency: o.Currency, Data: data}, true
+		return e, true
 	}
 	return events.Event{}, false
+}
+
+func priceEvent(s *timeline.Schedule, old, next *tariff.Offering, from int64) events.Event {
+	data := map[string]string{"offering": next.ID, "plan": next.Name, "old": mainFee(old).String(), "from": dateIn(next, from)}
+	return events.Event{Kind: PriceChanged, Account: s.Account, Subscription: s.ID, Amount: mainFee(next),
+		Currency: next.Currency, Data: data}
 }
 
 // fees sums a plan's recurring fees by their period.

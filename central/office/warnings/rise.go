@@ -58,15 +58,15 @@ func FreeExit(ctx context.Context, tx store.Tx, subscription string, signed, at 
 			continue
 		}
 		end := set.exitDeadline(timeIn(o, max(o.ValidFrom, begins/1e6)))
-		if end.After(at) && end.After(until) && rises(tariff.OnSale(all[:i], o.ValidFrom-1), o) {
+		if end.After(at) && end.After(until) && Rises(tariff.OnSale(all[:i], o.ValidFrom-1), o) {
 			until = end
 		}
 	}
 	return until, err
 }
 
-// rises reports whether a version can cost its subscribers more.
-func rises(old, next *tariff.Offering) bool {
+// Rises reports whether a version can cost its subscribers more.
+func Rises(old, next *tariff.Offering) bool {
 	return contract.Dearer(old, next) || UsageRises(old, next)
 }
 

@@ -23,12 +23,12 @@ const (
 	maxDaysAhead  = 28
 )
 
-// WarningSettings say which warnings are given. In the zero value all are off.
+// WarningSettings say which warnings are given. In the zero value only a rise in price is announced.
 type WarningSettings struct {
 	LowBalance      []LowBalance `doc:"Warn when a charge leaves a prepaid balance below the amount of its currency." json:"low_balance,omitempty" maxItems:"50"`
 	DaysAhead       int          `doc:"Warn this many days before a fee that the balance will not cover. 0 is off." json:"days_ahead,omitempty" maximum:"28" minimum:"0"`
 	UsageThresholds bool         `doc:"Warn when a threshold of the subscriber's plan is crossed." json:"usage_thresholds,omitempty"`
-	PriceChanges    bool         `doc:"Tell subscribers when a published version changes their prices." json:"price_changes,omitempty"`
+	PriceChanges    bool         `doc:"Also tell subscribers when a version lowers their prices. A rise is always announced." json:"price_changes,omitempty"`
 
 	// ExitDays is 30 until it is set, and a request without it leaves it as it is.
 	ExitDays *int `doc:"Days without an exit fee after a price rise. Default: 30." json:"exit_days,omitempty" maximum:"365" minimum:"0"`

@@ -33,7 +33,7 @@ func Told(ctx context.Context, tx store.Tx, env *feature.Env, customer, subscrip
 	}
 	for i := range known {
 		o := &known[i].Offering
-		if rises(o, version) {
+		if Rises(o, version) {
 			continue
 		}
 		if o.Version == announced {

@@ -1,8 +1,8 @@
 // Package warnings emits the events that warn customers: a low balance, a balance that will not cover the next fee, a
 // usage threshold, and a change of price. Package notify turns them into messages. See docs/office/notifications.md.
 //
-// It follows the ledgers with cursors of its own, so a rebuild of the projections does not concern it. Every warning is
-// off until staff turn it on, and the package then reads one row at each poll.
+// It follows the ledgers with cursors of its own, so a rebuild of the projections does not concern it. A rise in price
+// is always announced. Every other warning is off until staff turn it on.
 package warnings
 
 import (
@@ -46,6 +46,8 @@ type service struct {
 	*feature.Env
 	wake    loop.Signal
 	scanned time.Time // the last hour whose scan this server has enqueued
+
+	reminded time.Time // the last hour in which this server has looked for coming rises
 }
 
 // Register adds the routes, the page, the jobs and the loop.
@@ -55,8 +57,9 @@ func Register(env *feature.Env) {
 	env.Jobs.Register(jobs.Kind{Name: priceJob, Run: jobs.Steps(s.announcePrice)})
 	loop.Start(env, loop.Loop{Name: "find warnings for customers", Every: pollEvery, Wake: s.wake, Step: s.step,
 		When: feature.Probe{ // the settings, the ledgers, the offerings and the hour
-			State: `SELECT mark::TEXT || body || coalesce((SELECT sum(seq) FROM epochs WHERE region > ''), 0)::TEXT || ' ' ||
-				(SELECT count(*) FROM published.offerings WHERE id > '')::TEXT || $2::TEXT FROM warning_marks WHERE kind = $1 AND object = ''`,
+			State: `SELECT coalesce((SELECT mark::TEXT || body || coalesce((SELECT sum(seq) FROM epochs WHERE region > ''), 0)::TEXT
+					FROM warning_marks WHERE kind = $1 AND object = ''), '') || ' ' ||
+				(SELECT count(*) FROM published.offerings WHERE id > '')::TEXT || $2::TEXT`,
 			Args: func() []any { return []any{markSettings, s.Now().Truncate(time.Hour).String()} }}})
 	s.routes()
 	registerPage(env.Console, string(env.Installation.Currency))
@@ -71,10 +74,16 @@ func (s *service) step(ctx context.Context) error {
 	if set.followsLedger() {
 		failures = append(failures, s.readLedgers(ctx, &set.WarningSettings))
 	}
-	if set.PriceChanges {
-		failures = append(failures, s.findVersions(ctx, set.publishedAfter))
+	failures = append(failures, s.findVersions(ctx, &set))
+	hour := s.Now().Truncate(time.Hour)
+	if !hour.Equal(s.reminded) {
+		err := s.remind(ctx, s.Now())
+		if err == nil {
+			s.reminded = hour
+		}
+		failures = append(failures, err)
 	}
-	if hour := s.Now().Truncate(time.Hour); set.DaysAhead > 0 && !hour.Equal(s.scanned) {
+	if set.DaysAhead > 0 && !hour.Equal(s.scanned) {
 		err := s.DB.Do(ctx, "warnings.schedule", func(ctx context.Context, tx store.Tx) error {
 			_, err := s.Jobs.Enqueue(ctx, tx, jobs.Request{Kind: shortJob, ID: shortJob + "@" + hour.UTC().Format("20060102T15Z")})
 			return err

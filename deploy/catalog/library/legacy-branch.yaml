@@ -20,6 +20,6 @@ usage:
       - {price: 0.06 per minute, next: 60s, fee: "0.10"}
       - {window: night, price: 0.02 per minute, next: 60s, fee: "0.10"}
 profile: {down: 56kbit, session_limit: 1, interim: 60s}
-eligibility: {regions: [east], until: 2020-01-01T00:00:00Z}
+eligibility: {until: 2020-01-01T00:00:00Z}
 reservation: {quota: 10m, ttl: 180s}
 overrun: owed

@@ -125,6 +125,12 @@ func massChangePlan(t *turn) string {
 	return "change to " + p.name + " by a mass change"
 }
 
+// withFormerCustomers makes a mass charge reach an account whose services have ended.
+func withFormerCustomers(request object) object {
+	request["force"] = request["action"] == "charge"
+	return request
+}
+
 func massAdjust(t *turn) string {
 	sum := t.upTo(1500 * t.coin)
 	request := object{"action": "credit", "amount": sum, "currency": t.code, "tax_code": noTax}
@@ -135,7 +141,7 @@ func massAdjust(t *turn) string {
 		request["action"], request["tax_code"] = "charge", asked
 		t.book(&charge{kind: manual, exact: sum, code: code, from: t.today})
 	}
-	t.finishMass(t.mass(request, "accounts", t.id))
+	t.finishMass(t.mass(withFormerCustomers(request), "accounts", t.id))
 	return fmt.Sprint(request["action"], " ", sum, " by a mass change")
 }
 

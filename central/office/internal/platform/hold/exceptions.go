@@ -21,6 +21,7 @@ var exceptions = sync.OnceValue(func() []string {
 		"tell the regions who gets no emergency credit", "take expired vouchers from the regions",
 		"take lost hotspot cards from the regions", "check the regions' staff grants", "branches.keep_logins",
 		"outages.tell", "work out viewers' states", "adopt the handovers of 0.5.0",
+		"give own prices their plans' packages",
 
 		// Work that has a hold of its own, or only queues what has one.
 		"start scheduled billing runs", "deliver notifications", "deliver webhooks", "deliver viewers' states",

@@ -103,7 +103,11 @@ func (v *launchView) submit(r *console.Request, d *form.Document) (done bool, _ 
 		done = true
 	default:
 		var made offerings.Publication
-		if done = r.Submit(route+"/publish", map[string]any{"revision": revision, "urgent": r.Form.Get("urgent")}, &made); done && made.Proposal == "" {
+		request := map[string]any{
+			"revision": revision, "urgent": r.Form.Get("urgent"), "cancel_scheduled": r.Form.Get("cancel_scheduled") != "",
+		}
+		done = r.Submit(route+"/publish", request, &made)
+		if done && made.Proposal == "" {
 			return true, r.Redirect(web.Path(catalogPage, made.Offering), web.T(r, "Version {version} is published.", made.Version))
 		}
 		r.Proposed = done
@@ -128,6 +132,9 @@ func (v *launchView) loadDraft(r *console.Request) error {
 		v.subscribers, v.changes = before.Subscribers, changes(r, before.YAML, v.checked.YAML)
 		old, next := read(before.YAML), read(v.checked.YAML)
 		v.launch.NewPrices = old != nil && next != nil && warnings.Announces(old, next)
+		if v.launch.NewPrices && warnings.Rises(old, next) {
+			v.launch.Notice.Automatic = true
+		}
 	}
 	if v.draft.State == offerings.Waiting && r.Get(web.Path("/v1/approvals", v.draft.Proposal), &v.approval) != nil {
 		v.approval = nil // it is another user's

@@ -48,7 +48,7 @@ func Actions() []Action {
 		{Name: "credit", Permission: adjust, Opposite: "charge", unit: account,
 			required: "amount", optional: "currency tax_code", estimate: (*worker).estimateAmount, apply: (*worker).adjust},
 		{Name: "charge", Permission: adjust, Opposite: "credit", unit: account,
-			required: "amount", optional: "currency tax_code", estimate: (*worker).estimateAmount, apply: (*worker).adjust},
+			required: "amount", optional: "currency tax_code force", estimate: (*worker).estimateAmount, apply: (*worker).charge},
 		{Name: CreditLimit, Permission: access.CreditWrite, unit: account, optional: "amount currency kind force",
 			estimate: (*worker).setLimit, tries: true, apply: (*worker).setLimit},
 		{Name: "pause", Permission: order, Opposite: "resume", unit: line, required: "until",

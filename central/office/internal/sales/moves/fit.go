@@ -5,7 +5,9 @@ import (
 	"slices"
 
 	"meridian/central/fault"
+	"meridian/central/internal/readahead"
 	"meridian/central/office/billing"
+	"meridian/central/office/replies"
 	"meridian/central/store"
 	"meridian/internal/contract/addon"
 )
@@ -46,6 +48,11 @@ func (p *Planner) checkFit(ctx context.Context, tx store.Tx, m *Move, a *Arrival
 	if m.Notice && a.line.Unmoved().Leaves() {
 		return refuse(scheduledToEnd)
 	}
+	if m.Notice {
+		if err := checkAttributes(ctx, tx, m, a); err != nil {
+			return err
+		}
+	}
 	net, err := billing.NetOfferings(ctx, tx)
 	if err != nil {
 		return err
@@ -59,6 +66,20 @@ func (p *Planner) checkFit(ctx context.Context, tx store.Tx, m *Move, a *Arrival
 	}
 	if !b.Postpaid { // billing would refuse the order only on its day
 		return refuse("this offering has net prices, so it is sold to postpaid accounts only")
+	}
+	return nil
+}
+
+// checkAttributes refuses to retire a plan whose reply attributes the target lacks.
+func checkAttributes(ctx context.Context, tx store.Tx, m *Move, a *Arrival) error {
+	lists, err := readahead.Once(ctx, tx, "reply attributes of plans", func() (replies.PlanAttributes, error) {
+		return replies.LoadPlanAttributes(ctx, tx)
+	})
+	if err != nil {
+		return err
+	}
+	if lists.Drops(a.held().ID, m.Target, a.line.Home) {
+		return refuse("the new plan lacks reply attributes of the old one")
 	}
 	return nil
 }

@@ -16,7 +16,8 @@ import (
 // EventKept tells a customer that a move of which they had a notice will not happen.
 const EventKept events.Kind = "plan.kept"
 
-// EventAltered tells a customer of the Effects of a move that has no notice of its own.
+// EventAltered tells a customer of the Effects of a move that has no notice of its own. Its amount is the rise of the
+// monthly bill, or 0.
 const EventAltered events.Kind = "plan.altered"
 
 // Move is stored with the sales order.

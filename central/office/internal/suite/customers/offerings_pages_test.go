@@ -204,7 +204,7 @@ func TestALaunchTellsSubscribersOnce(t *testing.T) {
 	launch := c.SubmitPage(mona, "/console/catalog/drafts/new", formOf(editor, "recurring[0].price", "22")...).Header.Get("Location")
 	page := c.Page(mona, launch)
 	c.Contains(page.Text(), "Subscribers who get this version: 1.", "20.00 EUR 22.00 EUR", "Needs a second person",
-		"You can send it", "north Not published yet 1")
+		"Sent when the version is published", "north Not published yet 1")
 	c.Contains(page.Text(), "They pay now They will pay Applies from 20.00 EUR a month",
 		"fixed credit limit would be too small: at least 1", account)
 	c.SubmitPage(mona, launch, formOf(page)...)
@@ -214,7 +214,7 @@ func TestALaunchTellsSubscribersOnce(t *testing.T) {
 	c.Lacks(c.Page(mona, launch).Body, `value="approved"`)
 	c.SubmitPage(boss, launch, formOf(c.Page(boss, launch), "decision", "approved")...)
 	c.Equal("the draft's address leads to", c.Page(mona, launch).Header.Get("Location"), "/console/catalog/home")
-	c.Contains(c.Page(mona, "/console/catalog/home").Text(), "Approved by boss", "Asked by mona", "Not sent", "Tell the subscribers")
+	c.Contains(c.Page(mona, "/console/catalog/home").Text(), "Approved by boss", "Asked by mona")
 
 	for range 2 {
 		c.SubmitPage(mona, "/console/catalog/notice?offering=home&version=2")

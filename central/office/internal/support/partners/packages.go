@@ -2,6 +2,7 @@ package partners
 
 import (
 	"context"
+	"maps"
 	"regexp"
 	"slices"
 
@@ -38,7 +39,8 @@ type partnerPackagesChange struct {
 	AddOn    *bool    `doc:"It adds to another service of the account. By default it does if it requires an offering that has packages on the platform." json:"add_on,omitempty"`
 }
 
-// readGrants returns what the offerings give, by platform and offering.
+// readGrants returns what the offerings give, by platform and offering. A company's own price without a row gives what
+// its plan gives. With an empty row it gives nothing.
 func readGrants(ctx context.Context, tx store.Tx) (map[string]map[string]entitlement.Grant, error) {
 	rows, err := db.Rows[struct {
 		Platform, Offering string
@@ -50,6 +52,18 @@ func readGrants(ctx context.Context, tx store.Tx) (map[string]map[string]entitle
 			out[r.Platform] = map[string]entitlement.Grant{}
 		}
 		out[r.Platform][r.Offering] = r.Grant
+	}
+	if err != nil || len(rows) == 0 {
+		return out, err
+	}
+	prices, err := readOwnPrices(ctx, tx)
+	for _, grants := range out {
+		for _, price := range prices {
+			if _, own := grants[price.ID]; !own {
+				grants[price.ID] = grants[price.Plan]
+			}
+		}
+		maps.DeleteFunc(grants, func(_ string, g entitlement.Grant) bool { return len(g.Packages) == 0 && g.Devices == 0 })
 	}
 	return out, err
 }
@@ -111,17 +125,19 @@ func (s *service) setPackages(ctx context.Context, tx store.Tx, c *api.Call, in 
 	if err := faults.Err(); err != nil {
 		return out, err
 	}
-	if err := storePackages(ctx, tx, o.ID, &out); err != nil {
+	if err := storePackages(ctx, tx, o.ID, &out, grants[in.Platform][o.PriceOf]); err != nil {
 		return out, err
 	}
-	if _, err := s.Jobs.Enqueue(ctx, tx, jobs.Request{Kind: applyJob, Args: o.ID}); err != nil {
+	if err := s.applyWithOwnPrices(ctx, tx, o.ID); err != nil {
 		return out, err
 	}
 	return out, s.tellRegions(ctx, tx, &platforms[i])
 }
 
-func storePackages(ctx context.Context, tx store.Tx, offering string, p *PartnerPackages) (err error) {
-	if !p.given() {
+// storePackages keeps a row only for packages that differ from the inherited ones.
+func storePackages(ctx context.Context, tx store.Tx, offering string, p *PartnerPackages, inherited entitlement.Grant) (err error) {
+	same := slices.Equal(p.Packages, inherited.Packages) && p.Devices == inherited.Devices
+	if same && (!p.given() || p.AddOn == inherited.AddOn) {
 		_, err = db.Exec(ctx, tx, "remove an offering's packages", `DELETE FROM partner_packages WHERE platform = $1 AND offering = $2`, p.Platform, offering)
 		return err
 	}

@@ -95,7 +95,7 @@ func (s *service) loadPlatform(ctx context.Context, id string) (platform, error)
 func (p *platform) view(ctx context.Context, tx store.Tx) (out PartnerPlatform, err error) {
 	out = p.PartnerPlatform
 	if out.Offerings, err = db.Values[string](ctx, tx, "list a platform's offerings", `SELECT offering
-		FROM partner_packages WHERE platform = $1 ORDER BY offering`, p.ID); err != nil {
+		FROM partner_packages WHERE platform = $1 AND (packages <> '{}' OR devices > 0) ORDER BY offering`, p.ID); err != nil {
 		return out, err
 	}
 	out.Waiting, err = db.Value[int64](ctx, tx, "count waiting viewers", `SELECT count(*) FROM partner_viewers

@@ -74,7 +74,7 @@ func (s *service) publish(ctx context.Context, tx store.Tx, c *api.Call, id stri
 		return out, fault.Bad("urgent", "", web.Mark("the promotion would start within the lead time"), web.Mark("give the reason, or choose a later start"))
 	}
 	out.ID = id
-	_, out.Proposal, err = s.env.API.PublishFile(ctx, tx, c, review.file, in.Urgent)
+	_, out.Proposal, err = s.env.API.PublishFile(ctx, tx, c, review.file, in.Urgent, false)
 	return out, err
 }
 

@@ -51,6 +51,7 @@ var reasons = map[string]string{
 	retire.NotSold:     web.Mark("No new plan is sold to them"),
 	retire.AddOns:      web.Mark("An add-on needs the old plan"),
 	retire.OtherTerms:  web.Mark("The new plans lack a service or session, or have longer periods"),
+	retire.Attributes:  web.Mark("The new plans lack RADIUS reply attributes of the old one"),
 	retire.Slower:      web.Mark("The new plans are slower or run out"),
 	retire.NotRated:    web.Mark("Their usage cannot be rated"),
 	retire.NoUsage:     web.Mark("A month of their usage is not available"),

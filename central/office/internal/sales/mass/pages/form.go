@@ -166,7 +166,7 @@ func termFields(ctx context.Context, action string, plans []web.Option) []web.Fi
 		{Name: "from_today", Label: web.T(ctx, "Apply undated changes from today"), Type: "checkbox",
 			Hint: web.T(ctx, "For a change of plan, status or discount. Earlier fees stay as they are.")},
 		{Name: "force", Label: web.T(ctx, "Include rows with a warning"), Type: "checkbox",
-			Hint: web.T(ctx, "Such as a minimum term, or too little money for the new plan.")},
+			Hint: web.T(ctx, "Such as a minimum term, too little money for the new plan, or a customer who has left.")},
 	}
 }
 

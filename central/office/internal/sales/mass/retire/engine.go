@@ -10,6 +10,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/sales/moves/sample"
 	"meridian/central/office/offerings"
+	"meridian/central/office/replies"
 	"meridian/central/store"
 	"meridian/internal/rating"
 	"meridian/internal/tariff"
@@ -28,6 +29,8 @@ type engine struct {
 	metered  bool // usage matters to one of the plans
 	compiled map[planKey]*sample.Plan
 	tooLarge map[string]bool // accounts with more than replay.MaxEntries
+
+	attributes replies.PlanAttributes
 }
 
 func (s *service) newEngine(ctx context.Context, tx store.Tx, terms ForecastTerms) (*engine, error) {
@@ -39,6 +42,9 @@ func (s *service) newEngine(ctx context.Context, tx store.Tx, terms ForecastTerm
 	}
 	for _, o := range all {
 		e.catalog[o.ID] = o
+	}
+	if e.attributes, err = replies.LoadPlanAttributes(ctx, tx); err != nil {
+		return nil, err
 	}
 	var used []offerings.Versioned
 	for field, ids := range map[string][]string{"plans": terms.Plans, "targets": terms.Targets} {

@@ -42,6 +42,7 @@ const (
 	NotSold     = "not_sold"
 	AddOns      = "add_ons"
 	OtherTerms  = "other_terms"
+	Attributes  = "reply_attributes"
 	Slower      = "slower"
 	NotRated    = "not_rated"
 	NoUsage     = "no_usage"
@@ -54,7 +55,7 @@ const (
 
 // Reasons lists them in that order.
 func Reasons() []string {
-	return []string{NotSold, AddOns, OtherTerms, Slower, NotRated, NoUsage, Dearer, MinimumTerm, Refused, Leaving, Overruled}
+	return []string{NotSold, AddOns, OtherTerms, Attributes, Slower, NotRated, NoUsage, Dearer, MinimumTerm, Refused, Leaving, Overruled}
 }
 
 // PlanForecast is a retirement of plans, or a question about a price.

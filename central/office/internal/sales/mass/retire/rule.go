@@ -131,6 +131,8 @@ func (e *engine) consider(ctx context.Context, x *subject, old bill, id string) 
 		return c, AddOns
 	case ruled && !sameTerms(x.held, o):
 		return c, OtherTerms
+	case e.attributes.Drops(x.held.ID, id, x.line.Home):
+		return c, Attributes
 	}
 	b, err := e.monthly(ctx, x, o, nil)
 	if err != nil {
