@@ -47,7 +47,7 @@ func (s *service) listTickets(
 		where.And(`t.state IN ('open', 'waiting') AND t.created_at > ?
 			AND NOT EXISTS (SELECT 1 FROM outage_tickets WHERE ticket = t.id)`, o.StartedAt.Add(-noticedLate))
 		where.Arg(o.Regions)
-		where.And(inRegions(len(where.Args)))
+		where.And(`(t.customer = '' OR ` + inRegions(len(where.Args)) + `)`) // an unknown sender may be anywhere
 		if o.Scope != nil {
 			where.And(`EXISTS (SELECT 1 FROM outages AS o WHERE o.id = ? AND `+affects(`ARRAY[t.customer]`)+`)`, o.ID)
 		}

@@ -62,7 +62,7 @@ func (s *Service) eraseTicket(ctx context.Context, tx store.Tx, id string) error
 }
 
 // unlinked finds the tickets of unknown senders that came from one of a customer's addresses.
-func (s *Service) unlinked(ctx context.Context, tx store.Tx, _ access.Principal, r *customers.Record) (out []customers.Duplicate, _ error) {
+func (s *Service) unlinked(ctx context.Context, tx store.Tx, user access.Principal, r *customers.Record) (out []customers.Duplicate, _ error) {
 	if len(r.Emails) == 0 {
 		return nil, nil
 	}
@@ -75,7 +75,10 @@ func (s *Service) unlinked(ctx context.Context, tx store.Tx, _ access.Principal,
 			return nil, err
 		}
 		if by := r.Matches("", string(key.open("sender", t.Sender)), ""); by != nil {
-			out = append(out, customers.Duplicate{Kind: "ticket", ID: t.ID, Name: string(key.open("subject", t.Subject)), MatchedBy: by})
+			out = append(out, customers.Duplicate{
+				Kind: "ticket", ID: t.ID, Name: string(key.open("subject", t.Subject)), MatchedBy: by,
+				Elsewhere: user.Limited(), // a ticket without a customer has no region
+			})
 		}
 		if key.err != nil {
 			return nil, key.err

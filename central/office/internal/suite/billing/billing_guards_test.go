@@ -47,8 +47,8 @@ func TestLimitedUserNeedsEveryBranch(t *testing.T) {
 		t.Errorf("north lists %d and prints %d; both regions print %d", len(list.Items), ofNorth.Documents, ofBoth.Documents)
 	}
 
-	// A customer without subscriptions is in every region, until the first one.
-	w.Post("/v1/customers", `{"id":"new","kind":"company","name":"New"}`, nil)
+	// A customer without subscriptions is in their creator's regions, until the first one.
+	w.User("agent", access.Agent, "north").Post("/v1/customers", `{"id":"new","kind":"company","name":"New"}`, nil)
 	w.Post("/v1/accounts", `{"id":"new","customer":"new"}`, nil)
 	north.Post("/v1/accounts/new/pro-formas", `{"amount":"20.00"}`, &billed)
 	north.Get("/v1/invoices/"+billed.ID, new(invoices.InvoiceDetail))

@@ -47,25 +47,28 @@ func TestErasureShowsDuplicatesAndErasesUnlinkedRecords(t *testing.T) {
 		}
 		return slices.Sorted(slices.Values(out))
 	}
-	officer := c.User("officer", access.Security, "north")
+	c.Exec(`INSERT INTO customer_regions (customer, region) SELECT id, 'north' FROM customers`)
+	c.Exec(`UPDATE leads SET region = 'north' WHERE region = ''`)
+	officer, national := c.User("officer", access.Security, "north"), c.User("national", access.Security)
 	var shown api.List[customers.Duplicate]
 	officer.Get("/v1/customers/c1/duplicates", &shown)
-	want := []string{" [phone] false", "both [phone email] true", "lodger [phone] true", "mail [email] true", "namesake [name] false",
-		"ticket [email] true", "twin [phone] false"}
+	want := []string{" [email] false", " [phone] false", "both [phone email] true", "lodger [phone] true",
+		"mail [email] true", "namesake [name] false", "twin [phone] false"}
 	c.Equal("duplicates", describe(shown.Items), want)
 	page := c.Page(officer, "/console/customers/c1/erase").Text()
-	c.Contains(page, "Possible duplicates", "Her Lodger", "Prices", "Z Q")
-	c.Lacks(page, "Far Away", "Stranger")
+	c.Contains(page, "Possible duplicates", "Her Lodger", "Z Q")
+	c.Lacks(page, "Far Away", "Prices", "Stranger") // a ticket without a customer has no region
+	c.Contains(c.Page(national, "/console/customers/c1/erase").Text(), "Far Away", "Prices")
 
 	lodger := shown.Items[slices.IndexFunc(shown.Items, func(d customers.Duplicate) bool { return names[d.ID] == "lodger" })]
-	c.SubmitPage(officer, "/console/customers/c1/erase", "keep", lodger.Key(), "_step", "confirm")
+	c.SubmitPage(national, "/console/customers/c1/erase", "keep", lodger.Key(), "_step", "confirm")
 	var left []string
 	for _, id := range c.Texts(`SELECT id FROM leads UNION ALL SELECT id FROM tickets WHERE wrapped_key IS NOT NULL
 		UNION ALL SELECT id FROM customers WHERE name <> $1`, customers.ErasedName) {
 		left = append(left, names[id])
 	}
 	slices.Sort(left)
-	c.Equal("records left", left, []string{"lodger", "namesake", "other ticket", "southern", "stranger", "twin"})
+	c.Equal("records left", left, []string{"lodger", "namesake", "other ticket", "stranger", "twin"})
 }
 
 //meridian:deep

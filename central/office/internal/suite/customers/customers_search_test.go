@@ -43,7 +43,7 @@ func TestSearch(t *testing.T) {
 	c.Refused(http.StatusBadRequest, http.MethodGet, "/v1/customers?q="+strings.Repeat("a", 201), nil)
 
 	finds(t, c.User("north", access.Agent, "north").Client, map[string]string{
-		"anna": "apetrova", "0123": "apetrova fedor", number: "", "ahmad": "", "2001:db8:1:2::9": "", "script": "odd0",
+		"anna": "apetrova", "0123": "apetrova fedor", number: "", "ahmad": "", "2001:db8:1:2::9": "", "script": "",
 	})
 	analyst := c.User("analyst", access.Analyst)
 	finds(t, analyst.Client, map[string]string{"anna": "", "0123": "", "anna.p@example.com": "", "apetr": "", "192.0.2.7": "", number: "ahmad"})

@@ -43,7 +43,9 @@ var figures = map[string]string{
 	// ann has 6.00 off for 19 of 30 days, and bob 0.25 off usage. eve was never charged her fee of 20.00.
 	"list-price-to-cash?region=north&currency=EUR#list,promotions,other_credits,charges,unexplained,earned,cash": `` +
 		`44.245 4.05 2.00 0.50 20.00 18.695 -5.00; = 44.245 4.05 2.00 0.50 20.00 18.695 -5.00`,
-	"list-price-to-cash?by=employee,reason&currency=EUR#employee,reason,other_credits": `fin outage 2.00; = 2.00`,
+	// cat's bonus of 5.00, less 2.00 taken back, is of a promotion without an author.
+	"list-price-to-cash?by=employee,reason&currency=EUR#employee,reason,other_credits,bonuses": `` +
+		`friend 0.00 3.00; fin outage 2.00 0.00; = 2.00 3.00`,
 	// dan joins with 1.00 off, and ann changes from 20.00 to 30.00 with 6.00 off.
 	// 30.00 every 30 days is 30.42 a month, and 24.34 after a fifth is taken off.
 	"recurring-revenue": `south EUR 30.42 19.00 0.00 -10.42 0.00 39.00 1.00 0.00 0.00 0.00
