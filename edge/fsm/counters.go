@@ -56,7 +56,7 @@ func (s *State) advance(
 	sess *Session, m *session.Meter, number uint64, c *command.Accounting, r session.Report,
 ) session.Delta {
 	x := sess.counterState(number)
-	d, refused := s.countBytes(sess, m, &x, c.NAS, r, s.arrival(c, sess.Seen))
+	d, refused := s.countBytes(sess, m, &x, c.NAS, r, s.arrival(sess, c))
 	sess.gigawords = sess.gigawords || r.Giga && s.Level >= command.LevelRouters && refused == session.Delta{}
 	sess.keepCounterState(x)
 	s.refuse(sess, sess.Meter, refused)

@@ -54,7 +54,12 @@ func (s *State) beforeCutOver(sess *Session) bool {
 		return false
 	}
 	sub := s.subscriptionOf(sess)
-	return sub != nil && sub.cutOver != 0 && sess.CutMeter.Event < int64(sub.cutOver)
+	if sub == nil || sub.cutOver == 0 || sess.CutMeter.Event >= int64(sub.cutOver) {
+		return false
+	}
+	// A session that has logged in here is this region's, even if its NAS dates it a little earlier.
+	loggedIn := sess.ReserveKey != "" || len(s.pending.of(sub)) > 0
+	return s.Level < command.LevelHolders || !loggedIn || sess.CutMeter.Event < int64(sub.cutOver)-clockTolerance
 }
 
 // takeBaseline records counters that reach back before the cut-over or the epoch without a price, because they cannot

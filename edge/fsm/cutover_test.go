@@ -127,6 +127,29 @@ func TestARunningSessionIsChargedFromItsFirstRequestAfterTheCutOver(t *testing.T
 	r.want("a new session in full", r.available(), money.Amount(97*eur))
 }
 
+func TestASessionThatLogsInAfterTheCutOverIsChargedInFull(t *testing.T) {
+	const gigabyte = 1_000_000_000
+	for _, c := range []struct {
+		name    string
+		login   bool
+		seconds int64
+		want    money.Amount
+	}{
+		{"a login, and a clock that is a minute slow", true, 60, 99 * eur},
+		{"no login", false, 60, 100 * eur},
+		{"an old session that is authorised again", true, 86400, 100 * eur},
+	} {
+		o := perGigabyte()
+		o.Usage[0].Rates[0].Price = tariff.Price{Amount: eur, Per: gigabyte}
+		r, _ := migratedRegion(t, command.Level, o, "2027-02-01T00:00:00Z", false)
+		if c.login {
+			r.login("s")
+		}
+		r.acct(command.Stop, "s", r.now-c.seconds, c.seconds, gigabyte)
+		r.want(c.name, r.available(), c.want)
+	}
+}
+
 func TestAMigratedAllowanceRenewsWithTheFee(t *testing.T) {
 	o := perGigabyte()
 	o.Recurring = migratedPlan(tariff.Recurring{}).Recurring

@@ -58,9 +58,12 @@ func (s *State) fastestSince(sub *Subscription, service string, start, last int6
 	return speed
 }
 
-// arrival describes a request of a session that last reported at seen. Only RADIUS requests have details.
-func (s *State) arrival(c *command.Accounting, seen int64) counter.Arrival {
-	at := counter.Arrival{Passed: max(s.seconds()-seen, 0), Last: c.Status == command.Stop, Alone: !c.Details.Present}
+// arrival describes a request of a session. Only RADIUS requests have details.
+func (s *State) arrival(sess *Session, c *command.Accounting) counter.Arrival {
+	at := counter.Arrival{Passed: max(s.seconds()-sess.Seen, 0), Last: c.Status == command.Stop, Alone: !c.Details.Present}
+	if at.Last {
+		at.Lag = s.interimOf(sess)
+	}
 	if at.Alone && c.Seconds <= 0 {
 		at.Passed = untimedRecord
 	}

@@ -23,7 +23,7 @@ const gardenCheck = 60
 // The setting of the region's garden: see package reply.
 const (
 	kindGarden    setting.Kind = "walled-garden"
-	gardenSetting              = "region"
+	gardenSetting string       = "region"
 )
 
 // withholds reports whether a login gets no address of a family, because the garden's filter would not cover it.

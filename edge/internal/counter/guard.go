@@ -55,6 +55,7 @@ type Guard struct{ In, Out Watch }
 type Arrival struct {
 	Passed int64 // seconds since the session's last report, by the region's clock
 	Last   bool  // no report follows that could confirm it
+	Lag    int64 // seconds by which the counters before a last report may have been out of date
 	Alone  bool  // it is a record of a file or the like, which only the port's speed bounds
 }
 
@@ -129,6 +130,7 @@ func (c *check) take(read uint64, reset *Reset) (total, refused uint64) {
 		span = max(span, c.seconds)
 	}
 	goesOn := c.High > 0 && c.sent >= c.High
+	lagged := span + min(c.Lag, max(c.seconds-span, 0))
 	switch {
 	case added == 0:
 		return c.total, c.standStill(span)
@@ -146,9 +148,9 @@ func (c *check) take(read uint64, reset *Reset) (total, refused uint64) {
 		total = c.total + c.sent - c.High
 		*c.Watch = Watch{Skipped: c.Skipped + c.High - c.reset.last(c.total), Fast: c.Fast}
 		return total, 0
-	case added <= c.atOnce(span), goesOn && c.Held && added <= ByPort(c.speed, span):
+	case added <= c.atOnce(lagged), goesOn && c.Held && added <= ByPort(c.speed, span):
 		refused = c.release(c.sent)
-		*c.Watch = Watch{Skipped: c.Skipped, Fast: c.Fast || !c.Alone && added > c.usual(span)}
+		*c.Watch = Watch{Skipped: c.Skipped, Fast: c.Fast || !c.Alone && added > c.usual(lagged)}
 		return read, refused
 	}
 	*reset = c.reset

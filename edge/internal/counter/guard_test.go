@@ -49,3 +49,19 @@ func TestGarbageNeitherCostsNorHidesUsage(t *testing.T) {
 		}
 	})
 }
+
+// A line of 100 Mbit/s reports after ten minutes, and ends ten seconds later.
+func TestAStopMayBringWhatTheLastReportLeftOut(t *testing.T) {
+	for _, c := range []struct{ sent, want uint64 }{
+		{7_500 * mb, 7_500 * mb}, // the report had the counters of the first seconds
+		{1 << 50, 100 * mb},
+	} {
+		s := Session{Speed: session.Speed{In: 25 * mb, Out: 25 * mb}, Gigawords: true}
+		s.Meter.Advance(0, session.Report{Seconds: 600, Out: 100 * mb, Giga: true}, s.Speed)
+		stop := session.Report{Seconds: 610, Out: c.sent, Giga: true}
+		read := new(Guard).Read(s, new(Resets), stop, Arrival{Last: true, Lag: 600})
+		if read.Out != c.want || read.Refused.Out != c.sent-c.want {
+			t.Errorf("of %d bytes, %d are counted and %d refused; want %d counted", c.sent, read.Out, read.Refused.Out, c.want)
+		}
+	}
+}

@@ -10,6 +10,7 @@ func Table() []Mutation {
 			Edits: []Edit{
 				{"edge/session/session.go", "	if !newer {\n		return old, true\n	}", "	if !newer {\n		return reported, true\n	}"},
 				{"edge/internal/counter/counter.go", "<= 0:\n		return d.total, false", "<= 0:\n		return value, false"},
+				{"edge/internal/counter/guard.go", "	case added == 0:\n", "	case read < c.total:\n		return read, 0\n	case added == 0:\n"},
 			},
 		},
 		{
