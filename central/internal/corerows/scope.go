@@ -81,6 +81,13 @@ func PartlyOutside(ctx context.Context, tx store.Tx, customers, regions []string
 		WHERE c.id = ANY($1::TEXT[]) AND NOT `+Scope("$2").WholeCustomer(`c.id`)+`)`, customers, regions)
 }
 
+// InheritRegions gives the customer who stays in a merge the regions in which the duplicate was created.
+func InheritRegions(ctx context.Context, tx store.Tx, from, to string) error {
+	return exec(ctx, tx, "inherit a duplicate's regions", `INSERT INTO customer_regions (customer, region)
+		SELECT $2::TEXT, region FROM customer_regions WHERE customer = $1
+		ON CONFLICT (customer, region) DO NOTHING`, from, to)
+}
+
 // CreatedIn records the regions of the user who has created some customers.
 func CreatedIn(ctx context.Context, tx store.Tx, customers, regions []string) error {
 	if len(customers) == 0 || len(regions) == 0 {

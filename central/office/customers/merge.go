@@ -170,6 +170,9 @@ func (m *Merger) Do(ctx context.Context, tx store.Tx) error {
 	if err := corerows.MoveAccounts(ctx, tx, from.ID, to.ID); err != nil {
 		return err
 	}
+	if err := corerows.InheritRegions(ctx, tx, from.ID, to.ID); err != nil {
+		return err
+	}
 	if _, err := s.cipherOf(to.profile); err != nil { // OpenTexts takes a customer without a key for an erased one
 		return err
 	}

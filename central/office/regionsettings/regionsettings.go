@@ -17,6 +17,7 @@ import (
 	"meridian/central/office/internal/platform/revocation"
 	"meridian/central/store"
 	feedrow "meridian/internal/feed"
+	"meridian/internal/loginrule"
 	"meridian/internal/setting"
 	"meridian/internal/setting/entitlement"
 	"meridian/internal/setting/realm"
@@ -50,7 +51,7 @@ const revokedSetting revocation.Kind = "region-setting"
 // givesAccess reports whether a kind says which certificates or tokens are valid. Its changes outlive a restore.
 func givesAccess(kind setting.Kind) bool {
 	return slices.Contains([]setting.Kind{identity.RevocationKind, realm.KindClient, realm.KindClientCA,
-		entitlement.KindToken}, kind)
+		entitlement.KindToken, loginrule.KindHandover}, kind)
 }
 
 // Register sends the settings to regions that are created later, and recovers those that a restore has lost.

@@ -16,7 +16,7 @@ func (s *service) adoptHandovers(ctx context.Context) error {
 		Subscription string
 		CreatedAt    time.Time
 	}
-	found, err := store.Read(ctx, s.Env.Reports, "sales.handovers", func(ctx context.Context, tx store.Tx) ([]row, error) {
+	found, err := store.Read(ctx, s.Reports, "sales.handovers", func(ctx context.Context, tx store.Tx) ([]row, error) {
 		return db.Rows[row](ctx, tx, "list handovers", `SELECT o.subscription, o.created_at FROM sales_orders AS o
 			JOIN published.subscriptions AS s ON s.id = o.subscription
 			JOIN published.subscriptions AS earlier
@@ -31,7 +31,7 @@ func (s *service) adoptHandovers(ctx context.Context) error {
 		if now := s.Wall(); at.After(now) { // in a sandbox
 			at = now
 		}
-		err := s.Env.DB.Do(ctx, "sales.adopt_handover", func(ctx context.Context, tx store.Tx) error {
+		err := s.DB.Do(ctx, "sales.adopt_handover", func(ctx context.Context, tx store.Tx) error {
 			return loginrules.HandedOver(ctx, s.Env, tx, r.Subscription, at)
 		})
 		if err != nil {

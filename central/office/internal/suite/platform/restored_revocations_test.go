@@ -16,6 +16,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/fixture"
+	"meridian/central/office/loginrules"
 	"meridian/central/office/officetest"
 	"meridian/central/office/restored"
 	"meridian/central/store"
@@ -106,12 +107,16 @@ func TestRevocationsOutliveARestore(t *testing.T) {
 	} {
 		c.Post(request[0], request[1], nil)
 	}
+	c.Tx(func(ctx context.Context, tx store.Tx) error {
+		return loginrules.HandedOver(ctx, c.Env, tx, anna.Subscription, time.Now())
+	})
 	const password = `SELECT max(password) FROM staff_credentials`
 	const agent = `SELECT encode(secret, 'hex') FROM payment_agents`
 	want := map[string]string{
 		password: c.Text(password), agent: c.Text(agent),
 		`SELECT count(secret_hash)::TEXT FROM regional_grants`:                             "0",
 		`SELECT count(*)::TEXT FROM region_settings WHERE kind = 'certificate-revocation'`: "1",
+		`SELECT count(*)::TEXT FROM region_settings WHERE kind = 'login-handover'`:         "1",
 		`SELECT count(*)::TEXT FROM leads`:                                                 "0",
 		`SELECT count(*)::TEXT FROM card_tokens`:                                           "0",
 		`SELECT count(*)::TEXT FROM portal_passwords`:                                      "0",

@@ -211,13 +211,15 @@ func TestRegionsOfCustomersWithoutServices(t *testing.T) {
 	enter(users["north"].Client, "entered-before-the-upgrade")
 	c.Exec(`DELETE FROM customer_regions`)
 	replay(c, "20270105160002_customer_regions_of_earlier_releases")
-	for _, id := range []string{"entered-centrally", "former", "ordered"} {
+	for _, id := range []string{"entered-centrally", "former", "ordered", "merged"} {
 		enter(c.Client, id)
 	}
 	acquire(c, "former", "south")
 	c.Post("/v1/sales-orders", object{"process": "new_connection", "customer": "ordered", "region": "south",
 		"phone": "5550100", "address": object{"street": "1 Main St", "city": "Leeds"}}, nil)
 	enter(users["north"].Client, "entered-in-north")
+	users["north"].Post("/v1/customers", object{"id": "duplicate", "kind": "individual", "name": "merged"}, nil)
+	c.Post("/v1/customers/duplicate/merge", object{"into": "merged", "reason": "one person"}, nil)
 	enter(users["north"].Client, "served-in-south")
 	c.Post("/v1/subscriptions", object{
 		"account": "served-in-south", "home": "south", "login": "served", "password": "secret", "offering": "metered",
@@ -225,7 +227,7 @@ func TestRegionsOfCustomersWithoutServices(t *testing.T) {
 
 	for id, home := range map[string]string{
 		"entered-before-the-upgrade": "north", "entered-in-north": "north", "entered-centrally": "",
-		"former": "south", "ordered": "south", "served-in-south": "south",
+		"former": "south", "ordered": "south", "served-in-south": "south", "merged": "north",
 	} {
 		for region, u := range users {
 			want := []int{http.StatusForbidden, http.StatusForbidden}

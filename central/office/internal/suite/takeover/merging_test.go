@@ -70,7 +70,7 @@ func everyTableFollowsAMerge(f *branch) {
 	decided := slices.Concat(db.Column(f.Server.Office().Customers.MovedTables(), func(table string) string { return table + ".customer" }),
 		// The merge itself, or a Holder.Merge, moves or removes these rows.
 		strings.Fields(`accounts.customer accounts.payer campaign_members.customer customer_merges.survivor customer_pairs.customer customer_terms.customer
-			campaign_files.customer
+			campaign_files.customer customer_regions.customer
 			events.customer invoices.customer notification_recipients.customer portal_activity.customer portal_codes.customer portal_devices.customer
 			portal_passwords.customer portal_sessions.customer portal_waits.customer customer_labels.customer`),
 		// These stay with the closed record: its own rows, scores until the next run, and a sandbox's log. A merge of a parent is refused.
