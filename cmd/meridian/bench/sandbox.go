@@ -93,7 +93,7 @@ func fillSandbox(ctx context.Context, p *plant.Plant, cfg Config, accounts int) 
 		}
 		for i := range batch {
 			if batch[i].Offering == postpaidOffering {
-				post("/v1/accounts/"+batch[i].AccountID+"/credit-limit", object{"amount": "200.00"})
+				post("/v1/accounts/"+batch[i].AccountID+"/credit-limit", object{"amount": "200.00", "kind": "fixed"})
 			}
 		}
 	}

@@ -133,7 +133,8 @@ func (g *growth) writeFile(name string) error {
 		return err
 	}
 	w, all := bufio.NewWriter(f), scripts()
-	_, _ = fmt.Fprintln(w, "customer_id,account_id,subscription_id,name,login,password,phone,email,offering,balance,region") // Flush returns any write error
+	// Flush returns any write error. Nobody has paid days left, so each first fee is due at once.
+	_, _ = fmt.Fprintln(w, "customer_id,account_id,subscription_id,name,login,password,phone,email,offering,balance,region,paid_until")
 	for n := range g.size {
 		r, offering, balance := residentOf(all, n), flatOffering, fmt.Sprintf("%d.%02d", 30+n%70, n%100)
 		switch {
@@ -146,7 +147,7 @@ func (g *growth) writeFile(name string) error {
 		case n%spentOneIn == spentAt:
 			balance = "24.90"
 		}
-		_, _ = fmt.Fprintf(w, "%s,%s,%s,%s,%s,pw-%[5]s,%s,%s,%s,%s,%s\n",
+		_, _ = fmt.Fprintf(w, "%s,%s,%s,%s,%s,pw-%[5]s,%s,%s,%s,%s,%s,2020-01-31\n",
 			r.id, scaleAccount(n), scaleSubscription(n), r.name(), r.login, r.phone, r.email, offering, balance,
 			g.regions[g.regionOf(n)].name)
 	}
@@ -190,7 +191,8 @@ func (g *growth) each(ctx context.Context, oneIn, remainder, clients int, do fun
 
 func (g *growth) giveCredit(ctx context.Context) (int, error) {
 	return g.each(ctx, postpaidOneIn, postpaidAt, 1, func(n int) error {
-		_, err := g.Centre.Send(ctx, "/v1/accounts/"+scaleAccount(n)+"/credit-limit", rand.Text(), map[string]string{"amount": "200.00"})
+		limit := map[string]string{"amount": "200.00", "kind": "fixed"}
+		_, err := g.Centre.Send(ctx, "/v1/accounts/"+scaleAccount(n)+"/credit-limit", rand.Text(), limit)
 		return err
 	})
 }

@@ -63,12 +63,12 @@ func (t *trial) sell(ctx context.Context) (string, error) {
 	var statement apiclient.Statement
 	err := t.await(ctx, func() (err error) {
 		statement, err = t.plant.Centre.Statement(ctx, buyer.Account())
-		if err == nil && statement.Charges == "0.00" {
+		if err == nil && statement.Overrun == "0.00" { // a limit on usage leaves the fee owed
 			return errors.New("the first fee has not reached the centre")
 		}
 		return t.explain(err)
 	})
-	return "a postpaid service, charged " + statement.Charges + " " + plant.Currency, err
+	return "a postpaid service, charged " + statement.Overrun + " " + plant.Currency, err
 }
 
 // use advances the sandbox past the month's end, with invented sessions.
