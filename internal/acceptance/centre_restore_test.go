@@ -325,6 +325,7 @@ func TestRestoredCentreBeyondRetention(t *testing.T) {
 	d.begin()
 	d.awaitText(d.edgeURL("/status"), "acknowledged entries")
 
+	d.ctl(0, d.first(), "recovery", "release", "--kind", "staff") // the approver waits, because this centre has no erasure_file
 	d.decided("region", "close")
 	refused := d.until("refused", func(s state) bool { return s.LinkRefusal != nil && strings.Contains(s.LinkRefusal.Detail, "ends at ") })
 	_, heir, _ := strings.Cut(refused.LinkRefusal.Detail, "ends at ")

@@ -28,6 +28,7 @@ id: metered
 name: Metered
 currency: EUR
 service: internet
+eligibility: {channels: [office, self-care]}
 one_time: [{name: setup fee, price: 7.50}]
 usage: [{name: traffic, unit: bytes, rates: [{price: 1.00 per GB}]}]
 profile: {session_limit: 1, interim: 60s}

@@ -18,7 +18,8 @@ func TestAddressesAndUnpaidFeesReachTheCentre(t *testing.T) {
 	h.serve("meridian up --dir billing --currency EUR --zone UTC")
 	h.env = "export MERIDIAN_DIR=billing"
 	h.write("plans.yaml", officetest.Offerings)
-	h.write("people.csv", "name,login,password,offering,balance,customer_id\nAnna,anna,secret,home,50.00,anna\nOmar,omar,secret,home,0,omar\n")
+	h.write("people.csv", "name,login,password,offering,balance,customer_id,paid until\n"+
+		"Anna,anna,secret,home,50.00,anna,\nOmar,omar,secret,home,0,omar,2020-01-31\n")
 	h.run("meridian ctl catalog publish plans.yaml && meridian ctl import subscribers people.csv")
 	h.run("echo my-radius-secret | meridian ctl nas create --id nas1 --address 127.0.0.1 --vendor generic")
 	radius := func(attributes, to string) {

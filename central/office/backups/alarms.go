@@ -19,25 +19,25 @@ const firstBackupWithin = time.Hour
 
 func (s service) alarms() {
 	started, said := time.Now(), s.watchAnswers()
-	watch := func(name, means string, problem func(BackupState) error) {
-		s.env.Alarm(alarm.Definition{Name: name, Severity: alarm.Warning, Means: means},
-			func(ctx context.Context) error {
-				if s.cfg.MaxAge == 0 {
-					return nil
-				}
-				if known := said(ctx); known != nil {
-					return problem(s.state(*known))
-				}
-				return nil // the database has its own alarms
-			})
+	watch := func(problem func(BackupState) error) func(context.Context) error {
+		return func(ctx context.Context) error {
+			if s.cfg.MaxAge == 0 {
+				return nil
+			}
+			if known := said(ctx); known != nil {
+				return problem(s.state(*known))
+			}
+			return nil // the database has its own alarms
+		}
 	}
-	watch("backup_overdue",
-		"There is no backup that is younger than backup.max_age. A restore would lose everything since the last.",
-		func(state BackupState) error {
+	s.env.Alarm(alarm.Definition{Name: "backup_overdue", Severity: alarm.Warning,
+		Means: "There is no backup that is younger than backup.max_age. A restore would lose everything since the last."},
+		watch(func(state BackupState) error {
 			return overdue(state, time.Since(started) > min(s.cfg.MaxAge, firstBackupWithin))
-		})
-	watch("backup_at_risk",
-		"The backups or their passphrase may exist only on the installation's disk, and would be lost with it.", atRisk)
+		}))
+	s.env.Alarm(alarm.Definition{Name: "backup_at_risk", Severity: alarm.Warning,
+		Means: "The backups or their passphrase may exist only on the installation's disk, and would be lost with it."},
+		watch(atRisk))
 }
 
 // watchAnswers returns a function that reads the answers only when they have changed. It returns nil until it could.

@@ -161,6 +161,7 @@ func TestTheLookupAgreesWithTheTrueHolders(t *testing.T) {
 	for minute := range int64(minutes) {
 		w.playMinute(start.Unix() + 60*minute)
 	}
+	w.apply(&command.Tick{Clocks: []int64{(start.Unix() + 60*minutes) * 1e6}})
 	for _, l := range w.lines {
 		if l.address != "" {
 			w.report(l, command.Stop, start.Unix()+60*minutes)

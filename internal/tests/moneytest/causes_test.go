@@ -244,7 +244,7 @@ func TestAMoveIsCheckedAgainWhenItIsDue(t *testing.T) {
 		"day": "2028-01-01"}).ID, 0)
 
 	c := people["surprised"]
-	unannounced := c.moveTo("quiet", "period_end")
+	accepted := c.moveTo("quiet", "period_end")
 	s.post("/v1/offerings?urgent=test", plan("quiet", "6.00", "valid_from: 2027-12-29"))
 	warned := s.subscribers("bound", "stays leaves")
 	for _, c := range warned {
@@ -258,8 +258,8 @@ func TestAMoveIsCheckedAgainWhenItIsDue(t *testing.T) {
 	c.want("the balances after a price notice", []amount{c.balance("stays"), c.balance("leaves")}, "[-9.00 -3.00]")
 	c.awaitMass(&dated, func() bool { return dated.State == "done" })
 	c.want("the same on its day", dated.Notes, stops)
-	c.awaitMass(&unannounced, func() bool { return unannounced.State == "done" })
-	c.want("a higher price than announced", []any{unannounced.Rows, c.balance(c.id)}, "[map[failed:1] -6.00]")
+	c.awaitMass(&accepted, func() bool { return accepted.State == "done" })
+	c.want("a rise whose notice nobody asked for", []any{accepted.Rows, c.balance(c.id)}, "[map[done:1] -9.00]")
 
 	var next struct{ Scheduled []struct{ At string } }
 	tardy.do("/v1/deposits", object{"account": "tardy", "amount": "9.00", "method": "bank"}, nil)

@@ -84,7 +84,8 @@ func (w *stepsWorld) screensApplicants(southerner officetest.User) {
 		w.Post("/v1/accounts/"+old.Account+"/adjustments", `{"kind":"`+kind+`","amount":"12.00","reason":"old"}`, nil)
 	}
 	var again customers.Created
-	w.Post("/v1/customers", `{"kind":"individual","name":"orlov ivan","phones":["89161234567"],"document":{"number":"4501123456"},"open_account":true}`, &again)
+	southerner.Post("/v1/customers",
+		`{"kind":"individual","name":"orlov ivan","phones":["89161234567"],"document":{"number":"4501123456"},"open_account":true}`, &again)
 	var all, limited screening.Findings
 	w.Post("/v1/screenings", screening.Applicant{Customer: again.ID}, &all)
 	w.Want("1 [document phone name] 12.00", len(all.Duplicates), all.Duplicates[0].MatchedBy, all.Duplicates[0].Debts[0].Amount)

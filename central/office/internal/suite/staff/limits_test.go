@@ -298,7 +298,7 @@ func TestAPriceChangeNeedsASecondPersonWhereThereIsOne(t *testing.T) {
 	plan := func(changes ...string) string { return strings.NewReplacer(changes...).Replace(home) }
 	publish := func(by *officetest.Client, changes ...string) string {
 		var out proposed
-		by.Post("/v1/offerings", plan(changes...), &out)
+		by.Post("/v1/offerings?cancel_scheduled=true", plan(changes...), &out)
 		return out.Proposal.ID
 	}
 	marketer := c.User("marketer", access.Marketer)
@@ -321,7 +321,8 @@ func TestAPriceChangeNeedsASecondPersonWhereThereIsOne(t *testing.T) {
 		Revision int
 	}
 	marketer.Post("/v1/catalog/drafts", object{"yaml": plan("20.00", "300.00"), "based_on": "home", "new_version": true}, &draft)
-	if marketer.Post("/v1/catalog/drafts/"+draft.ID+"/publish", object{"revision": draft.Revision}, &draft); draft.Proposal == "" {
+	marketer.Post("/v1/catalog/drafts/"+draft.ID+"/publish", object{"revision": draft.Revision, "cancel_scheduled": true}, &draft)
+	if draft.Proposal == "" {
 		t.Error("a marketer alone published a draft with a new price")
 	}
 

@@ -38,7 +38,7 @@ func TestListsFilterAndPage(t *testing.T) {
 		f.emit(name, "payment.received", 0, nil)
 		f.await(name + " email sent 1")
 		var o outages.Outage
-		f.Post("/v1/outages", body{"title": name, "regions": []string{"north"}, "text": "Down"}, &o)
+		f.Post("/v1/outages", body{"title": name, "regions": []string{"north"}, "text": "Down", "notify": false}, &o)
 		outage[name] = "/v1/outages/" + o.ID
 		mail := "From: " + name + "@example.org\r\nSubject: " + name + "\r\n\r\nHelp\r\n"
 		f.Post("/v1/mailbox/messages", mailbox.Raw{Raw: []byte(mail)}, nil)
