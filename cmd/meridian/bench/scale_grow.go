@@ -28,7 +28,7 @@ const (
 	debtorOneIn   = 50  // is imported with a debt, and so cannot pay the fee
 	spentOneIn    = 20  // is imported with just enough for the fee
 
-	usageDays    = 6 // with a session each; a region believes no older date
+	sessionsEach = 6 // of a metered line; all are of today, because usage from before the import is not charged
 	scaleClients = 32
 	scaleNAS     = 64 // accounting requests in flight
 )

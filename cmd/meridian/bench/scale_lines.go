@@ -55,11 +55,10 @@ func (g *growth) use(ctx context.Context) (int, error) {
 	now := time.Now().Truncate(time.Second)
 	err := g.withNAS(ctx, func(of []*radtest.NAS) error {
 		_, err := g.each(ctx, meteredOneIn, meteredAt, scaleNAS, func(n int) error {
-			for day := usageDays - 1; day >= 0; day-- {
-				s, err := of[g.regionOf(n)].Adopt(fmt.Sprintf("%d-%d", n, day), importRow(n).Login, vendor.Profile{})
+			for i := range sessionsEach {
+				s, err := of[g.regionOf(n)].Adopt(fmt.Sprintf("%d-%d", n, i), importRow(n).Login, vendor.Profile{})
 				if err == nil {
-					err = s.Stop(ctx, now.AddDate(0, 0, -day), radtest.Usage{SessionS: 3600, In: 50e6, Out: 450e6},
-						attr.CauseUserRequest)
+					err = s.Stop(ctx, now, radtest.Usage{SessionS: 1, In: 50e6, Out: 450e6}, attr.CauseUserRequest)
 				}
 				if err != nil {
 					return err
@@ -73,7 +72,7 @@ func (g *growth) use(ctx context.Context) (int, error) {
 		return 0, err
 	}
 	metered, _ := g.withoutFee()
-	return metered * usageDays, g.await(ctx, workload.SessionsProjected, metered*usageDays)
+	return metered * sessionsEach, g.await(ctx, workload.SessionsProjected, metered*sessionsEach)
 }
 
 func (g *growth) isOnline(n int) bool {
@@ -127,5 +126,5 @@ func (g *growth) closeRecords(ctx context.Context) (int, error) {
 		return 0, err
 	}
 	metered, _ := g.withoutFee()
-	return g.linesOnline(), g.await(ctx, workload.SessionsProjected, metered*usageDays+g.linesOnline())
+	return g.linesOnline(), g.await(ctx, workload.SessionsProjected, metered*sessionsEach+g.linesOnline())
 }
