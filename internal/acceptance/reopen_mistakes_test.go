@@ -39,7 +39,8 @@ func TestReopenMistakes(t *testing.T) {
 	s.requireFees("100231", "12-31 31.00, 12-31 32.00")
 	s.requireFees("100256", "12-31 33.00, 12-31 33.00")
 
-	s.reopen(nil, "bank/transactions", "accounts/100231/statement", "accounts/wanda/statement")
+	s.up.stop(t, patience)
+	s.sandboxSite = openSandbox(s.host, "")
 	s.requireCases("beyond-speed wanda", "doubled-transfer c-100256", "misdirected-transfer c-100231")
 	var payers api.List[bank.Payer]
 	if s.api.Get("/v1/bank/payers?account=100231", &payers); len(payers.Items) != 0 {

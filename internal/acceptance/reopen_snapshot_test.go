@@ -202,7 +202,8 @@ var newItems = map[string][]string{
 	"/v1/sales-processes": {"repair"},
 	"/v1/radius/profiles": {"pppd"},
 	"/v1/jobs": {"cards.poll", "balances.compare", "invoices.checkpoint", "mass.purge", "mass.results",
-		"unpaid.backfill", "series.years"},
+		"unpaid.backfill", "series.years", "bank.review-payers",
+		"warnings.price", "sales.prices"}, // a scheduled rise is announced at the upgrade
 }
 
 // frequentJobs are the kinds of job that run at every start of a centre, or at least once an hour.
@@ -270,7 +271,6 @@ var corrected = regexp.MustCompile(strings.Join([]string{
 
 // correctedIn050 matches the differences that the changelog announces for 0.5.0.
 var correctedIn050 = regexp.MustCompile(strings.Join([]string{
-	`^/v1/assurance \.rules had 2[068] items and has 34$`,
 	`^/v1/notification-topics \.items had (22|23|30) items and has 34$`,
 	`^/v1/accounts/rita/credit \.limit_needed was "10.00" and is "13.00"$`, // it covers the scheduled plan
 	`^/v1/offerings/fixed/results \.revenue was "20.01" and is "18.01"$`,   // less a credit note
@@ -284,6 +284,12 @@ var correctedIn050 = regexp.MustCompile(strings.Join([]string{
 
 	// A waiting order of a retirement becomes the operator's move.
 	`^/v1/sales-orders\S* \S*\.version was "1" and is "2"$`,
+}, "|"))
+
+// correctedIn060 matches the differences that the changelog announces for 0.6.0.
+var correctedIn060 = regexp.MustCompile(strings.Join([]string{
+	`^/v1/assurance \.rules had (2[068]|34) items and has 38$`,
+	`^/v1/taxes/report \.taxes had 0 items and has [12]$`, // it reads the invoices, which have the default tax
 }, "|"))
 
 var recurringRevenue = regexp.MustCompile(`^/v1/dashboard/home \.panels\.recurring\.result\.items\[\d+\]\.` +
@@ -322,6 +328,9 @@ var movedLeavers = regexp.MustCompile(`^/v1/dashboard(/home \.panels\.(arpu|cust
 // announced reports whether the changelog explains a difference from the earlier build.
 func (s snapshot) announced(difference string) bool {
 	if *fromMinor < 4 && corrected.MatchString(difference) {
+		return true
+	}
+	if *fromMinor < 6 && correctedIn060.MatchString(difference) {
 		return true
 	}
 	if *fromMinor < 5 {
