@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/url"
@@ -74,7 +75,10 @@ func (c *ctl) billingRun() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			body := map[string]any{"until": until, "preview": preview}
+			body := map[string]any{"preview": preview}
+			if cmd.Flags().Changed("until") {
+				body["until"] = cmp.Or(until, "now")
+			}
 			if cmd.Flags().Changed("cycles") {
 				body["cycles"] = cycles
 			}

@@ -153,6 +153,11 @@ func TestEveryRouteHasTheSameDefaults(t *testing.T) {
 
 		r.compareOthers(c, fmt.Sprint("192.0.2.", i+1))
 	}
+	var run struct{ Cycles bool }
+	if err := json.Unmarshal(s.run("ctl", "billing", "run", "--until", "now", "--preview", "--wait"), &run); err != nil {
+		t.Fatal(err)
+	}
+	c.want("ctl: a run until now is limited to cycles", run.Cycles, "false")
 	c.wantTaxReport("2028-01", "VAT 19% 714.00 114.00 600.00")
 	s.verify()
 }
