@@ -140,7 +140,7 @@ func TestScreenshotsOfBackups(t *testing.T) {
 	b.Open("/console/backups")
 	b.Click("Back up now")
 	b.See("The last backup succeeded")
-	b.Eval(fmt.Sprintf(`document.body.innerHTML = document.body.innerHTML.replace(%q, "/srv")`, f.dir))
+	b.Eval(fmt.Sprintf(`document.body.innerHTML = document.body.innerHTML.replaceAll(%q, "/srv")`, f.dir))
 	firstScreen(b, "backup")
 }
 
