@@ -4,6 +4,7 @@ package compat_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"meridian/internal/tests/compat"
@@ -20,6 +21,17 @@ const openAPIExample = `{
 	"total": {"type": "string"},
 	"days": {"type": "array", "items": {"type": "integer"}},
 	"parts": {"type": "array", "items": {"$ref": "#/components/schemas/Bill"}}}}}}}`
+
+func TestARenamedSchemaIsABreak(t *testing.T) {
+	release, err := compat.OpenAPI([]byte(openAPIExample))
+	must(t, err)
+	tree, err := compat.OpenAPI([]byte(strings.ReplaceAll(openAPIExample, `Bill"`, `Invoice"`)))
+	must(t, err)
+	found := compat.API("staff-api").Compare(release, tree)
+	if len(found) != 1 || found[0].String() != "@Bill was removed" {
+		t.Errorf("found %v, want only that @Bill was removed", found)
+	}
+}
 
 func TestOpenAPIChanges(t *testing.T) {
 	release, err := compat.OpenAPI([]byte(openAPIExample))

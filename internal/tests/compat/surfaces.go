@@ -1,16 +1,35 @@
 package compat
 
+import "strings"
+
+const keepRoutes = "Keep the route, parameter or field as it was, and add the new one beside it. " +
+	"Make a new input optional."
+
 // API is a surface that OpenAPI describes.
 func API(name string) Surface {
-	return Surface{name, CompareAPI, "Keep the route, parameter or field as it was, and add the new one beside it. " +
-		"Make a new input optional."}
+	compare := func(release, tree Facts) []Break {
+		return append(CompareAPI(release, tree), compareSchemaNames(release, tree)...)
+	}
+	return Surface{name, compare, keepRoutes + " A schema is named after its Go package and type: " +
+		"keep the type's name, and give a renamed package its prefix in central/api/schemas.go."}
+}
+
+// compareSchemaNames finds the named schemas that are gone. Generated clients name their types after them.
+func compareSchemaNames(release, tree Facts) []Break {
+	var found breaks
+	for _, section := range sorted(release) {
+		named := strings.HasPrefix(section, "@") && !strings.Contains(section, ".")
+		if named && tree[section] == nil {
+			found.removed(section)
+		}
+	}
+	return found
 }
 
 // Handlers is a surface that Source.Handlers describes.
 func Handlers(name string) Surface {
-	s := API(name)
-	s.Remedy += " If it is still served, teach internal/tests/compat/handlers.go how it is registered or encoded now."
-	return s
+	return Surface{name, CompareAPI, keepRoutes +
+		" If it is still served, teach internal/tests/compat/handlers.go how it is registered or encoded now."}
 }
 
 // Commands is the surface that CompareCommands explains.
