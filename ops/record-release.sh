@@ -1,6 +1,6 @@
 #!/bin/bash
 # Records the public surfaces of a commit in internal/tests/compat/testdata/COMMIT (see docs/admin/compatibility.md).
-# It unpacks the commit, copies today's compatibility tests into it, and runs them there with -record.
+# It unpacks the commit, and runs its compatibility tests with -record.
 set -euo pipefail
 
 cd "$(dirname "$0")/.."
@@ -13,17 +13,6 @@ tree=$(mktemp -d)
 trap 'rm -rf "$tree"' EXIT
 
 git archive "$release" | tar -x -C "$tree"
-rm -rf "$tree/internal/tests/compat" "$tree"/cmd/meridian/*_test.go
-mkdir -p "$tree/internal/tests/compat" "$tree/docs/reference"
-cp internal/tests/compat/*.go "$tree/internal/tests/compat"
-cp cmd/meridian/compat_test.go "$tree/cmd/meridian"
-
-# The first release has no OpenAPI description, and lists its metrics in another file.
-if [ -f "$tree/ops/METRICS.md" ]; then
-	cp "$tree/ops/METRICS.md" "$tree/docs/reference/metrics.md"
-else
-	cp cmd/meridian/compat_api_test.go "$tree/cmd/meridian"
-fi
 
 "${GO:-go}" test -C "$tree" -count=1 -vet=off -run '^TestCompatibilityOf' ./internal/tests/compat ./cmd/meridian \
 	-record "$release"

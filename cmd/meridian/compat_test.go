@@ -1,7 +1,5 @@
 package main
 
-// ops/record-release.sh copies this file into each release, so it uses only what the first release has.
-
 import (
 	"flag"
 	"fmt"

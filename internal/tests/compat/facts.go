@@ -1,8 +1,8 @@
 // Package compat checks that a program written against a release still works with this tree.
 //
 // It describes each public surface (HTTP APIs, commands, configuration, metrics, alarms) as sorted text, and
-// compares the tree's description with the baseline that was recorded from each release. docs/admin/compatibility.md has
-// the rules. The package imports only the standard library, so that it can be copied into a release to record it.
+// compares the tree's description with the baseline that was recorded from the last release.
+// docs/development/releases.md has the rules.
 package compat
 
 import (
