@@ -1,18 +1,12 @@
 #!/usr/bin/env bash
 # Runs golangci-lint on the Go files that were added after the first release.
-# Older files are not linted. Usage: ops/lint.sh [PACKAGE...]
+# ops/unlinted.txt lists the older ones. Usage: ops/lint.sh [PACKAGE...]
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 version=2.12.2
-release=b42dbaf
 tools="${XDG_CACHE_HOME:-$HOME/.cache}/meridian/golangci-lint-$version"
 linter="$tools/bin/golangci-lint"
-
-if ! git cat-file -e "$release^{commit}" 2>/dev/null; then
-	echo "lint: commit $release is not in this checkout: run git fetch --unshallow" >&2
-	exit 3
-fi
 
 if [[ ! -x $linter ]]; then
 	echo "lint: installing golangci-lint $version in $tools"
@@ -22,14 +16,14 @@ if [[ ! -x $linter ]]; then
 	fi
 fi
 
-mapfile -t added < <(
-	git diff --name-only --no-renames --diff-filter=A "$release" -- '*.go' ':!*/testdata/*'
-	git ls-files --others --exclude-standard -- '*.go' ':!*/testdata/*'
-)
-if ((${#added[@]} == 0)); then
-	echo "lint: no Go file was added after $release"
-	exit 0
+sources() { git ls-files --cached --others --exclude-standard -- '*.go' ':!*/testdata/*'; }
+if gone=$(grep -v '^#' ops/unlinted.txt | grep -vxFf <(sources)); then
+	printf 'lint: correct or remove these paths in ops/unlinted.txt:
+%s
+' "$gone" >&2
+	exit 1
 fi
+mapfile -t added < <(sources | grep -vxFf ops/unlinted.txt)
 
 # The linter lll would miss templates, and files with build tags. A tab counts as four columns.
 mapfile -t templates < <(git ls-files --cached --others --exclude-standard -- '*.templ')
