@@ -1,4 +1,4 @@
-# Checks beyond gofmt, go vet and internal/archtest. `make lint` applies them to the
+# Checks beyond gofmt, go vet and internal/testkit/archtest. `make lint` applies them to the
 # files that were added after the first release (see ops/lint.sh).
 version: "2"
 run:
@@ -50,5 +50,5 @@ linters:
     rules:
       - path: _test\.go
         linters: [errcheck, forbidigo, funlen, gosec, noctx, unparam]
-      - path: ^(cmd|internal/testrun)/
+      - path: ^(cmd|internal/testkit/testrun)/
         linters: [forbidigo]

@@ -70,21 +70,21 @@ demo: postgresql build ## run the whole system on this machine (DEMO_ARGS=--once
 # Property tests try the same cases each time, as the simulator does; make soak tries others.
 test test-area test-deep: export RAPID_SEED ?= 1
 
-# Each test declares its suite: see go doc ./internal/testrun.
+# Each test declares its suite: see go doc ./internal/testkit/testrun.
 TESTRUN = ops/test-env.sh bin/testrun $(if $(RACE),-race)
 
 test: postgresql build bin/testrun ## run the everyday suite (RACE=1 for the race detector); CI=true makes a skipped test a failure
-	@exec $(TESTRUN) -suite everyday -required internal/testrun/required.txt
+	@exec $(TESTRUN) -suite everyday -required internal/testkit/testrun/required.txt
 
 test-area: $(if $(DEEP),setup,postgresql) bin/testrun ## run the everyday tests of one area of the office (AREA=billing; DEEP=1 for its deep tests)
 	@exec $(TESTRUN) -suite $(if $(DEEP),deep,everyday) -area '$(or $(AREA),?)'
 
 test-deep: setup build bin/testrun ## run the tests that need a browser, outside programs, root or minutes (RACE=1)
-	@exec $(TESTRUN) -suite deep -required internal/testrun/required.txt
+	@exec $(TESTRUN) -suite deep -required internal/testkit/testrun/required.txt
 
 .PHONY: bin/testrun
 bin/testrun:
-	@$(GO) build -o $@ ./internal/testrun
+	@$(GO) build -o $@ ./internal/testkit/testrun
 
 test-cockroach: ## run the central suite and the demo on the CockroachDB that COCKROACH_BINARY names
 	@GO="$(GO)" ops/test-cockroach.sh
@@ -94,7 +94,7 @@ test-upgrade: setup ## upgrade running systems and stored data of every release 
 
 test-release: setup ## test with Patroni, PgBouncer, pppd and Ansible, and install from the package and the image (root)
 	@ops/setup-release.sh
-	$(GO) test ./internal/acceptance -tags release -vet=off -count=1 -parallel 1 -timeout 90m -v -run '^TestRelease'
+	$(GO) test ./internal/testkit/acceptance -tags release -vet=off -count=1 -parallel 1 -timeout 90m -v -run '^TestRelease'
 
 bench: setup build ## run every benchmark, ready for benchstat (COUNT=6 BENCH=regexp; with BENCH=. also whole processes)
 	@packages=$$(grep -rl --include='*_test.go' -E '^func Benchmark' $(GO_DIRS) | xargs -r -n1 dirname | sort -u | sed 's|^|./|'); \
@@ -112,9 +112,9 @@ lint: ## check formatting, vet, layering, compatibility and style
 	@bad=$$(gofmt -l $(GO_DIRS)); if [[ -n "$$bad" ]]; then echo "not formatted, run make fmt:"; echo "$$bad"; exit 1; fi
 	$(GO) vet ./...
 	$(GO) mod tidy -diff
-	$(GO) vet -tags upgrade,release,screenshots ./internal/acceptance
-	$(GO) test -vet=off ./internal/archtest
-	$(GO) test -vet=off ./internal/tests/compat -run '^TestCompatibilityOfSource$$'
+	$(GO) vet -tags upgrade,release,screenshots ./internal/testkit/acceptance
+	$(GO) test -vet=off ./internal/testkit/archtest
+	$(GO) test -vet=off ./internal/testkit/compat -run '^TestCompatibilityOfSource$$'
 	ops/templ.sh --check
 	ops/lint.sh
 
@@ -129,16 +129,16 @@ docs: ## regenerate the pages in docs/reference from the code
 	$(GO) test -p 1 ./edge ./central -run MetricsAreDocumented -update
 	$(GO) test ./central/office/internal/suite/platform -run RoutesAreDocumented -update
 	$(GO) test ./central/office/internal/suite/insight -run ViewsAreDocumented -update
-	$(GO) test ./internal/sheet -run Reference -rewrite
+	$(GO) test ./internal/format/sheet -run Reference -rewrite
 
-texts: ## add new texts to the catalogs in internal/lang/builtin, and remove unused ones
+texts: ## add new texts to the catalogs in internal/web/lang/builtin, and remove unused ones
 	$(GO) test ./internal/web -count=1 -run '^TestTranslations$$' -update
 
 screenshots: setup ## take the manual's pictures from a new demo (or DEMO_URL), and draw its diagrams (root)
 	command -v dot >/dev/null || { apt-get update && apt-get install -y graphviz; }
 	for source in docs/images/*.dot; do dot -Tsvg "$$source" -o "$${source%.dot}.svg"; done
 	WEBTEST_SCREENSHOTS="$(CURDIR)/docs/images" \
-		$(GO) test ./internal/acceptance -tags screenshots -vet=off -count=1 -timeout 30m -run '^TestScreenshots'
+		$(GO) test ./internal/testkit/acceptance -tags screenshots -vet=off -count=1 -timeout 30m -run '^TestScreenshots'
 
 proto: ## generate Go code from the .proto files
 	proto/generate.sh
@@ -148,21 +148,21 @@ SEEDS ?= 2000
 AFTER ?= 0
 
 sim: ## replay one simulated run (SEED=n)
-	$(GO) test ./internal/sim -count=1 -v -run '^TestSeed$$' -seed $(SEED)
+	$(GO) test ./internal/testkit/sim -count=1 -v -run '^TestSeed$$' -seed $(SEED)
 
 soak: ## many simulated runs of each world, and for each mutation of the rules the first seed that finds it (SEEDS=2000, AFTER=n for others)
-	$(GO) test ./internal/sim -count=1 -v -timeout 600m -run '^Test(Seeds|Epochs|Homes|Outages|Budgets|Calls|Transfers|OverrunBound|CentreRestores)$$' -seeds $(SEEDS) -after $(AFTER)
-	$(GO) test ./internal/sim ./edge/fsm -count=1 -p 1 -timeout 600m -run 'ByAnyVersion|ExactOrSaysSo|TakeTurns|WhateverComes' -seeds $(SEEDS) -after $(AFTER)
+	$(GO) test ./internal/testkit/sim -count=1 -v -timeout 600m -run '^Test(Seeds|Epochs|Homes|Outages|Budgets|Calls|Transfers|OverrunBound|CentreRestores)$$' -seeds $(SEEDS) -after $(AFTER)
+	$(GO) test ./internal/testkit/sim ./edge/fsm -count=1 -p 1 -timeout 600m -run 'ByAnyVersion|ExactOrSaysSo|TakeTurns|WhateverComes' -seeds $(SEEDS) -after $(AFTER)
 	RAPID_CHECKS=$(SEEDS) $(GO) test -count=1 -p 1 -timeout 600m $$(grep -rl --include='*_test.go' pgregory.net/rapid $(GO_DIRS) | xargs -n1 dirname | sort -u | sed 's|^|./|')
-	$(GO) test ./internal/tests/moneytest -count=1 -v -timeout 600m -run '^TestRandomSequences$$' -days 365 -seeds $(SEEDS) -after $(AFTER)
-	$(GO) test ./internal/tests/moneytest -count=1 -v -timeout 600m -run '^TestPairs$$' -all-variants
-	$(GO) test ./internal/tests/moneytest -count=1 -timeout 60m -run ForecastOfMany -accounts 1000
-	$(GO) test ./internal/sim/mutation -count=1 -v -timeout 60m -search 500
+	$(GO) test ./internal/testkit/moneytest -count=1 -v -timeout 600m -run '^TestRandomSequences$$' -days 365 -seeds $(SEEDS) -after $(AFTER)
+	$(GO) test ./internal/testkit/moneytest -count=1 -v -timeout 600m -run '^TestPairs$$' -all-variants
+	$(GO) test ./internal/testkit/moneytest -count=1 -timeout 60m -run ForecastOfMany -accounts 1000
+	$(GO) test ./internal/testkit/sim/mutation -count=1 -v -timeout 60m -search 500
 
 MINUTES ?= 5
 chaos: SEED := $(if $(filter command environment,$(firstword $(origin SEED))),$(SEED),0)
 chaos: setup ## break real processes for MINUTES=5, then count (SEED=n replays a run; root)
-	$(GO) test ./internal/chaos -count=1 -v -timeout $$(( $(MINUTES) * 2 + 20 ))m -run '^TestChaos$$' -seed $(SEED) -minutes $(MINUTES)
+	$(GO) test ./internal/testkit/chaos -count=1 -v -timeout $$(( $(MINUTES) * 2 + 20 ))m -run '^TestChaos$$' -seed $(SEED) -minutes $(MINUTES)
 
 clean: ## remove what was built
 	rm -rf bin

@@ -9,7 +9,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/feed"
 	"meridian/central/regions"
-	"meridian/internal/expiry"
+	"meridian/internal/process/expiry"
 	"meridian/replication/link"
 )
 

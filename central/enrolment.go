@@ -16,8 +16,8 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/enrolment"
 	"meridian/central/office/network"
-	"meridian/internal/feed"
-	"meridian/internal/requests"
+	"meridian/internal/process/requests"
+	"meridian/internal/pure/feed"
 	"meridian/replication/identity"
 )
 

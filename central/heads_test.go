@@ -14,7 +14,7 @@ import (
 	"meridian/central/cockroach"
 	"meridian/central/cockroach/testdb"
 	"meridian/central/store/storetest"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/ops/metrics"
 	"meridian/replication/identity"
 	"meridian/replication/link"

@@ -5,7 +5,7 @@ import (
 	"net"
 	"sync/atomic"
 
-	"meridian/internal/bounded"
+	"meridian/internal/format/bounded"
 )
 
 // The names of the listeners in metrics.

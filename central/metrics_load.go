@@ -2,7 +2,7 @@ package central
 
 import (
 	"meridian/central/cockroach"
-	"meridian/internal/requests"
+	"meridian/internal/process/requests"
 	"meridian/ops/metrics"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/enrolment"
 	"meridian/central/internal/peers"
-	"meridian/internal/fleet"
+	"meridian/internal/setting/fleet"
 )
 
 // mayHavePeers is false for a sandbox and for an embedded database, which have one server.

@@ -8,8 +8,8 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/store"
+	"meridian/internal/pure/zones"
 	"meridian/internal/web"
-	"meridian/internal/zones"
 )
 
 // coreClock is the business time of the core's services.

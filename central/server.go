@@ -22,6 +22,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/auditchain"
 	"meridian/central/cockroach"
+	"meridian/central/core"
 	"meridian/central/datakey"
 	"meridian/central/enrolment"
 	"meridian/central/internal/corerows"
@@ -34,10 +35,9 @@ import (
 	"meridian/central/office/portal"
 	"meridian/central/office/reference"
 	"meridian/central/office/throttle"
-	"meridian/internal/centrecore"
-	"meridian/internal/expiry"
-	"meridian/internal/journal"
-	"meridian/internal/requests"
+	"meridian/internal/process/expiry"
+	"meridian/internal/process/requests"
+	"meridian/internal/pure/journal"
 	"meridian/ops/alarm"
 	"meridian/ops/apicert"
 	"meridian/ops/metrics"
@@ -158,7 +158,7 @@ func (s *Server) Start(ctx context.Context) (err error) {
 		return err
 	}
 	s.undo = append(s.undo, s.reports.Close)
-	s.services = centrecore.NewServicesWithWorkers(s.db, Deps{Now: s.coreClock(), Wall: s.wallClock(), NewID: newID, Sealer: sealer, NewRegion: s.createRegionKeys, Feed: s.cfg.Feed, Catalog: s.cfg.Catalog, Transfers: s.cfg.Transfers, Log: s.log, VerifyHead: verify},
+	s.services = core.NewServicesWithWorkers(s.db, Deps{Now: s.coreClock(), Wall: s.wallClock(), NewID: newID, Sealer: sealer, NewRegion: s.createRegionKeys, Feed: s.cfg.Feed, Catalog: s.cfg.Catalog, Transfers: s.cfg.Transfers, Log: s.log, VerifyHead: verify},
 		s.cfg.Workers)
 	if err := s.checkKeys(ctx, rings); err != nil {
 		return err

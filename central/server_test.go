@@ -21,7 +21,7 @@ import (
 	"meridian/central/cockroach"
 	"meridian/central/cockroach/testdb"
 	"meridian/central/store/storetest"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/ops/metrics"
 	"meridian/replication/identity"
 	"meridian/replication/link"

@@ -11,7 +11,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/local"
+	"meridian/internal/pure/region/local"
 )
 
 // actTimeout is how long an action waits for the log.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"meridian/edge/fsm"
-	"meridian/internal/local"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/local"
 )
 
 // CreditRequest is the body of POST /v1/emergency-credit.

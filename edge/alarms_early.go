@@ -14,7 +14,7 @@ import (
 	"meridian/edge/fsm"
 	"meridian/edge/settings"
 	"meridian/edge/watch"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/internal/setting/alerting"
 )
 

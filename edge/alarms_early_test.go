@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"meridian/edge/activity"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/internal/setting"
 	"meridian/internal/setting/alerting"
 	"meridian/radius/attr"

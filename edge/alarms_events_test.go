@@ -11,7 +11,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/radius"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/expiry"
+	"meridian/internal/process/expiry"
 	"meridian/replication/disk"
 	"meridian/replication/link"
 )

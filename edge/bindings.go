@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 
 	"meridian/edge/fsm"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
 )
 
 // answerBinding responds to loginrule.Query.

@@ -12,9 +12,9 @@ import (
 	"strconv"
 
 	"meridian/edge/mediation"
-	"meridian/internal/bounded"
+	"meridian/internal/format/bounded"
+	"meridian/internal/format/bounded/jsonkeys"
 	"meridian/internal/format/cdr"
-	"meridian/internal/jsonkeys"
 )
 
 const (

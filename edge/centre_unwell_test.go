@@ -17,11 +17,11 @@ import (
 
 	"google.golang.org/grpc"
 
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/loopback"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/testkit/loopback"
 	"meridian/radius/attr"
 	"meridian/radius/radtest"
 	"meridian/replication/identity"

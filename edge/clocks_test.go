@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
-	"meridian/internal/loopback"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
-	"meridian/internal/verify"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/verify"
+	"meridian/internal/testkit/loopback"
 	"meridian/radius/radtest"
 	"meridian/radius/vendor"
 )

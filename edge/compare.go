@@ -13,7 +13,7 @@ import (
 
 	"meridian/edge/heads"
 	"meridian/edge/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/replication/forward"
 	"meridian/replication/identity"
 	"meridian/replication/raftnode"

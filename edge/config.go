@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/internal/clockfile"
+	"meridian/internal/process/clockfile"
 	"meridian/ops/metrics"
 	"meridian/replication/disk"
 	"meridian/replication/identity"

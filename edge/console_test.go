@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"meridian/edge/console"
-	"meridian/internal/feed"
-	"meridian/internal/setting/addrlist"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/addrlist"
 	"meridian/internal/setting/grant"
 	"meridian/radius/attr"
 )

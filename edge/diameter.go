@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"meridian/edge/internal/creditcontrol"
-	"meridian/internal/format/diameter/peer"
+	"meridian/internal/setting/diameter/peer"
 	"meridian/ops/metrics"
 )
 

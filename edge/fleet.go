@@ -10,7 +10,7 @@ import (
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/edge/settings"
-	"meridian/internal/fleet"
+	"meridian/internal/setting/fleet"
 )
 
 // fleetWatch is what the node's report needs from the replica. It has its own lock, so that a status request of the

@@ -13,7 +13,7 @@ import (
 
 	"meridian/edge/fsm"
 	"meridian/edge/internal/collector"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/internal/setting/flowrule"
 	"meridian/ops/alarm"
 	"meridian/ops/metrics"

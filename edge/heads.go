@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"meridian/edge/heads"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/replication/disk"
 	"meridian/replication/forward"
 	"meridian/replication/identity"

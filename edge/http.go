@@ -12,8 +12,8 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/bounded"
-	"meridian/internal/requests"
+	"meridian/internal/format/bounded"
+	"meridian/internal/process/requests"
 	"meridian/ops/apicert"
 	"meridian/ops/health"
 	"meridian/ops/metrics"

@@ -14,7 +14,7 @@ import (
 	"meridian/edge/activity"
 	"meridian/edge/fsm"
 	"meridian/edge/settings"
-	"meridian/internal/setting/addrlist"
+	"meridian/internal/pure/region/addrlist"
 )
 
 // addressListHandler serves a router its list. Whatever is in doubt is an error, so that the router keeps what it has.

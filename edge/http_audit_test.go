@@ -12,7 +12,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // logBuffer is a log that several goroutines write.

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"meridian/edge/fsm"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/why"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/why"
 )
 
 // A page of entries has entriesPage of them, and maxEntriesPage at most.

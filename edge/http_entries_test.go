@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/internal/why"
+	"meridian/internal/pure/why"
 )
 
 // By hand: two tickets at 3.00 and the fee of 0.50 are 6.50; one is 3.50. The entries

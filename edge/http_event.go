@@ -11,8 +11,8 @@ import (
 	"unicode/utf8"
 
 	"meridian/edge/command"
-	"meridian/internal/jsonkeys"
-	"meridian/internal/money"
+	"meridian/internal/format/bounded/jsonkeys"
+	"meridian/internal/pure/money"
 )
 
 // maxEventBody bounds a request to sell events; maxEventName each of its texts, in octets.

@@ -5,8 +5,8 @@ import (
 	"net/http"
 
 	"meridian/edge/fsm"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 	"meridian/internal/setting/grant"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"meridian/edge/aaa"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 const (

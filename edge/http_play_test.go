@@ -9,11 +9,11 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/feed"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/setting"
 	"meridian/internal/setting/entitlement"
-	"meridian/internal/tariff"
 )
 
 // The region has no centre.

@@ -9,7 +9,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 func TestSaleWithRepeatedKeyIsRefused(t *testing.T) {

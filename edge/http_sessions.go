@@ -11,8 +11,8 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/format/diameter/peer"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
+	"meridian/internal/setting/diameter/peer"
 )
 
 // SessionList is the response of GET /v1/sessions.

@@ -14,9 +14,9 @@ import (
 	"meridian/edge/activity"
 	"meridian/edge/fsm"
 	"meridian/edge/internal/creditcontrol"
-	"meridian/internal/feed"
-	"meridian/internal/fleet"
+	"meridian/internal/pure/feed"
 	"meridian/internal/setting/alerting"
+	"meridian/internal/setting/fleet"
 	"meridian/radius"
 )
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"meridian/edge/fsm"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 	"meridian/internal/setting/grant"
 )
 

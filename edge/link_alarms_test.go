@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/internal/loopback"
+	"meridian/internal/testkit/loopback"
 	"meridian/replication/link"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/jsonkeys"
+	"meridian/internal/format/bounded/jsonkeys"
 )
 
 // maxMemberBody bounds a request about members or policy.

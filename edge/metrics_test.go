@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/ops/metrics"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/ops/alarm"
 	"meridian/radius"
 	"meridian/radius/attr"

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/internal/feed"
-	"meridian/internal/loopback"
+	"meridian/internal/pure/feed"
+	"meridian/internal/testkit/loopback"
 	"meridian/ops/metrics"
 	"meridian/replication/identity"
 	"meridian/replication/raftnode"

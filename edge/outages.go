@@ -12,8 +12,8 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/local"
-	"meridian/internal/noc/uptime"
+	"meridian/internal/pure/region/local"
+	"meridian/internal/pure/region/uptime"
 )
 
 // outageRequest is the body of POST /v1/outages. The reason becomes the outage's title.

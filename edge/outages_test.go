@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
-	"meridian/internal/noc/uptime"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/uptime"
 	"meridian/internal/setting"
 	"meridian/internal/setting/grant"
 )

@@ -10,7 +10,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // lateBody is a request's body; before the first of it is read, something is done.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"meridian/edge/fsm"
-	"meridian/internal/pool"
+	"meridian/internal/pure/region/pool"
 )
 
 // poolCountEvery is how old the figures behind the alarm and the metrics may be.

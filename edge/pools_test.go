@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/pool"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/pool"
 	"meridian/internal/setting"
 )
 

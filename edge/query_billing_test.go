@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/radius/attr"
 	"meridian/replication/link"
 )

@@ -9,8 +9,8 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
 )
 
 // centreDisconnectTimeout is short, because the centre waits three seconds and its other queries wait behind this one.

@@ -10,8 +10,8 @@ import (
 
 	"meridian/edge/activity"
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
-	"meridian/internal/format/diameter/peer"
+	"meridian/internal/pure/feed"
+	"meridian/internal/setting/diameter/peer"
 	"meridian/replication/link"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // answerFees responds to feed.QueryFees.

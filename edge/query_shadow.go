@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"meridian/internal/branch/shadow"
+	"meridian/internal/takeover/shadow"
 )
 
 // proxiedAtOnce is how many answers one node gives for a page.

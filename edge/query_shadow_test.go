@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/branch/shadow"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/internal/setting"
 	"meridian/internal/setting/realm"
+	"meridian/internal/takeover/shadow"
 	"meridian/replication/link"
 )
 

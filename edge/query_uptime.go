@@ -9,7 +9,7 @@ import (
 
 	"meridian/edge/activity"
 	"meridian/edge/fsm"
-	"meridian/internal/noc/uptime"
+	"meridian/internal/pure/region/uptime"
 )
 
 // maxPortGroups is as many as one page shows.

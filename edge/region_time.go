@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"meridian/edge/fsm"
-	"meridian/internal/clockfile"
+	"meridian/internal/process/clockfile"
 )
 
 // regionTime is the time by which a node dates what a NAS does not date: region time as the

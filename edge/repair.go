@@ -14,10 +14,10 @@ import (
 	"unicode/utf8"
 
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
-	"meridian/internal/local"
-	"meridian/internal/loginrule"
-	"meridian/internal/mschap"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/mschap"
+	"meridian/internal/pure/region/local"
+	"meridian/internal/pure/region/loginrule"
 )
 
 // RepairRequest is what the bodies of all repairs have.

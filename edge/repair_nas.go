@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
-	"meridian/internal/local"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/local"
 	"meridian/radius/nasprofile"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
-	"meridian/internal/local"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/local"
+	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/setting"
 	"meridian/internal/setting/grant"
 	"meridian/radius/attr"

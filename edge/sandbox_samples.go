@@ -6,8 +6,8 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/journal"
-	"meridian/internal/simtraffic"
+	"meridian/internal/pure/journal"
+	"meridian/internal/setting/simtraffic"
 )
 
 // answerSimulatedSamples responds to simtraffic.SamplesQuery.

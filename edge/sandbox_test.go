@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/internal/clockfile"
+	"meridian/internal/process/clockfile"
 )
 
 func sandboxClock(t *testing.T, start time.Time) *clockfile.Clock {

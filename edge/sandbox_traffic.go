@@ -9,8 +9,8 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/pool"
-	"meridian/internal/simtraffic"
+	"meridian/internal/pure/region/pool"
+	"meridian/internal/setting/simtraffic"
 )
 
 const (

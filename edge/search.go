@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/internal/branch/shadow"
+	"meridian/internal/takeover/shadow"
 )
 
 // A list of logins, sessions or uncharged usage has listDefault rows unless the caller asks for up to listMax.

@@ -14,9 +14,9 @@ import (
 
 	"meridian/edge/fsm"
 	"meridian/edge/internal/selfcare"
-	"meridian/internal/bounded"
-	"meridian/internal/local"
-	"meridian/internal/requests"
+	"meridian/internal/format/bounded"
+	"meridian/internal/process/requests"
+	"meridian/internal/pure/region/local"
 	"meridian/ops/apicert"
 )
 

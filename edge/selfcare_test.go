@@ -10,11 +10,11 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/local"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/local"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/setting"
 	"meridian/internal/setting/grant"
-	"meridian/internal/tariff"
 	"meridian/internal/web/webtest"
 )
 

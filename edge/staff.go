@@ -14,7 +14,7 @@ import (
 
 	"meridian/edge/console"
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/internal/setting/grant"
 )
 

@@ -14,8 +14,8 @@ import (
 
 	"meridian/edge/activity"
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 	"meridian/internal/setting/grant"
 	"meridian/ops/alarm"
 	"meridian/radius/attr"

@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"meridian/edge/fsm"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/zones"
 	"meridian/internal/setting/grant"
-	"meridian/internal/zones"
 	"meridian/ops/alarm"
 )
 

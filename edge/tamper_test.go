@@ -15,8 +15,8 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/journal"
-	"meridian/internal/loopback"
+	"meridian/internal/pure/journal"
+	"meridian/internal/testkit/loopback"
 )
 
 // alterLedger changes a sealed octet of the first frame of the first segment of a

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"meridian/edge/fsm"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // UnchargedList is the response of GET /v1/uncharged.

@@ -8,7 +8,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/fleet"
+	"meridian/internal/setting/fleet"
 )
 
 // level is the region's feature level as a node has it.

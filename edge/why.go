@@ -7,11 +7,11 @@ import (
 
 	"meridian/edge/fsm"
 	"meridian/edge/store"
-	"meridian/internal/journal"
-	"meridian/internal/replay"
-	"meridian/internal/tariff"
-	"meridian/internal/verify"
-	"meridian/internal/why"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/replay"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/verify"
+	"meridian/internal/pure/why"
 )
 
 // Bounds of what is looked through for one answer.

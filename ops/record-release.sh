@@ -1,5 +1,5 @@
 #!/bin/bash
-# Records the public surfaces of a commit in internal/tests/compat/testdata/COMMIT (see docs/admin/compatibility.md).
+# Records the public surfaces of a commit in internal/testkit/compat/testdata/COMMIT (see docs/admin/compatibility.md).
 # It unpacks the commit, and runs its compatibility tests with -record.
 set -euo pipefail
 
@@ -14,8 +14,8 @@ trap 'rm -rf "$tree"' EXIT
 
 git archive "$release" | tar -x -C "$tree"
 
-"${GO:-go}" test -C "$tree" -count=1 -vet=off -run '^TestCompatibilityOf' ./internal/tests/compat ./cmd/meridian \
+"${GO:-go}" test -C "$tree" -count=1 -vet=off -run '^TestCompatibilityOf' ./internal/testkit/compat ./cmd/meridian \
 	-record "$release"
-rm -rf "internal/tests/compat/testdata/$release"
-cp -r "$tree/internal/tests/compat/testdata/$release" internal/tests/compat/testdata/
-chmod -R a+rX "internal/tests/compat/testdata/$release"
+rm -rf "internal/testkit/compat/testdata/$release"
+cp -r "$tree/internal/testkit/compat/testdata/$release" internal/testkit/compat/testdata/
+chmod -R a+rX "internal/testkit/compat/testdata/$release"

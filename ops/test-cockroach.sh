@@ -25,12 +25,12 @@ echo "test-cockroach: $version"
 GO="${GO:-go}"
 ops/setup.sh
 mkdir -p bin
-"$GO" build -o bin/testrun ./internal/testrun
+"$GO" build -o bin/testrun ./internal/testkit/testrun
 "$GO" build -o bin/meridian ./cmd/meridian
 
 failed=()
 # One package at a time: each has a server of its own.
-bin/testrun -- -count=1 -p 1 -timeout 60m ./central/... -- -count=1 -timeout 20m -run SQL ./internal/sim || failed+=("tests, named above")
+bin/testrun -- -count=1 -p 1 -timeout 60m ./central/... -- -count=1 -timeout 20m -run SQL ./internal/testkit/sim || failed+=("tests, named above")
 bin/meridian demo --once || failed+=("meridian demo --once, exit status $?")
 if ((${#failed[@]})); then
 	printf 'test-cockroach: FAILED on %s: %s\n' "$version" "${failed[@]}" >&2

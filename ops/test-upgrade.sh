@@ -40,7 +40,7 @@ for commit in "$@"; do
 	((minor < 4)) || tests+='|TestReopenContracts|TestWayBack'
 	((minor != 5)) || tests+='|TestReopenMistakes'
 	# One test at a time, because each runs a whole system.
-	"$GO" test ./internal/acceptance -tags upgrade -vet=off -count=1 -parallel 1 -timeout 60m -v -run "^($tests)\$" \
+	"$GO" test ./internal/testkit/acceptance -tags upgrade -vet=off -count=1 -parallel 1 -timeout 60m -v -run "^($tests)\$" \
 		-from "$old/meridian" -from-minor "$minor" || failed+=("$commit")
 done
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"meridian/central/fault"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Within reports whether an amount needs no second person under a permission. Its sign is ignored.

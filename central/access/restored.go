@@ -10,7 +10,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/feed"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
+	feedrow "meridian/internal/pure/feed"
 )
 
 // EndTokenTx ends a user's API token because a region holds a change of that user which the centre lost in a restore.

@@ -17,7 +17,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/feed"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
+	feedrow "meridian/internal/pure/feed"
 )
 
 // Role says what an operator may do.

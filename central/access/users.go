@@ -13,9 +13,9 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
-	"meridian/internal/lang"
-	"meridian/internal/zones"
+	feedrow "meridian/internal/pure/feed"
+	"meridian/internal/pure/zones"
+	"meridian/internal/web/lang"
 )
 
 // Profile is how a staff user is shown and addressed. Every field may be empty.

@@ -9,7 +9,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/observe"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // NewAddress asks for another fixed address of a subscription; "" takes it away.

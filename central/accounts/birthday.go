@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // NewBirthday says on which day of the year a subscription's customer was born, as 12-31; ""

@@ -10,7 +10,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // Buyer is who takes an offering, and where. Holds are the offerings of the account's

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"meridian/central/fault"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 func TestEligible(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/feed"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
+	feedrow "meridian/internal/pure/feed"
 )
 
 // ListNAS lists the registry by id: of a region, "" = of all, after an id, at most limit.

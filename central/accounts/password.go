@@ -8,7 +8,7 @@ import (
 	"meridian/central/feed"
 	"meridian/central/observe"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
+	feedrow "meridian/internal/pure/feed"
 )
 
 // NewPassword asks for another password of a subscription. It is in clear text here

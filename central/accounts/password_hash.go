@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"meridian/central/fault"
-	feedrow "meridian/internal/feed"
 	"meridian/internal/format/passhash"
+	feedrow "meridian/internal/pure/feed"
 )
 
 func badHash(field string, err error) error {

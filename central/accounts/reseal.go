@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/feed"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
+	feedrow "meridian/internal/pure/feed"
 )
 
 // ResealPage is how many subscriptions, or NAS, are sealed anew in one transaction at most.

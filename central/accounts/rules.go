@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"meridian/central/fault"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Limits of what RADIUS can carry: User-Name and User-Password (RFC 2865

@@ -18,8 +18,8 @@ import (
 	"meridian/central/feed"
 	"meridian/central/observe"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
 )
 
 // Feed is what the service needs of central/feed.

@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // SpeedCapStore is a Store that can save a subscription's speed cap.

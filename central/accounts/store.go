@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // CustomerKind says who a customer is.

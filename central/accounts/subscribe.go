@@ -9,9 +9,9 @@ import (
 	"meridian/central/fault"
 	"meridian/central/feed"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
-	"meridian/internal/mschap"
-	"meridian/internal/tariff"
+	feedrow "meridian/internal/pure/feed"
+	"meridian/internal/pure/mschap"
+	"meridian/internal/pure/tariff"
 )
 
 // Subscribe is SubscribeTx for one, in a transaction of its own.

@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // givenFactor times a limit is the most that a user gives away in a day over all accounts.

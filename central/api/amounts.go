@@ -2,7 +2,7 @@ package api
 
 import (
 	"meridian/central/buckets"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Buckets, leases and claims give money as integers in millionths. These types give the same

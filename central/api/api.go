@@ -47,10 +47,10 @@ import (
 	"meridian/central/statement"
 	"meridian/central/store"
 	"meridian/central/usage"
-	"meridian/internal/bounded"
-	feedrow "meridian/internal/feed"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/format/bounded"
+	feedrow "meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // Limits of request bodies, in octets, and of requests at work at once.

@@ -19,10 +19,10 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/catalog"
+	"meridian/central/core"
 	"meridian/central/feed"
 	"meridian/central/store"
-	"meridian/internal/centrecore"
-	"meridian/internal/sim/memstore"
+	"meridian/internal/testkit/sim/memstore"
 	"meridian/replication/link"
 	"meridian/replication/seal"
 )
@@ -50,7 +50,7 @@ type client struct {
 	log  *bytes.Buffer
 	keys atomic.Int64
 	fail atomic.Pointer[error]
-	sv   *centrecore.Services
+	sv   *core.Services
 
 	policy catalog.Config
 }
@@ -89,8 +89,8 @@ func newClientWith(t *testing.T, s *memstore.Store, policy catalog.Config) *clie
 		t.Fatal(err)
 	}
 	var ids atomic.Int64
-	sv := centrecore.NewServices(b, centrecore.Deps{Catalog: c.policy, Now: time.Now, NewID: func() string { return fmt.Sprintf("id-%d", ids.Add(1)) },
-		Sealer: centrecore.Rings{"north": ring}, Feed: feed.DefaultConfig()})
+	sv := core.NewServices(b, core.Deps{Catalog: c.policy, Now: time.Now, NewID: func() string { return fmt.Sprintf("id-%d", ids.Add(1)) },
+		Sealer: core.Rings{"north": ring}, Feed: feed.DefaultConfig()})
 	c.sv = sv
 	c.api = api.New(api.Deps{Runner: b, Explain: sv.Explain, Access: sv.Access, Approvals: sv.Approvals, Budgets: sv.Budgets, Rerating: sv.Rerating, Usage: sv.Usage, Revenue: sv.Revenue, Accounts: sv.Accounts, Catalog: sv.Catalog, Orders: sv.Orders, Payments: sv.Payments,
 		Registry: sv.Registry, Regions: sv.Regions, Statement: sv.Statement, AccountRows: b.Accounts, BucketRows: b.Buckets,

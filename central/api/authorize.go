@@ -11,8 +11,8 @@ import (
 	"meridian/central/fault"
 	"meridian/central/internal/author"
 	"meridian/central/store"
-	"meridian/internal/bounded"
-	"meridian/internal/feed"
+	"meridian/internal/format/bounded"
+	"meridian/internal/pure/feed"
 )
 
 // Allows reports whether a user may call the route at all. What a request names may still be refused.

@@ -16,7 +16,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/internal/author"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // OverLimit is the action of a proposal that holds a request above its sender's amount limit.

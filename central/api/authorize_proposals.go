@@ -7,7 +7,7 @@ import (
 	"meridian/central/approvals"
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Standing is what a user may do with a proposal.

@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/budgets"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // sliceBody is a region's part of a budget. Amounts are money, or times.

@@ -17,11 +17,11 @@ import (
 	"meridian/central/payments"
 	"meridian/central/regions"
 	"meridian/central/statement"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/jsonkeys"
-	"meridian/internal/money"
-	"meridian/internal/why"
+	"meridian/internal/format/bounded/jsonkeys"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/why"
 )
 
 // decode reads a JSON body strictly: unknown fields, repeated keys and anything after

@@ -7,8 +7,8 @@ import (
 
 	"meridian/central/enrolment"
 	"meridian/central/imports"
-	"meridian/internal/invariant"
-	"meridian/internal/why"
+	"meridian/internal/pure/invariant"
+	"meridian/internal/pure/why"
 )
 
 // description documents a route of the core, whose handler reads its request itself.

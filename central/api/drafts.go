@@ -9,7 +9,7 @@ import (
 	"meridian/central/catalog"
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // readDrafts parses a catalog file and applies the installation's time zone. notes holds, by

@@ -9,8 +9,8 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"meridian/internal/format/taxdoc"
-	"meridian/internal/invariant"
-	"meridian/internal/lang"
+	"meridian/internal/pure/invariant"
+	"meridian/internal/web/lang"
 )
 
 // Enum defines the values that the tag enum:"@name" stands for, so that a list is declared once. Call it before adding

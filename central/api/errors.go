@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/requests"
+	"meridian/internal/process/requests"
 )
 
 // errorBody is what a client gets with every status from 400 on. The first fault

@@ -11,7 +11,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/internal/isolation"
 	"meridian/central/store"
-	"meridian/internal/invariant"
+	"meridian/internal/pure/invariant"
 )
 
 // Limits of groups.

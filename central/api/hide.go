@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"meridian/central/access"
-	"meridian/internal/invariant"
+	"meridian/internal/pure/invariant"
 )
 
 // hide removes the fields whose `needs` tag names a permission that the user lacks. It works on

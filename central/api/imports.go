@@ -10,7 +10,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/imports"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // importRoutes adds the routes of `ctl import`, if the backend supports imports.

@@ -15,8 +15,8 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"meridian/central/fault"
-	"meridian/internal/bounded"
-	"meridian/internal/invariant"
+	"meridian/internal/format/bounded"
+	"meridian/internal/pure/invariant"
 )
 
 // input reads and validates the request type of a typed route.

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"net/http"
 
-	"meridian/internal/money"
-	"meridian/internal/zones"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/zones"
 )
 
 // Installation holds the settings that apply to a whole installation. The zero value sets no

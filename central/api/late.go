@@ -11,8 +11,8 @@ import (
 	"meridian/central/fault"
 	"meridian/central/regions"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // MaxLate bounds the body of an upload of late entries, in octets.

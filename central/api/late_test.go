@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"meridian/central/store/storetest"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Late entries are settled by two persons, and everything that anybody does about them is

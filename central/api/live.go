@@ -13,9 +13,9 @@ import (
 	"meridian/central/fault"
 	"meridian/central/regions"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // liveBody is what a subscription's home knows of it at this moment.

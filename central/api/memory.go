@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"meridian/central/fault"
-	"meridian/internal/bounded"
+	"meridian/internal/format/bounded"
 )
 
 // memory keeps requests that are each within their limits from exhausting the server together.

@@ -10,8 +10,8 @@ import (
 	"meridian/central/catalog"
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // ownPrices passes those of some offerings to OwnPrice. It returns what they give away, and the reasons for approval.

@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/fault"
-	"meridian/internal/requests"
+	"meridian/internal/process/requests"
 )
 
 // serve is the one way into every route: authenticate, authorise, run, hide fields, respond.

@@ -7,7 +7,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/accounts"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // repriced returns the offerings among drafts whose new prices need a second person.

@@ -12,8 +12,8 @@ import (
 	"meridian/central/fault"
 	"meridian/central/internal/author"
 	"meridian/central/store"
-	"meridian/internal/tariff"
-	"meridian/internal/zones"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 )
 
 // proposalBody is a proposal as a person sees it.

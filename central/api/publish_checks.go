@@ -9,7 +9,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 func proposalWarning(offering, what string) string { return "warning: " + offering + ": " + what }

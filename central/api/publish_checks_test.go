@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"meridian/central/catalog"
-	"meridian/internal/sim/memstore"
+	"meridian/internal/testkit/sim/memstore"
 )
 
 func startingIn(days int) string {

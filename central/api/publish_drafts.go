@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // PublishingReview is what POST /v1/offerings would do with a catalog file.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"meridian/central/catalog"
-	"meridian/internal/sim/memstore"
+	"meridian/internal/testkit/sim/memstore"
 	"meridian/replication/link"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"meridian/central/accounts"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // ratedBody tells where the use of a service is rated: at the edges of the regions whose NAS

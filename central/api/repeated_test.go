@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/sim/memstore"
+	"meridian/internal/testkit/sim/memstore"
 )
 
 func TestRepeatedKeyIsRefused(t *testing.T) {

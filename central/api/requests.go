@@ -3,7 +3,7 @@ package api
 import (
 	"meridian/central/access"
 	"meridian/central/approvals"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // The request bodies of the core's routes. The services validate them.

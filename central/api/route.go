@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"meridian/central/access"
-	"meridian/internal/invariant"
+	"meridian/internal/pure/invariant"
 )
 
 // Scope says how a route treats a user who is limited to regions.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/internal/sim/memstore"
+	"meridian/internal/testkit/sim/memstore"
 )
 
 func TestCatalogStatusMarksSupersededVersions(t *testing.T) {

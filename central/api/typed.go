@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Call is what a typed handler knows of its request, and what a write tells the audit log.

@@ -11,7 +11,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/ledger"
 	"meridian/central/usage"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // getUsage gives a page of a region's usage, as events that can be rated again.

@@ -8,8 +8,8 @@ import (
 	"meridian/central/observe"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 )
 
 // Value is money or credit that a user creates or moves.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"net/http"
 
-	"meridian/internal/why"
+	"meridian/internal/pure/why"
 )
 
 // getWhy says why an entry of the books is what it is. The id's slashes are escaped:

@@ -13,8 +13,8 @@ import (
 	"meridian/central/orders"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 )
 
 // MaxImport is the most subscribers of one import.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/internal/canon"
-	"meridian/internal/journal"
-	"meridian/internal/rating"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/rating"
 )
 
 // A file stores its entries by column, which compresses to a third of what whole entries do. The fields that vary are

@@ -14,8 +14,8 @@ import (
 
 	"meridian/central/datakey"
 	"meridian/central/ledger"
-	"meridian/internal/journal"
-	"meridian/internal/rating"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/rating"
 )
 
 func charge(at int64) journal.Entry {

@@ -13,7 +13,7 @@ import (
 	"meridian/central/ledger"
 	"meridian/central/settlement"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // MaxEntries is the most entries of one file. One transaction moves them.

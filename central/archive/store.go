@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"meridian/central/ledger"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Epoch says how far an epoch's ledger may be archived.

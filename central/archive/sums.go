@@ -9,9 +9,9 @@ import (
 
 	"meridian/central/ledger"
 	"meridian/central/settlement"
-	"meridian/internal/canon"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // SummaryPrefix begins the source of a journal that stands for archived ones.

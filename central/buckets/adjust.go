@@ -1,6 +1,6 @@
 package buckets
 
-import "meridian/internal/journal"
+import "meridian/internal/pure/journal"
 
 // Kinds of adjustments that debit an account. Each is a kind of claim, so it needs no funds.
 const (

@@ -12,9 +12,9 @@ import (
 	"fmt"
 
 	centralfeed "meridian/central/feed"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // CashID is the id of an account's money bucket.

@@ -5,7 +5,7 @@ import (
 	"math"
 	"testing"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 func TestGrant(t *testing.T) {

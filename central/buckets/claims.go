@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	centralfeed "meridian/central/feed"
-	"meridian/internal/invariant"
-	"meridian/internal/journal"
+	"meridian/internal/pure/invariant"
+	"meridian/internal/pure/journal"
 )
 
 // ClaimKind says what a claim is owed for, and with it which account of the books

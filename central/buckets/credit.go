@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Credit is the credit terms of an account's cash bucket. The limit and the promised payment are credited to the

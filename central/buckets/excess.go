@@ -1,6 +1,6 @@
 package buckets
 
-import "meridian/internal/journal"
+import "meridian/internal/pure/journal"
 
 // ledgerAccount is the account of the general ledger that holds the open part of the claim.
 func (c *Claim) ledgerAccount() string {

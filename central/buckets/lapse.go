@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Return gives what an ended epoch's lease has in suspense back to the bucket: it is

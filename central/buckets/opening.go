@@ -1,6 +1,6 @@
 package buckets
 
-import "meridian/internal/journal"
+import "meridian/internal/pure/journal"
 
 // OpeningDebtID is the id of an account's opening debt. It is fixed, so the database refuses a
 // second one.

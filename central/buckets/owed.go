@@ -3,7 +3,7 @@ package buckets
 import (
 	"fmt"
 
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Overrun and unpaid fees are booked as receivables by their own entries. Their claim is therefore a running amount,

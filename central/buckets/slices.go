@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // What a promotion may give to all customers together is a bucket that no region is home

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 func budgetOf(credited int64, leases ...Lease) *State {

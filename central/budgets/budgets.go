@@ -19,10 +19,10 @@ import (
 	"meridian/central/feed"
 	"meridian/central/regions"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	feedrow "meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // Books posts journals.

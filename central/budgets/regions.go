@@ -10,7 +10,7 @@ import (
 	"meridian/central/feed"
 	"meridian/central/regions"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // page is how many versions of offerings are read at once.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"meridian/central/fault"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // checkBundle compares an offering's parts with those of its previous version, and with the offerings on which they go

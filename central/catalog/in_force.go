@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // SoldAtTx returns the version of an offering that a subscriber gets who joins at an instant: the newest that is valid

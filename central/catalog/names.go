@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // EncodeNames returns the text that is stored beside a version for its translations and minimum terms. It is empty

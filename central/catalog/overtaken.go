@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // term is when a version of an offering is valid, Unix seconds; until 0 = without end.

@@ -6,14 +6,14 @@ import (
 	"strconv"
 
 	"meridian/central/fault"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
 )
 
 // maxOfferings bounds how many offerings one request may publish.
 const maxOfferings = 200
 
-// Parse reads the offerings of a request, in the language of internal/sheet. It
+// Parse reads the offerings of a request, in the language of internal/format/sheet. It
 // reports every fault at once, each with file, line, column, path and remedy.
 // Prefix files cannot be read here: the destinations are in the request. Versions
 // are 0: publishing numbers them.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"meridian/central/fault"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 const flat = `id: flat

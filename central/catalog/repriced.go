@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // RepricedTx returns the ids of the drafts that change what their offering's subscribers would pay. It compares each

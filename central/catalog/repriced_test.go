@@ -3,8 +3,8 @@ package catalog
 import (
 	"testing"
 
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 func TestWhichDraftsChangeSubscribersPrices(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"meridian/central/store"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
 )
 
 // DefaultLeadTime is the lead time of an installation that has chosen none.

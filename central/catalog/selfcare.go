@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // FindStaffPlans sets how the offerings that grant a staff sign-in are found. Call it before the service is used.

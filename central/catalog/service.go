@@ -2,7 +2,7 @@
 // publishes their versions and sends each to every region.
 //
 // A published version never changes. The package does not own what an offering
-// may say (internal/tariff) and prices nothing.
+// may say (internal/pure/tariff) and prices nothing.
 package catalog
 
 import (
@@ -16,9 +16,9 @@ import (
 	"meridian/central/fault"
 	"meridian/central/feed"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
-	"meridian/internal/tariff"
-	"meridian/internal/zones"
+	feedrow "meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 )
 
 // Feed is what publishing needs of central/feed.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"meridian/central/fault"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // An offering that is well formed and larger than a region takes is refused where it is

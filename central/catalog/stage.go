@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // Stage says whether a version applies now or will apply.

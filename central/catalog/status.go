@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/feed"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
+	feedrow "meridian/internal/pure/feed"
 )
 
 // FeedRows is what the status reads of central/feed's Store.

@@ -3,7 +3,7 @@ package catalog
 import (
 	"context"
 
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // Table is a published version of a shared table of destinations. It never changes.

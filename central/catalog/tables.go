@@ -9,9 +9,9 @@ import (
 	"meridian/central/fault"
 	"meridian/central/feed"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	feedrow "meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // ParseTable reads a table of destinations: CSV with the columns prefix and zone. It

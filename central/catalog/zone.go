@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // DefaultZoneTx gives a time zone to each draft that names none, and returns those other than UTC by

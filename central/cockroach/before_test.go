@@ -13,7 +13,7 @@ import (
 	"meridian/central/cockroach/testdb"
 	"meridian/central/feed"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
+	feedrow "meridian/internal/pure/feed"
 )
 
 // Centre servers are upgraded one by one: one of the build before finds every change of this

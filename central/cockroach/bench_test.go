@@ -14,8 +14,8 @@ import (
 	"meridian/central/payments"
 	"meridian/central/store"
 	"meridian/central/store/storetest"
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
 	"meridian/replication/seal"
 )
 

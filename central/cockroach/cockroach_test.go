@@ -16,7 +16,7 @@ import (
 	"meridian/central/cockroach/testdb"
 	"meridian/central/store"
 	"meridian/central/store/storetest"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 func TestMain(m *testing.M) {

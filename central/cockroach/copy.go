@@ -8,7 +8,7 @@ import (
 	"meridian/central/cockroach/internal/record"
 	"meridian/central/ledger"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // minCopy is the number of rows from which COPY is faster than INSERT.

@@ -12,7 +12,7 @@ import (
 	"meridian/central/cockroach"
 	entries "meridian/central/ledger"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // A large batch is written with COPY and a small one with INSERT. Both must store the same rows.

@@ -12,8 +12,8 @@ import (
 	"meridian/central/cockroach/testdb"
 	"meridian/central/feed"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
-	"meridian/internal/tariff"
+	feedrow "meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // TestLongTables: a table of twenty megabytes, and what its feed rows of a megabyte come

@@ -14,7 +14,7 @@ import (
 	"meridian/central/datakey"
 	"meridian/central/ledger"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 type archiveStore struct{ *tx }

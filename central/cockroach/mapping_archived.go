@@ -14,7 +14,7 @@ import (
 
 	"meridian/central/ledger"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // This file makes the ledger's reads count archived entries, or refuse.

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"meridian/central/ledger"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // balanceParts are the prefixes of the general ledger's accounts that make up a customer's balance.

@@ -14,8 +14,8 @@ import (
 	"meridian/central/ledger"
 	"meridian/central/settlement"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // Checkpoints keep the cost of an opening balance independent of the account's age. They follow each ledger by a

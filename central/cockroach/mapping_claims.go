@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/buckets"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 const claimColumns = `bucket, id, account, unit, kind, payment, amount, served, at_us, reason`

@@ -13,7 +13,7 @@ import (
 	"meridian/central/orders"
 	"meridian/central/regions"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 func (t bucketStore) EndedLeases(ctx context.Context, region string, epoch uint64, after string, limit int) ([]string, error) {

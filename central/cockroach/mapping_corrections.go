@@ -9,7 +9,7 @@ import (
 
 	"meridian/central/rerating"
 	"meridian/central/revenue"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 type rerateStore struct{ *tx }

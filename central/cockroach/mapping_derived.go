@@ -10,7 +10,7 @@ import (
 
 	"meridian/central/settlement"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // The journal of a usage charge repeats its ledger entry, and takes more room. With Config.DeriveUsageJournals it is not

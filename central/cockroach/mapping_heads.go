@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"meridian/central/regions"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 func (t regionStore) Hold(ctx context.Context, h regions.Hold) error {

@@ -6,7 +6,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"meridian/central/ledger"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 func (t ledgerStore) InsertLapses(ctx context.Context, in []ledger.Lapse) error {

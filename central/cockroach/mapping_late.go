@@ -7,8 +7,8 @@ import (
 
 	"meridian/central/regions"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/verify"
 )
 
 func (t regionStore) Late(ctx context.Context, region string, epoch uint64) (regions.LateLedger, error) {

@@ -13,8 +13,8 @@ import (
 	"meridian/central/ledger"
 	"meridian/central/regions"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
-	"meridian/internal/journal"
+	feedrow "meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 )
 
 type ledgerStore struct{ *tx }

@@ -15,9 +15,9 @@ import (
 	"meridian/central/orders"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 type catalogStore struct{ *tx }

@@ -7,8 +7,8 @@ import (
 
 	"meridian/central/buckets"
 	"meridian/central/ledger"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 var (

@@ -12,7 +12,7 @@ import (
 	"meridian/central/internal/isolation"
 	"meridian/central/internal/readahead"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 type accessStore struct{ *tx }

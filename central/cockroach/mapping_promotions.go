@@ -6,7 +6,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"meridian/central/accounts"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 var _ accounts.PromotionStore = accountStore{}

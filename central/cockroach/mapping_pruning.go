@@ -9,7 +9,7 @@ import (
 
 	"meridian/central/feed"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
+	feedrow "meridian/internal/pure/feed"
 )
 
 // feedPruning is a row of feed_pruning.

@@ -8,7 +8,7 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/recovery"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 type recoveryStore struct{ *tx }

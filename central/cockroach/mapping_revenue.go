@@ -8,8 +8,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"meridian/central/revenue"
-	"meridian/internal/money"
-	"meridian/internal/verify"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/verify"
 )
 
 type revenueStore struct{ *tx }

@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"meridian/central/catalog"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // tablePiece is the longest piece of a table's JSON in one value.

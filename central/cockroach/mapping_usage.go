@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/ledger"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // UsageOf reads nothing of before and after the period, and needs no index by time: an

@@ -26,8 +26,8 @@ import (
 	"meridian/central/feed"
 	"meridian/central/payments"
 	"meridian/central/store/storetest"
-	"meridian/internal/money"
-	"meridian/internal/verify"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/verify"
 )
 
 // next are the migrations of the version after this one: it adds to tables that

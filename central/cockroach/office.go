@@ -6,7 +6,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"meridian/central/store"
-	"meridian/internal/invariant"
+	"meridian/internal/pure/invariant"
 )
 
 func running(t store.Tx) *tx {

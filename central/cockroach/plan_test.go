@@ -8,7 +8,7 @@ import (
 	"meridian/central/cockroach"
 	"meridian/central/cockroach/testdb"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // PostgreSQL takes a table in which it last saw only dead rows for empty, however it has grown. It then

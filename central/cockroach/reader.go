@@ -13,9 +13,9 @@ import (
 
 	"meridian/central/archive"
 	"meridian/central/buckets"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/verify"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/verify"
 )
 
 // readerPage is how many rows a walk reads at once; a callback may take its time.

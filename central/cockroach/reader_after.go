@@ -11,8 +11,8 @@ import (
 
 	"meridian/central/archive"
 	"meridian/central/settlement"
-	"meridian/internal/journal"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/verify"
 )
 
 // commitMargin is how long a transaction may take from its start to its commit. A journal that took longer is missed

@@ -13,7 +13,7 @@ import (
 
 	"meridian/central/archive"
 	"meridian/central/ledger"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // archivedEntries hands over a region's archived entries in order, between the stored ones.

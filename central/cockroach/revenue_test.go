@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/cockroach"
 	"meridian/central/cockroach/testdb"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // TestSumsWiderThan64BitsAreReadExactly: the parts in which they come add up to the last unit.

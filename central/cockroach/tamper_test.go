@@ -13,9 +13,9 @@ import (
 	"meridian/central/cockroach"
 	"meridian/central/cockroach/testdb"
 	"meridian/central/store/storetest"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/verify"
 	"meridian/replication/identity"
 )
 

@@ -15,7 +15,7 @@ import (
 	"meridian/central/cockroach/internal/record"
 	"meridian/central/internal/isolation"
 	"meridian/central/store"
-	"meridian/internal/invariant"
+	"meridian/internal/pure/invariant"
 )
 
 // tx is one attempt at a transaction.

@@ -1,5 +1,5 @@
 // Package explain finds what the centre keeps around an entry of the books and has
-// internal/why say why it is what it is.
+// internal/pure/why say why it is what it is.
 //
 // It only reads, and prices nothing itself. What it looks for is bounded: entries of
 // MaxEntries and a year before, versions of the offerings that the subscription is
@@ -25,13 +25,13 @@ import (
 	"meridian/central/regions"
 	"meridian/central/rerating"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/lang"
-	"meridian/internal/money"
-	"meridian/internal/replay"
-	"meridian/internal/tariff"
-	"meridian/internal/why"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/replay"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/why"
+	"meridian/internal/web/lang"
 )
 
 // MaxEntries bounds the entries of an account that are looked through for one

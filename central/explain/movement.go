@@ -7,8 +7,8 @@ import (
 	"meridian/central/fault"
 	"meridian/central/ledger"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/why"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/why"
 )
 
 // findMovement reads the movement of a source that begins with adjustment/ or debt/.

@@ -3,7 +3,7 @@
 // committed rows densely, region by region.
 //
 // It owns the pending and the numbered rows and the heads. It does not own what
-// the rows say (internal/feed) nor their transport (replication/link).
+// the rows say (internal/pure/feed) nor their transport (replication/link).
 package feed
 
 import (
@@ -14,7 +14,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // Appender writes changes within the caller's transaction.

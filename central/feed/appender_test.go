@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"meridian/central/fault"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // What a region could not take is refused before it is written, with its name.

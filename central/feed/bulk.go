@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // Class says what passes a change on its way to a region with a slow line: all that is of a

@@ -3,7 +3,7 @@ package feed
 import (
 	"slices"
 
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // bulkTurn is how many times its own octets of what is Spare pass a change of the bulk.

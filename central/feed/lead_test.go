@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // A region that takes all before there is more gets a longer lead, and the short one again

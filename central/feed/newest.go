@@ -5,7 +5,7 @@ import (
 	"context"
 
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // numbered is a region's feed.

@@ -3,9 +3,9 @@ package feed
 import (
 	"testing"
 
-	"meridian/internal/feed"
-	"meridian/internal/local"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/local"
+	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/setting"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"meridian/central/internal/isolation"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // Config bounds the sequencer.

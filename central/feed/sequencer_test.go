@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // direct runs closures at once.

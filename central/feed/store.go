@@ -3,13 +3,13 @@ package feed
 import (
 	"context"
 
-	"meridian/internal/feed"
-	"meridian/internal/local"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/local"
 	"meridian/internal/setting"
 )
 
 // Change is a row of one region's feed that has no number yet. Body is the JSON
-// of the entity's whole new state, as internal/feed describes it.
+// of the entity's whole new state, as internal/pure/feed describes it.
 type Change struct {
 	Region  string
 	Kind    feed.Kind

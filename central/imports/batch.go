@@ -12,8 +12,8 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // batch holds what the rows of one request refer to. Each accepted row is added to it, so a later

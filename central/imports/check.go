@@ -10,9 +10,9 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/fault"
-	"meridian/internal/feed"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 func refusal(field, message, remedy string) error { return fault.Bad(field, "", message, remedy) }

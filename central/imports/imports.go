@@ -18,7 +18,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // MaxRows is the size limit of a batch. A subscriber is 12 database rows, and CockroachDB wants

@@ -12,8 +12,8 @@ import (
 	"meridian/central/imports"
 	"meridian/central/store"
 	"meridian/central/store/storetest"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 func TestRepeatedImportAddsNothing(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // Migration is a batch of new accounts that continue those of another billing system. Unlike a row of an import, an

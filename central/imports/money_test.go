@@ -11,12 +11,12 @@ import (
 	"meridian/central/rerating"
 	"meridian/central/store"
 	"meridian/central/store/storetest"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
-	"meridian/internal/why"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/why"
 )
 
 func TestPaymentsClearAnOpeningDebtFirst(t *testing.T) {

@@ -14,8 +14,8 @@ import (
 	"meridian/central/observe"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // Records are the database rows of a batch, each in its final state, so that a new subscriber

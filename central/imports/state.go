@@ -8,11 +8,11 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/fault"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
-	"meridian/internal/zones"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 )
 
 // maxPaidYears bounds paid_until. A later date stands for "never" in most systems.

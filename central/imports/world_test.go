@@ -8,13 +8,13 @@ import (
 
 	"meridian/central/cockroach"
 	"meridian/central/cockroach/testdb"
+	"meridian/central/core"
 	"meridian/central/imports"
 	"meridian/central/store"
 	"meridian/central/store/storetest"
-	"meridian/internal/centrecore"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
-	"meridian/internal/verify"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/verify"
 )
 
 func TestMain(m *testing.M) { testdb.Main(m) }
@@ -34,7 +34,7 @@ func newWorld(t *testing.T) *world {
 	must(t, err)
 	t.Cleanup(db.Close)
 	must(t, db.Migrate(t.Context()))
-	return &world{db: db, World: storetest.NewWorld(t, func(*testing.T) (centrecore.Backend, func() verify.CentreReader) { return db, nil })}
+	return &world{db: db, World: storetest.NewWorld(t, func(*testing.T) (core.Backend, func() verify.CentreReader) { return db, nil })}
 }
 
 func must(t *testing.T, err error) {

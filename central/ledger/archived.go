@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"meridian/central/fault"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
 )
 
 // ErrArchived is wrapped by the refusal of a read that needs archived entries.

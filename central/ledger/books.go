@@ -16,10 +16,10 @@ import (
 
 	"meridian/central/internal/isolation"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/invariant"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/invariant"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // Slots is over how many rows the balance of an account that everybody posts to

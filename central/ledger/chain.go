@@ -3,7 +3,7 @@ package ledger
 import (
 	"errors"
 
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // ErrChain: the bytes of a batch do not lead from its first hash to its last.

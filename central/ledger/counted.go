@@ -1,6 +1,6 @@
 package ledger
 
-import "meridian/internal/journal"
+import "meridian/internal/pure/journal"
 
 // Counted says when the newest usage record was written of a component that a subscription
 // counts by period.

@@ -3,7 +3,7 @@ package ledger
 import (
 	"strings"
 
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Lapsed begins the source of a journal by which the centre ends what is left of an

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 func TestFold(t *testing.T) {

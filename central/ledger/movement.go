@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // Movement is what the centre added to an account's cash bucket or took from it, other than a payment, a chargeback

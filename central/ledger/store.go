@@ -3,7 +3,7 @@ package ledger
 import (
 	"context"
 
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Record is an entry as the centre keeps it: the bytes that were chained, their

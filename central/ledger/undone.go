@@ -3,7 +3,7 @@ package ledger
 import (
 	"slices"
 
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Undone returns the sales of events that are refunded among some records, and the records without the usage records of

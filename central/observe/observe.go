@@ -9,7 +9,7 @@ import (
 	"sync"
 
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Kind says what changed. The values are the kinds of the office's events.

@@ -11,9 +11,9 @@ import (
 	"meridian/central/internal/cause"
 	"meridian/central/observe"
 	"meridian/central/store"
-	"meridian/internal/contract/addon"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract/addon"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // endedWithPlan is the reason of an add-on's termination.

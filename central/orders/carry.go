@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/feed"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
+	feedrow "meridian/internal/pure/feed"
 )
 
 // Carry gives the open orders of subscriptions to their home's next epoch, and returns

@@ -5,7 +5,7 @@ import (
 
 	"meridian/central/observe"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // Placed is the change that placing the order is.

@@ -10,7 +10,7 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // checkMove tells why a subscription may not move. An account's money has one home, so all

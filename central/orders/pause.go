@@ -10,7 +10,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/internal/cause"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // States of a pause, as far as the region has reported.

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 )
 
 // PurchaseLife is how long an order to buy waits for its region. Turbo that starts much later is of no use.

@@ -24,8 +24,8 @@ import (
 	"meridian/central/internal/readahead"
 	"meridian/central/observe"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
-	"meridian/internal/tariff"
+	feedrow "meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // Deps are what the service works with.

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"meridian/central/internal/cause"
-	"meridian/internal/feed"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 )
 
 // Outcome of an order, as the home's entry reports it.

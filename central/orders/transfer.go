@@ -9,8 +9,8 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/fault"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
-	"meridian/internal/money"
+	feedrow "meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 )
 
 // Limits of what an account may send others, in its currency; with 0 nothing can be sent.

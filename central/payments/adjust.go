@@ -13,9 +13,9 @@ import (
 	"meridian/central/ledger"
 	"meridian/central/observe"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // AdjustmentKind says why an account is debited or credited. It is also the kind of the statement's line.

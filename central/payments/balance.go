@@ -8,8 +8,8 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/ledger"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // Balance is an account's one balance and its credit, by the entries that the centre has received.

@@ -9,9 +9,9 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/orders"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	feedrow "meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // Catalog is what bonuses need of central/catalog.

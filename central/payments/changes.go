@@ -8,7 +8,7 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/observe"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // internal reports whether the payment only repays offline credit when an account moves. Neither

@@ -7,7 +7,7 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Taken asks to take a payment back, or a part of it, because the bank or card

@@ -9,7 +9,7 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // work is the cash buckets that a transaction changes, and what it still has to store for them.

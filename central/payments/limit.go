@@ -10,8 +10,8 @@ import (
 	"meridian/central/fault"
 	"meridian/central/observe"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // CreditLimit asks to set an account's credit limit. A limit above zero makes the account postpaid in any case.

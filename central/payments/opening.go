@@ -2,8 +2,8 @@ package payments
 
 import (
 	"meridian/central/buckets"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // openingKey begins the key of an opening balance. A caller's key begins with an operator's id.

@@ -7,7 +7,7 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // moving begins the key of a payment that an order to move brings.

@@ -22,10 +22,10 @@ import (
 	"meridian/central/ledger"
 	"meridian/central/observe"
 	"meridian/central/store"
-	"meridian/internal/canon"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // Books posts journals.

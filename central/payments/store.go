@@ -3,7 +3,7 @@ package payments
 import (
 	"context"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Payment is money received, for ever.

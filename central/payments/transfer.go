@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // transferred begins the key of a payment that another account sent; others begin with an

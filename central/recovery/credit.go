@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"meridian/central/buckets"
-	"meridian/internal/feed"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 )
 
 // adoptCredit copies the credit terms that an account's home holds, so that a lost limit does not count as an excess.

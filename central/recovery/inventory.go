@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/replication/link"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"meridian/central/accounts"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // loginStore is what a Store also needs to repeat a handover. Store itself is released, and cannot grow.

@@ -7,9 +7,9 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/buckets"
 	centralfeed "meridian/central/feed"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 func (p *page) leases(ctx context.Context, items []item) error {

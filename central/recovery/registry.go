@@ -10,10 +10,10 @@ import (
 	"meridian/central/catalog"
 	centralfeed "meridian/central/feed"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/setting"
 	"meridian/internal/setting/grant"
-	"meridian/internal/tariff"
 )
 
 // history reports whether the centre's feed has the very row that the region holds, and the entity's newest version on

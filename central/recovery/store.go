@@ -3,7 +3,7 @@ package recovery
 import (
 	"context"
 
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // Mark is how far this database has sent a region's feed.

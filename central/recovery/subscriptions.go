@@ -12,7 +12,7 @@ import (
 	"meridian/central/internal/cause"
 	"meridian/central/observe"
 	"meridian/central/orders"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 func (p *page) subscriptions(ctx context.Context, items []item) error {

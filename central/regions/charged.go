@@ -7,8 +7,8 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
-	"meridian/internal/journal"
+	feedrow "meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 )
 
 // FeesTx sums up, by component, the fees that the centre has received for a subscription.

@@ -9,7 +9,7 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // ReleasePage is the most buckets that one call gives back.

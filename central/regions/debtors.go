@@ -9,7 +9,7 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/ledger"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // lockDebtors returns the accounts whose debt the records change, and locks their cash buckets, because buckets are

@@ -9,7 +9,7 @@ import (
 	"meridian/central/feed"
 	"meridian/central/ledger"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // answersAndEnds takes answers to orders, and what a home says of subscriptions that it does

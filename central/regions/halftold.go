@@ -10,8 +10,8 @@ import (
 	"meridian/central/ledger"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 )
 
 // mostOfOrder is more entries than one order writes.

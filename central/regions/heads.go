@@ -13,7 +13,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/ledger"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/replication/link"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // A node that was removed signs nothing more: a day behind the others it is no longer

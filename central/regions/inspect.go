@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"meridian/central/ledger"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/replication/link"
 )
 

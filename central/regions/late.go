@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"meridian/central/ledger"
-	"meridian/internal/journal"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/verify"
 )
 
 // Late entries are those of an ended epoch that the centre had not accepted when it

@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // add takes an account's lines into a report.

@@ -14,9 +14,9 @@ import (
 	"meridian/central/fault"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // Bounds of settling late entries.

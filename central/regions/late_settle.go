@@ -9,9 +9,9 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/ledger"
 	"meridian/central/settlement"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // LateSource is the journal source of a late entry, "late/<region>/<epoch>/<seq>".

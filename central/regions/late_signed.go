@@ -11,7 +11,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // LateHead is a head that a node signed beyond the end of an epoch, with what the late

@@ -11,7 +11,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/ledger"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // MaxForks is the most entries of one ended epoch that are kept beside its ledger.

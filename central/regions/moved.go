@@ -13,8 +13,8 @@ import (
 	"meridian/central/feed"
 	"meridian/central/ledger"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
-	"meridian/internal/journal"
+	feedrow "meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 )
 
 // released makes the region that an account moves to its home, now that the one before

@@ -17,8 +17,8 @@ import (
 	"meridian/central/feed"
 	"meridian/central/ledger"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
-	"meridian/internal/journal"
+	feedrow "meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 	"meridian/replication/link"
 )
 

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
-	"meridian/internal/journal"
+	feedrow "meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 )
 
 // leftAllowances returns what the ended epochs have left of each allowance of a subscription. given are its entries of

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"testing"
 
-	feedrow "meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	feedrow "meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // A subscriber came on day 14 of a month of 31 days, for a fee of 30 days, and used 0.70 of at

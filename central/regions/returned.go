@@ -8,7 +8,7 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/ledger"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // openMade keeps the buckets that entries made at their region.

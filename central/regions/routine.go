@@ -7,7 +7,7 @@ import (
 	"meridian/central/internal/isolation"
 	"meridian/central/ledger"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // routine reports whether snapshot isolation suffices to settle a batch. Usage and fees add to the leases that they have

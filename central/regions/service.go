@@ -19,8 +19,8 @@ import (
 	"meridian/central/ledger"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 	"meridian/replication/link"
 )
 

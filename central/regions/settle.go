@@ -12,8 +12,8 @@ import (
 	"meridian/central/orders"
 	"meridian/central/settlement"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // settled is what the new entries of a batch cause.

@@ -3,7 +3,7 @@ package regions
 import (
 	"context"
 
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Region is what the centre knows of a region: its epoch and the cursor up to

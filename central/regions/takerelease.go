@@ -11,8 +11,8 @@ import (
 	"meridian/central/fault"
 	"meridian/central/ledger"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
-	"meridian/internal/journal"
+	feedrow "meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 )
 
 // Rehomed is an account that has a home again.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/replication/link"
 )
 

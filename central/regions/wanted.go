@@ -10,7 +10,7 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/feed"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
+	feedrow "meridian/internal/pure/feed"
 	"meridian/replication/link"
 )
 

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // AgainTx computes a correction's price another time, from all that it was made of. E is

@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"meridian/central/revenue"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/replay"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/replay"
+	"meridian/internal/pure/tariff"
 )
 
 // charged tells by component what a correction changes of what was charged: what is owed

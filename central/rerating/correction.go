@@ -7,9 +7,9 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/ledger"
 	"meridian/central/revenue"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/replay"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/replay"
 )
 
 // Policy says what becomes of usage that was charged too little.

@@ -6,8 +6,8 @@ import (
 	"reflect"
 	"testing"
 
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // What was charged too much is given back in the opposite order of payment; what

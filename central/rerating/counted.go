@@ -8,9 +8,9 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/replay"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/replay"
 )
 
 // CountedTx is how far subscriptions have come with what they count by period, by the newest

@@ -9,10 +9,10 @@ import (
 
 	"meridian/central/ledger"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/replay"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/replay"
+	"meridian/internal/pure/tariff"
 )
 
 // played is what a record comes to where what it costs hangs on other usage, or on balances:

@@ -3,10 +3,10 @@ package rerating
 import (
 	"slices"
 
-	"meridian/internal/journal"
-	"meridian/internal/rating"
-	"meridian/internal/replay"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/replay"
+	"meridian/internal/pure/tariff"
 )
 
 // Why the ledger does not tell to the micro-unit what the corrected version would have charged.

@@ -10,7 +10,7 @@ import (
 
 	"meridian/central/ledger"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // manyLate is why quarantined usage is left of an account with very many late entries.

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"slices"
 
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/replay"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/replay"
+	"meridian/internal/pure/tariff"
 )
 
 // near tells whether two keys are of one session, whose start is told within seconds.

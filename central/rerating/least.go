@@ -9,10 +9,10 @@ import (
 
 	"meridian/central/ledger"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/replay"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/replay"
+	"meridian/internal/pure/tariff"
 )
 
 // Minimum is what a correction changes of a component's period that costs something at

@@ -9,8 +9,8 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/ledger"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/replay"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/replay"
 )
 
 // life is an account's, as far as it has been played: part by part, so that it may be of any length.

@@ -6,8 +6,8 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/replay"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/replay"
 )
 
 // place names a record of a session.

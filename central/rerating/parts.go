@@ -1,9 +1,9 @@
 package rerating
 
 import (
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/replay"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/replay"
 )
 
 // compare begins with an account's records. Where they cannot be corrected one by one, lives are

@@ -10,10 +10,10 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/ledger"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/replay"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/replay"
+	"meridian/internal/pure/tariff"
 )
 
 // unpromised is why usage is left of which the centre cannot tell what promotions would have taken off.

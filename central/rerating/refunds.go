@@ -2,7 +2,7 @@ package rerating
 
 import (
 	"meridian/central/ledger"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // refundsBefore lists the refunds of sales by the place of the next usage record. The last ones have the zero place.

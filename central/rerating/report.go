@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // Report is what a page did, or would do.

@@ -10,11 +10,11 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/replay"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/replay"
+	"meridian/internal/pure/tariff"
 )
 
 // ErrRecord is wrapped by every reason why a record cannot be priced again.

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 const gb = int64(1e9)

@@ -10,9 +10,9 @@ import (
 	"meridian/central/ledger"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
 )
 
 // contract is what the centre knows of when a subscription was served, and by what.

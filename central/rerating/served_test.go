@@ -6,9 +6,9 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/orders"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
 )
 
 // A month of 30 days, from day 0 on, of a subscription that was made on day −5. Fees are 10.00 a

@@ -19,10 +19,10 @@ import (
 	"meridian/central/regions"
 	"meridian/central/revenue"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/replay"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/replay"
+	"meridian/internal/pure/tariff"
 )
 
 // Bounds of one page of a run.

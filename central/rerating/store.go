@@ -3,7 +3,7 @@ package rerating
 import (
 	"context"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Store keeps corrections, for ever.

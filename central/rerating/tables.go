@@ -7,9 +7,9 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/rating"
-	"meridian/internal/replay"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/replay"
+	"meridian/internal/pure/tariff"
 )
 
 // version reads a published version; one that is not is a fault of the request's field.

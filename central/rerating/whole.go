@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"meridian/central/ledger"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/replay"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/replay"
 )
 
 // whole is what is corrected at once, with its last record, when it is over: sessions and

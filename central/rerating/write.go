@@ -10,8 +10,8 @@ import (
 	"meridian/central/feed"
 	"meridian/central/revenue"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // write keeps corrections, posts them, and credits the buckets.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Divide returns the postings of bundles' parts and partners' shares that belong to some of the charges of one day.

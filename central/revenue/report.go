@@ -10,7 +10,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // days reads a span of days, the second left out; "" is the first day, and the last.

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"meridian/central/buckets"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // DetailOwed and DetailAbsorbed are the details of an overrun entry: who bears

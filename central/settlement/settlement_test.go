@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Each kind's postings, written "debit < credit", and the total that it raises.

@@ -8,7 +8,7 @@ import (
 	"meridian/central/ledger"
 	"meridian/central/revenue"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // ArchivedEntries returns how many archived entries the line adds up. It is 0 for an ordinary line.

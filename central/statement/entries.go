@@ -4,7 +4,7 @@ import (
 	"meridian/central/ledger"
 	"meridian/central/regions"
 	"meridian/central/settlement"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // entryLines collects the lines of ledger entries, which are added in the ledger's order. A region writes a fee as one

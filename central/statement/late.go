@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"meridian/central/regions"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // lateLine tells a late entry of an ended epoch as any other, as far as it counts, at the

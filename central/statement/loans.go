@@ -7,8 +7,8 @@ import (
 
 	"meridian/central/buckets"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // openLoans adds the offline credit that is unpaid at the start of the period to the opening debt.

@@ -6,8 +6,8 @@ import (
 
 	"meridian/central/ledger"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // LineDebtPaid pays overrun and unpaid fees from the account's money: it lowers the money and the debt alike. An

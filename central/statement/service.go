@@ -18,8 +18,8 @@ import (
 	"meridian/central/rerating"
 	"meridian/central/revenue"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // MaxLines is the most lines of one statement.

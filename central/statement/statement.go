@@ -12,8 +12,8 @@ import (
 
 	"meridian/central/ledger"
 	"meridian/central/revenue"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // LineKind says what a line is.

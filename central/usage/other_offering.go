@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/internal/journal"
-	"meridian/internal/replay"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/replay"
+	"meridian/internal/pure/tariff"
 )
 
 // Events returns a usage record as the events of an export. rated is the version that priced it.

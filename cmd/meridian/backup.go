@@ -18,7 +18,7 @@ import (
 	"meridian/cmd/meridian/install"
 	"meridian/cmd/meridian/internal/anonymise"
 	"meridian/cmd/meridian/settings"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 	"meridian/ops/logging"
 )
 

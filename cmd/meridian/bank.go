@@ -15,7 +15,7 @@ import (
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/render"
 	"meridian/internal/format/bankfile"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 func bankCommand() *cobra.Command {

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/branch/pack"
+	"meridian/internal/takeover/pack"
 )
 
 func branchCommand() *cobra.Command {

@@ -9,7 +9,7 @@ import (
 
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/render"
-	"meridian/internal/branch/check"
+	"meridian/internal/takeover/check"
 )
 
 func branchCheckCommand() *cobra.Command {

@@ -14,7 +14,7 @@ import (
 
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/render"
-	"meridian/internal/branch/extract"
+	"meridian/internal/takeover/extract"
 )
 
 func branchExtractCommand() *cobra.Command {

@@ -10,7 +10,7 @@ import (
 
 	"meridian/central/embedded"
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/branch/extract"
+	"meridian/internal/takeover/extract"
 )
 
 func branchQueriesCommand() *cobra.Command {

@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/branch/sample"
-	"meridian/internal/zones"
+	"meridian/internal/pure/zones"
+	"meridian/internal/takeover/sample"
 )
 
 func branchSampleCommand() *cobra.Command {

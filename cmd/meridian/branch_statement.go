@@ -13,7 +13,7 @@ import (
 
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/render"
-	"meridian/internal/branch/acquisition"
+	"meridian/internal/takeover/acquisition"
 )
 
 // statementFlags are those of both commands that make an acquisition statement.

@@ -14,8 +14,8 @@ import (
 
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/render"
-	"meridian/internal/branch/pack"
-	"meridian/internal/branch/survey"
+	"meridian/internal/takeover/pack"
+	"meridian/internal/takeover/survey"
 )
 
 // exportedFlags let a command read another system's tables in place of a package.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/loopback"
+	"meridian/internal/testkit/loopback"
 )
 
 func TestBranchOfflineCommands(t *testing.T) {
@@ -35,7 +35,7 @@ func TestBranchOfflineCommands(t *testing.T) {
 		{"queries", exitcode.Done, "-- table: subscriptions"},
 		{lake + "DIR/none", exitcode.Usage, "neither a database URL nor a folder"},
 		{lake + "DIR --system utm5", exitcode.Usage, "keep one"},
-		{lake + "../../internal/branch/extract/testdata/normalised", exitcode.Done, "subscriptions.csv  161"},
+		{lake + "../../internal/takeover/extract/testdata/normalised", exitcode.Done, "subscriptions.csv  161"},
 		{"check DIR/lake.zip", exitcode.Done, `Login "sobczak148" pays 0.00`},
 	} {
 		var out bytes.Buffer

@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/rating"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 func catalogCommand() *cobra.Command {

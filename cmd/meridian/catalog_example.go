@@ -11,7 +11,7 @@ import (
 
 	"meridian/cmd/meridian/exitcode"
 	"meridian/deploy/catalog"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 func catalogExampleCommand() *cobra.Command {

@@ -8,10 +8,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/rating"
-	"meridian/internal/sheet"
-	"meridian/internal/tabular"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/format/tabular"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // readCatalogFile reads a catalog file, and refuses one past the limit without reading the rest.

@@ -10,11 +10,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"meridian/central/office/churn/logit"
+	"meridian/central/office/churn/logit/dataset"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/render"
-	"meridian/internal/logit"
-	"meridian/internal/logit/dataset"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
 )
 
 const (

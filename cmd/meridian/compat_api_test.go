@@ -12,7 +12,7 @@ import (
 	"meridian/central"
 	"meridian/central/datakey"
 	"meridian/central/embedded"
-	"meridian/internal/tests/compat"
+	"meridian/internal/testkit/compat"
 	"meridian/replication/identity"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/cmd/meridian/settings"
-	"meridian/internal/tests/compat"
+	"meridian/internal/testkit/compat"
 )
 
 // wantBreak compares a tree with a release. An empty want means that the change is compatible.

@@ -13,12 +13,12 @@ import (
 	"github.com/spf13/pflag"
 
 	"meridian/cmd/meridian/settings"
-	"meridian/internal/tests/compat"
+	"meridian/internal/testkit/compat"
 )
 
 var recordRelease = flag.String("record", "", "record this tree as the named release; ops/record-release.sh passes it")
 
-const releaseBaselines = compat.Baselines("../../internal/tests/compat/testdata")
+const releaseBaselines = compat.Baselines("../../internal/testkit/compat/testdata")
 
 func checkCompatibility(t *testing.T, s compat.Surface, facts compat.Facts) {
 	t.Helper()

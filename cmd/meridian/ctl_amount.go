@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // decimalComma matches 500,00. It leaves out 1,250, where the comma may separate thousands.

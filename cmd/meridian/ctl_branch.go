@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/branches/nextstep"
 	"meridian/cmd/meridian/branchclient"
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/branch/pack"
+	"meridian/internal/takeover/pack"
 )
 
 func (c *ctl) branch() *cobra.Command {

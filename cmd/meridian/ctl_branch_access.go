@@ -16,7 +16,7 @@ import (
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/internal/oldserver"
 	"meridian/cmd/meridian/render"
-	"meridian/internal/zones"
+	"meridian/internal/pure/zones"
 	"meridian/radius/proxy"
 )
 

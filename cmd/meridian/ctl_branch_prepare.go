@@ -13,10 +13,10 @@ import (
 	"meridian/cmd/meridian/branchclient"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/render"
-	"meridian/internal/bounded"
-	"meridian/internal/branch/acquisition"
-	"meridian/internal/branch/shadow"
-	"meridian/internal/branch/survey"
+	"meridian/internal/format/bounded"
+	"meridian/internal/takeover/acquisition"
+	"meridian/internal/takeover/shadow"
+	"meridian/internal/takeover/survey"
 )
 
 func (c *ctl) branchUpload() *cobra.Command {

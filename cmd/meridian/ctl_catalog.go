@@ -20,10 +20,10 @@ import (
 	"meridian/central/api"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/sheet"
-	"meridian/internal/tabular"
-	"meridian/internal/tariff"
-	"meridian/internal/zones"
+	"meridian/internal/format/sheet"
+	"meridian/internal/format/tabular"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 )
 
 func (c *ctl) catalog() *cobra.Command {

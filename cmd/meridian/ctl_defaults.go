@@ -11,7 +11,7 @@ import (
 
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/zones"
+	"meridian/internal/pure/zones"
 )
 
 // prepare runs step before the command's action, once its flags have been validated. Call it after

@@ -13,9 +13,9 @@ import (
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/edge/fsm"
-	"meridian/internal/money"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 func (c *ctl) edgeAccount() *cobra.Command {

@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/cmd/meridian/exitcode"
+	"meridian/internal/format/tabular"
 	"meridian/internal/setting/flowrule"
-	"meridian/internal/tabular"
 )
 
 const classesPath = "/v1/traffic-classes"

@@ -15,9 +15,9 @@ import (
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/importer"
-	"meridian/internal/money"
-	"meridian/internal/tabular"
-	"meridian/internal/zones"
+	"meridian/internal/format/tabular"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/zones"
 )
 
 // importProgressEvery is the least time between two progress lines.

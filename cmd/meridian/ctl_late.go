@@ -17,8 +17,8 @@ import (
 	"meridian/cmd/meridian/latefile"
 	"meridian/edge/heads"
 	"meridian/edge/store"
-	"meridian/internal/journal"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/verify"
 	"meridian/replication/seal"
 )
 

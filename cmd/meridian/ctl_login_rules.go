@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/central/office/loginrules"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
 )
 
 func (c *ctl) loginRules() *cobra.Command {

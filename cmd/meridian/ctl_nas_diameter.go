@@ -10,7 +10,7 @@ import (
 
 	"meridian/central/office/network"
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/format/diameter/peer"
+	"meridian/internal/setting/diameter/peer"
 )
 
 func diameterPath(nas string) string { return "/v1/nas/" + url.PathEscape(nas) + "/diameter" }

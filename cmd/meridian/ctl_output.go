@@ -17,7 +17,7 @@ import (
 	"meridian/cmd/meridian/install"
 	"meridian/cmd/meridian/render"
 	"meridian/cmd/meridian/settings"
-	"meridian/internal/zones"
+	"meridian/internal/pure/zones"
 )
 
 // outputFormat is the value of --output.

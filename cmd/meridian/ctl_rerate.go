@@ -11,7 +11,7 @@ import (
 
 	"meridian/central/rerating"
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // rerateAsk is the body of POST /v1/rerate.

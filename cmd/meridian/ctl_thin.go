@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/internal/invariant"
+	"meridian/internal/pure/invariant"
 )
 
 // thinCommand calls one route and has no flags of its own. Exactly one of get, list and post is set; %s in it stands

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/cmd/meridian/internal/dbtrial"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // runTrial prepares this process for doctor --trial, and runs it.

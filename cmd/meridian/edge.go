@@ -14,7 +14,7 @@ import (
 	"meridian/cmd/meridian/install"
 	"meridian/cmd/meridian/settings"
 	"meridian/edge"
-	"meridian/internal/requests"
+	"meridian/internal/process/requests"
 	"meridian/ops/logging"
 	"meridian/ops/metrics"
 )

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/lang"
+	"meridian/internal/web/lang"
 )
 
 // loadLanguages installs the operator's PO files. dir is relative to the configuration file.

@@ -19,7 +19,7 @@ import (
 	"meridian/cmd/meridian/bench"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/render"
-	"meridian/internal/zones"
+	"meridian/internal/pure/zones"
 )
 
 func main() {

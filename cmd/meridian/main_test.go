@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/zones"
+	"meridian/internal/pure/zones"
 )
 
 // TestExitStatus runs command lines that end at once.

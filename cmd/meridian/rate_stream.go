@@ -14,11 +14,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/sheet"
-	"meridian/internal/tabular"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/format/tabular"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/trial"
 )
 

@@ -11,12 +11,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/rating"
-	"meridian/internal/sheet"
-	"meridian/internal/tabular"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/format/tabular"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/why"
 	"meridian/internal/trial"
-	"meridian/internal/why"
 )
 
 // simulateFlags are the command's flags.

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
 )
 
 // addTableFlags gives a command the flags that settle how a CSV or XLSX file is read. A flag that the command has

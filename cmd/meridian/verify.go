@@ -24,7 +24,7 @@ import (
 	"meridian/cmd/meridian/settings"
 	"meridian/edge/heads"
 	"meridian/edge/store"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 	"meridian/ops/logging"
 	"meridian/replication/seal"
 )

@@ -13,7 +13,7 @@ import (
 	"meridian/cmd/meridian/audit"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/internal/verified"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // leftToFullCheck are the checks that compare whole tables, or the whole history of each account.

@@ -22,9 +22,9 @@ import (
 	"meridian/cmd/meridian/audit"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/internal/verified"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/verify"
 )
 
 // dailyBooks is a centre with one subscriber, whose history grows day by day.

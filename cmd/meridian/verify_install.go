@@ -10,7 +10,7 @@ import (
 	"meridian/cmd/meridian/audit"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // verifyInstallation checks a directory of `meridian up` or `meridian init`. While it

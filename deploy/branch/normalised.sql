@@ -1,7 +1,7 @@
 -- A worked example for `meridian branch extract --queries`, in PostgreSQL's SQL. It reads a subset of the tables of
 -- LMS, a Polish ISP system, and is tested only with the invented rows that this command reads:
 --
---   meridian branch extract --queries deploy/branch/normalised.sql --from internal/branch/extract/testdata/normalised \
+--   meridian branch extract --queries deploy/branch/normalised.sql --from internal/takeover/extract/testdata/normalised \
 --     --name Lake --currency PLN --zone Europe/Warsaw --as-of 2026-09-17T00:00:00+02:00 --out lake.zip
 --
 -- The tables keep times as Unix seconds, where 0 is none, and addresses as integers. Both can be selected as they are.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/sheet"
+	"meridian/internal/format/sheet"
 )
 
 // What the recipes page says can be written can be: its sheet, and that sheet with each of the

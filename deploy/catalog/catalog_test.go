@@ -11,7 +11,7 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"meridian/deploy/catalog"
-	"meridian/internal/sheet"
+	"meridian/internal/format/sheet"
 )
 
 func TestOfferingsAreValid(t *testing.T) {
@@ -41,7 +41,7 @@ func TestOfferingsAreValid(t *testing.T) {
 	}
 }
 
-// compile reads the published schema; internal/sheet proves that it is current.
+// compile reads the published schema; internal/format/sheet proves that it is current.
 func compile(t *testing.T) *jsonschema.Schema {
 	t.Helper()
 	schema, err := jsonschema.NewCompiler().Compile("schema.json")

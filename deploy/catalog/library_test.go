@@ -8,10 +8,10 @@ import (
 	"testing"
 
 	"meridian/deploy/catalog"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/why"
 	"meridian/internal/trial"
-	"meridian/internal/why"
 )
 
 // library holds, for each row of an offering's usage file, what it costs, what the

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"meridian/deploy/catalog"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
 )
 
 // refused names, for each offering of the library, what keeps it from being published to

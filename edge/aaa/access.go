@@ -7,8 +7,8 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/loginrule"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/region/loginrule"
+	"meridian/internal/pure/tariff"
 	"meridian/radius"
 	"meridian/radius/attr"
 )

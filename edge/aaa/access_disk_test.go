@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 	"meridian/radius/radtest"
 	"meridian/radius/vendor"
 )

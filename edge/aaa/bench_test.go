@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/internal/mschap"
+	"meridian/internal/pure/mschap"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/radtest"

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"meridian/internal/numbers"
+	"meridian/internal/pure/numbers"
 )
 
 // notANumber matches what an access network puts into Called-Station-Id and could pass for a telephone number with

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"sync"
 
-	"meridian/internal/feed"
-	"meridian/internal/mschap"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/mschap"
 )
 
 // cacheShards spreads a cache's locks.

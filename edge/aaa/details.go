@@ -9,8 +9,8 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/noc/uptime"
-	"meridian/internal/pool"
+	"meridian/internal/pure/region/pool"
+	"meridian/internal/pure/region/uptime"
 	"meridian/radius"
 	"meridian/radius/attr"
 )

@@ -7,8 +7,8 @@ import (
 	"strconv"
 
 	"meridian/edge/fsm"
-	"meridian/internal/loginrule"
-	"meridian/internal/mschap"
+	"meridian/internal/pure/mschap"
+	"meridian/internal/pure/region/loginrule"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/eap"

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"meridian/edge/fsm"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/setting/realm"
-	"meridian/internal/tariff"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/vendor"

@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/setting/realm"
-	"meridian/internal/tariff"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/radtest"

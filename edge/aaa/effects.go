@@ -10,7 +10,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Effects sends what the state machine has queued to the NAS while this node

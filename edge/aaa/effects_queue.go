@@ -6,7 +6,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // look reads the queue anew. A node that does not lead forgets what it has not

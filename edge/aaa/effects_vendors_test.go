@@ -6,7 +6,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 	"meridian/radius/attr"
 	"meridian/radius/coa"
 	"meridian/radius/vendor"

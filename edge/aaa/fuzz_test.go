@@ -8,7 +8,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/vendor"

@@ -3,7 +3,7 @@ package aaa
 import (
 	"testing"
 
-	"meridian/internal/pool"
+	"meridian/internal/pure/region/pool"
 	"meridian/internal/setting/reply"
 	"meridian/radius/attr"
 )

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"meridian/edge/settings"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
 	"meridian/radius"
 	"meridian/radius/attr"
 )

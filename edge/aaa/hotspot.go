@@ -12,7 +12,7 @@ import (
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/edge/settings"
-	"meridian/internal/local"
+	"meridian/internal/pure/region/local"
 	"meridian/internal/setting/reply"
 	"meridian/radius"
 	"meridian/radius/attr"

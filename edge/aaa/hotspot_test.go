@@ -12,8 +12,8 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
-	"meridian/internal/local"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/local"
 	"meridian/internal/setting"
 	"meridian/internal/setting/reply"
 	"meridian/radius"

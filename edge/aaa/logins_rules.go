@@ -9,8 +9,8 @@ import (
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/edge/settings"
-	"meridian/internal/loginrule"
-	"meridian/internal/noc/uptime"
+	"meridian/internal/pure/region/loginrule"
+	"meridian/internal/pure/region/uptime"
 	"meridian/radius"
 	"meridian/radius/attr"
 )

@@ -4,7 +4,7 @@ import (
 	"crypto/rand"
 	"encoding/binary"
 
-	"meridian/internal/mschap"
+	"meridian/internal/pure/mschap"
 	"meridian/radius"
 	"meridian/radius/attr"
 )

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/radtest"

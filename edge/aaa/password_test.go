@@ -4,8 +4,8 @@ import (
 	"errors"
 	"testing"
 
-	"meridian/internal/feed"
 	"meridian/internal/format/passhash"
+	"meridian/internal/pure/feed"
 	"meridian/radius/radtest"
 	"meridian/radius/vendor"
 )

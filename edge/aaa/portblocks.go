@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/radius/attr"
 )
 

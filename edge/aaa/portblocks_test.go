@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/radius"
 	"meridian/radius/attr"
 )

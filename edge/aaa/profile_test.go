@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"meridian/edge/fsm"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/radius/dictionary"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"meridian/edge/fsm"
-	"meridian/internal/branch/shadow"
+	"meridian/internal/takeover/shadow"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/proxy"

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"meridian/edge/fsm"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/setting/realm"
 	"meridian/radius"
 	"meridian/radius/attr"

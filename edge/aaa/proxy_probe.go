@@ -8,8 +8,8 @@ import (
 	"strings"
 	"syscall"
 
-	"meridian/internal/branch/shadow"
 	"meridian/internal/setting/realm"
+	"meridian/internal/takeover/shadow"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/proxy"

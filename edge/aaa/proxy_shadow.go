@@ -4,7 +4,7 @@ import (
 	"sort"
 	"sync"
 
-	"meridian/internal/branch/shadow"
+	"meridian/internal/takeover/shadow"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/proxy"

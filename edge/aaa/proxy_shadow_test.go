@@ -3,7 +3,7 @@ package aaa
 import (
 	"testing"
 
-	"meridian/internal/branch/shadow"
+	"meridian/internal/takeover/shadow"
 )
 
 func TestProxiedLogKeepsTheNewestInOrder(t *testing.T) {

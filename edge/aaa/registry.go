@@ -14,8 +14,8 @@ import (
 
 	"meridian/edge/fsm"
 	"meridian/edge/settings"
-	"meridian/internal/feed"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/loginrule"
 	"meridian/radius"
 	"meridian/radius/nasprofile"
 	"meridian/radius/vendor"

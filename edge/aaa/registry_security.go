@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"meridian/edge/fsm"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/coa"

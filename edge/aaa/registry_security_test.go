@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"meridian/edge/fsm"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/setting"
 	"meridian/radius"
 	"meridian/radius/attr"

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/radius/vendor"
 )
 

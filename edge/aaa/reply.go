@@ -10,8 +10,8 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
-	"meridian/internal/pool"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/pool"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/nasprofile"

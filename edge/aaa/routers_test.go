@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"meridian/edge/fsm"
-	"meridian/internal/noc/uptime"
+	"meridian/internal/pure/region/uptime"
 	"meridian/radius/attr"
 	"meridian/radius/nasprofile"
 )

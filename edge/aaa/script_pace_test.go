@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // Scripts count in seconds, on a line too slow to wrap a counter in that time. So each is played again as a real router

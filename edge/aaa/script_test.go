@@ -14,8 +14,8 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/radtest"

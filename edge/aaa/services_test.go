@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 	"meridian/radius/attr"
 	"meridian/radius/radtest"
 	"meridian/radius/vendor"

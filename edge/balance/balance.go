@@ -8,8 +8,8 @@ package balance
 import (
 	"fmt"
 
-	"meridian/internal/invariant"
-	"meridian/internal/journal"
+	"meridian/internal/pure/invariant"
+	"meridian/internal/pure/journal"
 )
 
 // Bucket is the part of a balance bucket that this region holds. The totals are

@@ -1,6 +1,6 @@
 package command
 
-import "meridian/internal/local"
+import "meridian/internal/pure/region/local"
 
 // Act asks for something that the region does on its own authority. It needs LevelActions.
 //

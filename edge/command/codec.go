@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/internal/canon"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/local"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/region/local"
 )
 
 type kind byte

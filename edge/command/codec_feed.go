@@ -3,8 +3,8 @@ package command
 import (
 	"slices"
 
-	"meridian/internal/canon"
-	"meridian/internal/feed"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/feed"
 )
 
 func (c *Feed) append(w *canon.Writer) {

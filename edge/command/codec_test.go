@@ -11,9 +11,9 @@ import (
 	"slices"
 	"testing"
 
-	"meridian/internal/canon"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 )
 
 func samples() []Command {

@@ -5,8 +5,8 @@
 package command
 
 import (
-	"meridian/internal/feed"
-	"meridian/internal/journal"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 )
 
 // Meta says who proposed a command and when, by that node's clock (Unix

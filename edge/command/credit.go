@@ -1,8 +1,8 @@
 package command
 
 import (
-	"meridian/internal/canon"
-	"meridian/internal/money"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/money"
 )
 
 // CreditKind is what a credit-control request asks for.

@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"testing"
 
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 func onlineSamples() []Command {

@@ -3,9 +3,9 @@ package command
 import (
 	"strings"
 
-	"meridian/internal/canon"
-	"meridian/internal/journal"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/region/loginrule"
 )
 
 // Attributes are the attributes by which a NAS names itself and a session, as it sent them.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"meridian/internal/canon"
-	"meridian/internal/journal"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/journal"
 )
 
 // MaxFlowItems bounds the usage and the samples of one Flows, and the events of one PortBlocks. Applying so many takes

@@ -1,8 +1,8 @@
 package command
 
 import (
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // A feature level says what the commands of a region's log do, and what may stand in its log
@@ -59,7 +59,7 @@ const (
 	LevelAddresses       = 7 // a pool gives out no fixed IPv6 prefix, and no address that another device may still use
 	LevelBundles         = 7 // a fee has parts, and its entries say what was paid before them
 	LevelPace            = 7 // the interim interval of a session is one that its NAS can do
-	LevelActions         = 7 // a region gives emergency credit, redeems vouchers and takes repairs: see internal/local
+	LevelActions         = 7 // a region gives emergency credit, redeems vouchers and takes repairs: see internal/pure/region/local
 	LevelCredit          = 7 // credit-control requests are charged: see Credit
 	LevelFlows           = 7 // flows are charged, and samples and NAT events are carried to the centre
 	LevelPaidDays        = 8 // a day is charged once, at that day's price, across new versions and changes of plan

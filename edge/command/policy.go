@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"meridian/internal/canon"
+	"meridian/internal/pure/canon"
 )
 
 // Policy is what a region is configured with. Every replica has the same, because

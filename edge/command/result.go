@@ -1,8 +1,8 @@
 package command
 
 import (
-	"meridian/internal/canon"
-	"meridian/internal/local"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/region/local"
 )
 
 // Code is the outcome of a command, stable on the wire.

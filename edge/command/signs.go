@@ -1,6 +1,6 @@
 package command
 
-import "meridian/internal/canon"
+import "meridian/internal/pure/canon"
 
 // Signs records that a device puts a Message-Authenticator into its logins. It needs LevelClosed.
 type Signs struct {

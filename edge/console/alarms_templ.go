@@ -10,9 +10,9 @@ import "github.com/a-h/templ"
 import templruntime "github.com/a-h/templ/runtime"
 
 import (
-	"meridian/internal/noc/nocwords"
 	"meridian/internal/setting/alerting"
 	"meridian/internal/web"
+	"meridian/internal/web/nocwords"
 )
 
 func alarmsView(report alerting.RegionReport) templ.Component {

@@ -13,9 +13,9 @@ import (
 	"fmt"
 
 	"meridian/internal/format/cdr"
-	"meridian/internal/noc/nocwords"
 	"meridian/internal/setting/grant"
 	"meridian/internal/web"
+	"meridian/internal/web/nocwords"
 )
 
 func cdrView(r *request, f *web.Form, all cdr.Status, sources []web.Option) templ.Component {

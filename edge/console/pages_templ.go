@@ -13,9 +13,9 @@ import (
 	"strings"
 
 	"meridian/edge/activity"
-	"meridian/internal/noc/nocwords"
 	"meridian/internal/setting/grant"
 	"meridian/internal/web"
+	"meridian/internal/web/nocwords"
 )
 
 func signInView(f *web.Form, node string) templ.Component {

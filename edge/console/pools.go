@@ -3,9 +3,9 @@ package console
 import (
 	"net/http"
 
-	"meridian/internal/noc/nocwords"
-	"meridian/internal/pool"
+	"meridian/internal/pure/region/pool"
 	"meridian/internal/web"
+	"meridian/internal/web/nocwords"
 )
 
 func poolsPage(r *request) error {

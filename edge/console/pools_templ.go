@@ -10,7 +10,7 @@ import "github.com/a-h/templ"
 import templruntime "github.com/a-h/templ/runtime"
 
 import (
-	"meridian/internal/pool"
+	"meridian/internal/pure/region/pool"
 	"meridian/internal/web"
 )
 

@@ -3,9 +3,9 @@ package console
 import (
 	"net/http"
 
-	"meridian/internal/noc/radiusview"
 	"meridian/internal/setting/reply"
 	"meridian/internal/web"
+	"meridian/internal/web/radiusview"
 )
 
 func radiusPage(r *request) error {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"meridian/edge/activity"
-	"meridian/internal/local"
+	"meridian/internal/pure/region/local"
 	"meridian/internal/setting/grant"
 	"meridian/internal/web"
 	"meridian/radius/nasprofile"

@@ -10,7 +10,7 @@ import "github.com/a-h/templ"
 import templruntime "github.com/a-h/templ/runtime"
 
 import (
-	"meridian/internal/local"
+	"meridian/internal/pure/region/local"
 	"meridian/internal/web"
 )
 

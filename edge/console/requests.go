@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"meridian/edge/activity"
-	"meridian/internal/noc/nocwords"
 	"meridian/internal/setting/grant"
 	"meridian/internal/web"
+	"meridian/internal/web/nocwords"
 )
 
 func requestsPage(r *request) error {

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/noc/nocwords"
 	"meridian/internal/setting/grant"
 	"meridian/internal/web"
+	"meridian/internal/web/nocwords"
 )
 
 // rowsShown is how many sessions or logins a page lists.

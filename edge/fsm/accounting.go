@@ -8,7 +8,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/session"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Terminate causes (RFC 2866 section 5.10) that the region itself finds.

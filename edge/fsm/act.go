@@ -2,7 +2,7 @@ package fsm
 
 import (
 	"meridian/edge/command"
-	"meridian/internal/local"
+	"meridian/internal/pure/region/local"
 )
 
 // applyAct checks what all actions share, and hands a copy to its kind. A command can arrive twice, so each kind must

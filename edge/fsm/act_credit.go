@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/local"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/local"
 )
 
 // The credits of a day are one record. creditDays of them are used in turn, which covers local.CreditWindow.

@@ -8,8 +8,8 @@ import (
 	"strconv"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
-	"meridian/internal/local"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/region/local"
 )
 
 // A hotspot card is a login without a subscription. Its record, which the first login makes, has all that it has used.

@@ -7,8 +7,8 @@ import (
 
 	"meridian/edge/balance"
 	"meridian/edge/command"
-	"meridian/internal/journal"
-	"meridian/internal/local"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/region/local"
 )
 
 // Emergency credit and vouchers are loans, like the offline allowance, except that the region lends at once and holds

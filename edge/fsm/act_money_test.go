@@ -6,12 +6,12 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/local"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/local"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/setting"
-	"meridian/internal/tariff"
 )
 
 const notRefused = local.Refusal("")

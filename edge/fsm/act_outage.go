@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"meridian/edge/command"
-	"meridian/internal/local"
-	"meridian/internal/noc/uptime"
+	"meridian/internal/pure/region/local"
+	"meridian/internal/pure/region/uptime"
 	"meridian/internal/setting"
 )
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/local"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/local"
+	"meridian/internal/pure/region/loginrule"
 )
 
 // repairDone, with an action's id, is a record that is only ever due. Until then a repeated command is recognised.

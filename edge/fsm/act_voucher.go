@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
-	"meridian/internal/local"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/local"
 )
 
 // spentRecord is followed by a voucher's hash. It holds the kind and the id of the action that spent it, and the account.

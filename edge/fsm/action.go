@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"meridian/edge/balance"
-	"meridian/internal/charging"
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
 )
 
 // fire writes that a threshold was crossed, and does what it says, in order. The entries of

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // acting is a line of 1 GB a month, then 5.00 a GB. Half of it used brings 1.00 of money; all

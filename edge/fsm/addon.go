@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"meridian/edge/command"
-	"meridian/internal/contract/addon"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract/addon"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // An add-on follows its plans: it ends with the last one, and is suspended while all of them are stopped. The

@@ -5,11 +5,11 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/contract/addon"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract/addon"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 func monthlyPlan(id string, price money.Amount, requires ...string) *tariff.Offering {

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"meridian/edge/balance"
-	"meridian/internal/charging"
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
 )
 
 // giveAllowances gives what the offering in force brings and has not given for the

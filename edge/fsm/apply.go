@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"meridian/edge/command"
-	"meridian/internal/invariant"
+	"meridian/internal/pure/invariant"
 )
 
 // Apply executes one command. The same commands in the same order give the same

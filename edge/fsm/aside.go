@@ -3,8 +3,8 @@ package fsm
 import (
 	"slices"
 
-	"meridian/internal/charging"
-	"meridian/internal/rating"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/rating"
 )
 
 // asides are the components at whose prices allowances pay for usage of one.

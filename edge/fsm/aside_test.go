@@ -7,12 +7,12 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 	"meridian/internal/trial"
-	"meridian/internal/zones"
 )
 
 // evenings are calls at 0.10 a minute, of which a pack of ten minutes gives at 0.02, and a

@@ -4,7 +4,7 @@ import (
 	"container/heap"
 	"fmt"
 
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // order is one that waits: for its time, or, with wake 0, until its epoch serves.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/feed"
-	"meridian/internal/journal"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 )
 
 // answers are the orders that were answered, with "!" where one was refused.

@@ -3,7 +3,7 @@ package fsm
 import (
 	"slices"
 
-	"meridian/internal/canon"
+	"meridian/internal/pure/canon"
 )
 
 const (

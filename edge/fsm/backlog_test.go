@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // cutOff is a region cut off, in which one subscriber's sessions come one after the

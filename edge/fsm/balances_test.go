@@ -9,10 +9,10 @@ import (
 	"pgregory.net/rapid"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // Two subscriptions of one account log in, use, stop, pay in and send money away, while holds end, a balance

@@ -4,11 +4,11 @@ import (
 	"slices"
 	"testing"
 
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 	"meridian/internal/trial"
-	"meridian/internal/zones"
 )
 
 // birthdays is 10.00 a day and calls at 0.10 a minute, half of it on the customer's

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // Octets that cost nothing, of which there are 250 MB a month: a session is told 100 MB

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"meridian/edge/balance"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // makeBucket makes a bucket of the account's at this region, named by the entry

@@ -1,6 +1,6 @@
 package fsm
 
-import "meridian/internal/canon"
+import "meridian/internal/pure/canon"
 
 // A version of an offering that comes into force, or ends, changes what its subscribers
 // owe and are given, also of those whom nothing else has looked at. They are woken in a

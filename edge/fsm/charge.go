@@ -7,14 +7,14 @@ import (
 	"meridian/edge/balance"
 	"meridian/edge/command"
 	"meridian/edge/session"
-	"meridian/internal/charging"
-	"meridian/internal/feed"
-	"meridian/internal/invariant"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
-	"meridian/internal/verify"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/invariant"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/verify"
 )
 
 // use rates what a report added and charges it. The version in force when the

@@ -3,7 +3,7 @@ package fsm
 import (
 	"meridian/edge/command"
 	"meridian/edge/session"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // clockSet finds the session of a report that by its date is of none. A NAS whose clock was

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // The clock of a NAS is set while people are online. Two sessions of one id are never there

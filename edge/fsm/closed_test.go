@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // regionBelowClosed has the subscriber u on a plan, and the level of release 0.5.0.

@@ -6,10 +6,10 @@ import (
 
 	"meridian/edge/balance"
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // closingPoll is how many seconds of region time pass between two looks at a

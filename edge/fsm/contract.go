@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"meridian/edge/command"
-	"meridian/internal/contract"
-	"meridian/internal/journal"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/journal"
 )
 
 // contract is the version as the contract's rules see it.

@@ -5,11 +5,11 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/session"
-	"meridian/internal/canon"
-	"meridian/internal/charging"
-	"meridian/internal/journal"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // counted is the rating state of a component that is counted by period, of one

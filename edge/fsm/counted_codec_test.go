@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
-	"meridian/internal/canon"
-	"meridian/internal/charging"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/charging"
 )
 
 // A count without a ledger is written as it was before there were any, and a version has

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
 )
 
 // A quota that costs nothing more, since a minimum or a started block has paid for it, is there:

@@ -8,9 +8,9 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/session"
-	"meridian/internal/journal"
-	"meridian/internal/loginrule"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/region/loginrule"
+	"meridian/internal/pure/verify"
 )
 
 // causeUserRequest is the Acct-Terminate-Cause of a session that its client has ended (RFC 2866 section 5.10).

@@ -5,13 +5,13 @@ import (
 	"slices"
 
 	"meridian/edge/command"
-	"meridian/internal/charging"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
-	"meridian/internal/verify"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/verify"
 )
 
 // debitPrefix and a receipt are the id under which a debit is sold.

@@ -3,7 +3,7 @@ package fsm
 import (
 	"meridian/edge/command"
 	"meridian/edge/session"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // Credit control charges what it grants, so it is the source of the usage that it covers. What RADIUS or flows report

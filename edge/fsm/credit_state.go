@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"meridian/edge/command"
-	"meridian/internal/canon"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // Each group of a credit-control session is a Session with its own meter and hold. The first group's session is the

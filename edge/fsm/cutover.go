@@ -4,8 +4,8 @@ import (
 	"cmp"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // A migrated subscription comes from another billing system, which has charged its fees up to a date and its usage up

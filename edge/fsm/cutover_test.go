@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // migratedRegion has only the subscriber "u", who is cut over at t0: 2027-01-15 08:00 UTC.

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"meridian/edge/command"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // number is what is kept of the number that a session says it calls. A version that comes into

@@ -5,11 +5,11 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // family is an offering's prices by destination.
@@ -19,7 +19,7 @@ type family struct {
 	zones   []tariff.Destination
 }
 
-// The families of internal/charging's rating cases that go by destination: the same
+// The families of internal/pure/charging's rating cases that go by destination: the same
 // prices, on weekdays that the region's clock comes to.
 func destinationFamilies() map[string]family {
 	week := tariff.Weekdays()[:5]
@@ -44,7 +44,7 @@ func destinationFamilies() map[string]family {
 
 // The rating cases by destination come to the same sum by the core alone and by a region
 // that is fed the table and the offering and hears of the call by start, report and
-// stop. Sums are those of internal/charging's cases, in millionths and rounded down.
+// stop. Sums are those of internal/pure/charging's cases, in millionths and rounded down.
 func TestDestinationCasesAtTheEdge(t *testing.T) {
 	t.Parallel()
 	families := destinationFamilies()

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"meridian/edge/command"
-	"meridian/internal/canon"
+	"meridian/internal/pure/canon"
 )
 
 // Sent is how a NAS itself named a session: the newest value of each attribute in its accounting.

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 
 	"meridian/edge/command"
-	"meridian/internal/contract"
+	"meridian/internal/pure/contract"
 )
 
 // discountsOf returns a subscription's personal discounts.

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 func TestPersonalDiscountsReduceTheFeesThatBeginInTheirTime(t *testing.T) {

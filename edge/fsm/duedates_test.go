@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
 )
 
 // withDueDates has a usage limit of 50.00 and a fee of 60.00 on the 5th of each month, and the setting of due dates.

@@ -8,13 +8,13 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/session"
-	"meridian/internal/canon"
-	"meridian/internal/feed"
-	"meridian/internal/invariant"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
-	"meridian/internal/verify"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/invariant"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/verify"
 )
 
 // dumpFormat is the first octet of a dump. Format 1 has no NT hashes; up to

@@ -2,11 +2,11 @@ package fsm
 
 import (
 	"meridian/edge/balance"
-	"meridian/internal/canon"
-	"meridian/internal/charging"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
 )
 
 // appendRated writes how a session is rated that is not plain.

@@ -1,10 +1,10 @@
 package fsm
 
 import (
-	"meridian/internal/canon"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 func (s *State) appendSession(w *canon.Writer, k journal.SessionKey) {

@@ -2,9 +2,9 @@ package fsm
 
 import (
 	"meridian/edge/balance"
-	"meridian/internal/canon"
-	"meridian/internal/contract"
-	"meridian/internal/journal"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/journal"
 )
 
 func (f *Frozen) appendBucket(w *canon.Writer, id string) {

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // EffectKind is what the leader sends to a NAS.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Whatever is taken off in whatever order, each NAS's effects stay in theirs, and each

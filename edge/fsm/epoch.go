@@ -7,11 +7,11 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/session"
-	"meridian/internal/canon"
-	"meridian/internal/charging"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // gathering is where a region stands at the beginning of an epoch that is not its

@@ -7,10 +7,10 @@ import (
 	"slices"
 
 	"meridian/edge/command"
-	"meridian/internal/charging"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
 )
 
 // A bucket ends with its epoch. A new epoch allocates a periodic allowance again in full, and of any other what the

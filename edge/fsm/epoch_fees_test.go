@@ -5,10 +5,10 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // anew gives the region epoch 2 with offerings, 100.00 and what the centre knows of its

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/pool"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/region/pool"
 )
 
 // rebuiltRegion serves in epoch 2. The login "flat" has a paid flat rate, and "volume" pays by the byte.

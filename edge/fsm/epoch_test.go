@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
 )
 
 // reopen fences the region and has it begin epoch 2, with what the centre knows.

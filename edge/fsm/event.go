@@ -7,11 +7,11 @@ import (
 	"slices"
 
 	"meridian/edge/command"
-	"meridian/internal/charging"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/verify"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/verify"
 )
 
 const eventsNAS = journal.SoldNAS

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"meridian/edge/command"
-	"meridian/internal/charging"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // sale is what is rated when an event is sold.

@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/why"
 	"meridian/internal/trial"
-	"meridian/internal/why"
 )
 
 // films is a line with films at 3.99, of which one is free each day, and messages that

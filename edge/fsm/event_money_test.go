@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/why"
 	"meridian/internal/trial"
-	"meridian/internal/why"
 )
 
 // night is a partner's cinema: tickets at 8.50, ten or more at 7.00 for all of them; by

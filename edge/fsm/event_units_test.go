@@ -5,10 +5,10 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 	"meridian/internal/trial"
-	"meridian/internal/zones"
 )
 
 // read makes a sheet's offering one that is published.

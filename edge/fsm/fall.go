@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"meridian/edge/balance"
-	"meridian/internal/charging"
-	"meridian/internal/journal"
-	"meridian/internal/rating"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/rating"
 )
 
 // back is what a price that fell gives back by an entry: to a bucket (nil = the

@@ -9,12 +9,12 @@ import (
 
 	"meridian/edge/balance"
 	"meridian/edge/command"
-	"meridian/internal/charging"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // megabytes prices 10.00 for each MB, and 4.00 for all of them beyond 1000; a bonus
@@ -114,7 +114,7 @@ func (f *falls) run(name, steps, want string, cut bool) {
 	}
 }
 
-// The cases of internal/charging (TestAFallGoesBackToWhoPaid), at the edge, cut or
+// The cases of internal/pure/charging (TestAFallGoesBackToWhoPaid), at the edge, cut or
 // not between reports. A MB costs 10.00, and 4.00 for all beyond 1000.
 func TestAFallAtTheEdgeGoesBackToWhoPaid(t *testing.T) {
 	for _, c := range []struct {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/trial"
 )
 

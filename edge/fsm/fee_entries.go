@@ -6,9 +6,9 @@ import (
 
 	"meridian/edge/balance"
 	"meridian/edge/command"
-	"meridian/internal/contract"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // gather is what buckets can pay of a price, the offline allowance included while

@@ -3,8 +3,8 @@ package fsm
 import (
 	"testing"
 
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // By hand: of 20.00 a fee of 16.00 leaves 4.00, which is told though nobody is online; the 1.00

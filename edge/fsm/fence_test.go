@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // Drill: a region was restored from a backup that is behind the centre's cursor. It

@@ -7,8 +7,8 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/session"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/setting"
-	"meridian/internal/tariff"
 )
 
 // A NAS has one source of charges for each service. Where it has CDR files, its RADIUS sessions are recorded without a

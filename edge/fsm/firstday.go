@@ -4,8 +4,8 @@ import (
 	"encoding/json"
 
 	"meridian/edge/command"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
 )
 
 // A service that is entered late has its first day on its row. Its contract begins on that day, once the account can

@@ -4,10 +4,10 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
 )
 
 // enteredLate has no money on 2 April, and gets the service "late" with a first day of 25 January.

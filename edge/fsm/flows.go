@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
 )
 
 const (

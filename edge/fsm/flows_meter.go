@@ -7,7 +7,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/session"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Flows are charged to meters. A meter is a Session of one subscription, NAS, class and local day, and of one address

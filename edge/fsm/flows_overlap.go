@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Two exporters that report one fixed address either see the same packets or share its load. The flows cannot show

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"meridian/edge/command"
-	"meridian/internal/charging"
-	"meridian/internal/invariant"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/invariant"
+	"meridian/internal/pure/tariff"
 )
 
 // Keys of the records of flows begin with flowsRecord. They end with their epoch.

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // The source goes to RADIUS and back to flows before a report of the first time of flows arrives.

@@ -8,9 +8,9 @@ import (
 
 	"meridian/edge/balance"
 	"meridian/edge/command"
-	"meridian/internal/canon"
-	"meridian/internal/invariant"
-	"meridian/internal/journal"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/invariant"
+	"meridian/internal/pure/journal"
 )
 
 // Locker guards a State that others change meanwhile.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"testing"
 
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // busySteps bounds the commands that come during one dump.

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
 )
 
 // Who has no money left reaches what the NAS calls "pay", at the speed of before, and

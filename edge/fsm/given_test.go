@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
-	"meridian/internal/pool"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/region/pool"
 )
 
 // datedReport is a request of the session "s", which began at start by its NAS's clock.

@@ -5,9 +5,9 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/session"
-	"meridian/internal/charging"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // switchVersion cuts what was rated by the old version, if anything is uncut, and

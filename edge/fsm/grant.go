@@ -4,11 +4,11 @@ import (
 	"cmp"
 
 	"meridian/edge/command"
-	"meridian/internal/charging"
-	"meridian/internal/journal"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
-	"meridian/internal/verify"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/verify"
 )
 
 // A session holds money for one quota. If the NAS were told that quota as its limit, it would end a session that uses

@@ -1,7 +1,7 @@
 package fsm
 
 import (
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 const (

@@ -10,9 +10,9 @@ import (
 	"golang.org/x/sys/unix"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // crowd is a region of n subscribers, each with a bucket, and some sessions.

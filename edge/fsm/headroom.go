@@ -5,8 +5,8 @@ import (
 	"math/bits"
 
 	"meridian/edge/balance"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 )
 
 // Headroom is what may still be held or charged here in one unit: the sum of what

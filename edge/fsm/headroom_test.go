@@ -8,8 +8,8 @@ import (
 	"slices"
 	"testing"
 
-	"meridian/internal/feed"
-	"meridian/internal/journal"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 )
 
 // headroomHolds compares the sums that are kept with a walk over all buckets.

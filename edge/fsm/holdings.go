@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/pool"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/pool"
 	"meridian/internal/setting"
 )
 

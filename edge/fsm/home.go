@@ -8,12 +8,12 @@ import (
 
 	"meridian/edge/balance"
 	"meridian/edge/command"
-	"meridian/internal/canon"
-	"meridian/internal/charging"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/invariant"
-	"meridian/internal/journal"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/invariant"
+	"meridian/internal/pure/journal"
 )
 
 // move is an account's way to another home.

@@ -6,7 +6,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/session"
-	"meridian/internal/local"
+	"meridian/internal/pure/region/local"
 )
 
 // A card's session is one without a subscription, so its usage records have no price. Its ReserveKey is hotspotMark,

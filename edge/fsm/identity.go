@@ -5,8 +5,8 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/session"
-	"meridian/internal/journal"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/verify"
 )
 
 // clockTolerance is how far a NAS's clock may be from region time before its dates are corrected, in seconds.

@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 func TestSessionsOfAnIDAreFoundByTheirStarts(t *testing.T) {

@@ -2,7 +2,7 @@ package fsm
 
 import (
 	"meridian/edge/command"
-	"meridian/internal/canon"
+	"meridian/internal/pure/canon"
 )
 
 // inForce is the version by which a subscription is served and charged at t (Unix

@@ -7,7 +7,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/session"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // An accounting session joins an earlier session of its line only on evidence, and only before it has been charged.

@@ -7,9 +7,9 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/session"
-	"meridian/internal/canon"
-	"meridian/internal/journal"
-	"meridian/internal/verify"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/verify"
 )
 
 // One line is one session, however many accounting sessions its NAS make of it. Each of those is a leg. Legs follow

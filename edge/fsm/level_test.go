@@ -20,7 +20,7 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/canon"
+	"meridian/internal/pure/canon"
 )
 
 var recordLog = flag.Bool("record-log", false, "write down what this package's tests have regions do, when this version's feature level has no such file")

@@ -14,14 +14,14 @@ import (
 
 	"meridian/deploy/catalog"
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/why"
+	"meridian/internal/pure/zones"
 	"meridian/internal/trial"
-	"meridian/internal/why"
-	"meridian/internal/zones"
 )
 
 // onAccount is the money of who has no starting balance: more than is used.

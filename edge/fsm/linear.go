@@ -2,9 +2,9 @@ package fsm
 
 import (
 	"meridian/edge/balance"
-	"meridian/internal/journal"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // payLinear is a short way for the commonest metered report: the price is linear, and the first

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"meridian/edge/command"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/setting"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // What ends at a maximum cost is refused beyond it for that reason, and the centre is not asked

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/internal/invariant"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/invariant"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // least tells whether a period of any component costs something at least.

@@ -5,7 +5,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/session"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // A session is charged by the dates of its NAS. From command.LevelGiven on, its records also say how far those dates are

@@ -2,7 +2,7 @@ package fsm
 
 import (
 	"meridian/edge/session"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // countNAS adds to the hour's totals of a NAS: usage that was hidden from the

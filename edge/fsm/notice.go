@@ -5,9 +5,9 @@ import (
 
 	"meridian/edge/balance"
 	"meridian/edge/session"
-	"meridian/internal/charging"
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
 )
 
 // notice writes an entry for each threshold of the offering that the subscription's

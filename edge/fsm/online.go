@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // causeAdminReset is the Acct-Terminate-Cause of a session that staff cleared (RFC 2866 section 5.10).

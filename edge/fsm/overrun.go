@@ -2,10 +2,10 @@ package fsm
 
 import (
 	"meridian/edge/command"
-	"meridian/internal/charging"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // unpaid is what of a report nothing could pay. A hold is made by the prices of its moment and for the

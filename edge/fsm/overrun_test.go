@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // What was held for a session does not pay for its quota any more, as other prices hold now or another

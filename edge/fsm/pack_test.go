@@ -4,10 +4,10 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/charging"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // packs is a line that is slow beyond 1000 octets a month, unless a pack of 500 is bought,

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"meridian/edge/command"
-	"meridian/internal/canon"
-	"meridian/internal/contract/addon"
-	"meridian/internal/feed"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/contract/addon"
+	"meridian/internal/pure/feed"
 )
 
 // A pause stops a subscription's service and its fees, independently of a bar. The centre sends it as two orders that

@@ -4,13 +4,13 @@ import (
 	"slices"
 
 	"meridian/edge/balance"
-	"meridian/internal/charging"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
-	"meridian/internal/verify"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/verify"
 )
 
 // paying tells the wallet which promotions pay a part of what a session, or a sale, is about to

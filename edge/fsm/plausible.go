@@ -6,7 +6,7 @@ import (
 	"meridian/edge/command"
 	"meridian/edge/internal/counter"
 	"meridian/edge/session"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // From command.LevelPlausible on, usage that a line cannot have had is recorded and not charged. Package counter has

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/local"
-	"meridian/internal/pool"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/local"
+	"meridian/internal/pure/region/pool"
 	"meridian/internal/setting"
 )
 

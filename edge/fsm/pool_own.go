@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"meridian/edge/command"
-	"meridian/internal/pool"
+	"meridian/internal/pure/region/pool"
 	"meridian/internal/setting"
 )
 

@@ -8,9 +8,9 @@ import (
 	"pgregory.net/rapid"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/money"
-	"meridian/internal/pool"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/pool"
 	"meridian/internal/setting"
 )
 

@@ -5,9 +5,9 @@ import (
 
 	"meridian/edge/balance"
 	"meridian/edge/command"
-	"meridian/internal/contract"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // The centre grants a credit limit like money, so every rule about balances enforces it. This file has the exceptions:

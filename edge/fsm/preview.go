@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"meridian/edge/command"
-	"meridian/internal/charging"
-	"meridian/internal/pool"
-	"meridian/internal/tariff"
-	"meridian/internal/verify"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/region/pool"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/verify"
 )
 
 // PreviewReserve returns the result that a new login's Reserve would have now. It changes nothing, so a read lock is

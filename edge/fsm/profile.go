@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"meridian/edge/command"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // NoLimit is the speed of an effect that takes a limit off; 0 leaves the speed as it is.

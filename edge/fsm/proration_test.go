@@ -5,11 +5,11 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
-	"meridian/internal/zones"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 )
 
 // instant reads a date or a date and time in a zone.

@@ -2,7 +2,7 @@ package fsm
 
 import (
 	"meridian/edge/command"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // tryBuy executes an order to buy, or returns why it cannot. The event is dated when the order was placed, so a

@@ -4,12 +4,12 @@ import (
 	"slices"
 
 	"meridian/edge/command"
-	"meridian/internal/canon"
-	"meridian/internal/charging"
-	"meridian/internal/invariant"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/invariant"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // version is an offering version as one service of its package has it, with its plan. The

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // calls costs 0.50 to begin, the first minute 0.60, then 0.01 a second in steps of

@@ -3,10 +3,10 @@ package fsm
 import (
 	"slices"
 
-	"meridian/internal/charging"
-	"meridian/internal/journal"
-	"meridian/internal/rating"
-	"meridian/internal/verify"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/verify"
 )
 
 // rated is how a session is rated whose offering is more than one plain price. It

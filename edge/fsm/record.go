@@ -1,7 +1,7 @@
 package fsm
 
 import (
-	"meridian/internal/canon"
+	"meridian/internal/pure/canon"
 )
 
 // Records are small facts that the region learns by itself, such as who holds a pool address. Each has a key that

@@ -3,7 +3,7 @@ package fsm
 import (
 	"meridian/edge/command"
 	"meridian/edge/session"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // skewOf is by how much the dates of a new session are corrected. The NAS's clock is overruled only where the session

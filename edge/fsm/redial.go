@@ -6,8 +6,8 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/session"
-	"meridian/internal/charging"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/tariff"
 )
 
 // Seconds after which a reservation that no session has adopted yields to another login of the subscription.

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 )
 
 // Each test here is a script that once charged wrongly, left a subscriber online

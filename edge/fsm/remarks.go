@@ -7,8 +7,8 @@ import (
 	"meridian/edge/command"
 	"meridian/edge/internal/counter"
 	"meridian/edge/session"
-	"meridian/internal/canon"
-	"meridian/internal/journal"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/journal"
 )
 
 // remarks are what few sessions have, and none before command.LevelRouters.

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"meridian/edge/command"
-	"meridian/internal/contract"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // maxBill bounds the charges of one subscription that one look at it executes; the

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/internal/feed"
-	"meridian/internal/local"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/local"
 )
 
 // A repair covers the centre's value until the centre says that it has decided on it. The centre's rows then apply

@@ -3,11 +3,11 @@ package fsm
 import (
 	"meridian/edge/balance"
 	"meridian/edge/command"
-	"meridian/internal/charging"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
-	"meridian/internal/verify"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/verify"
 )
 
 // applyReserve grants a session slot and, for a metered subscription, a hold.

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 func TestAnUnpaidServiceRestartsWhenItsMoneyIsEnough(t *testing.T) {

@@ -1,7 +1,7 @@
 package fsm
 
 import (
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/internal/setting"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"meridian/edge/command"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // A speed cap slows a subscription's main service down, whatever its offering says. It comes with the subscription's

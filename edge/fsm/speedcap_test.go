@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // sentSpeeds settles the queued effects with an outcome, and lists their speeds as up/down.

@@ -1,6 +1,6 @@
 package fsm
 
-import "meridian/internal/contract"
+import "meridian/internal/pure/contract"
 
 // Renewals of many subscriptions fall due at one instant, the first of a month. A
 // tick handles a bounded number; the policy spreads them over a window as well, by

@@ -14,13 +14,13 @@ import (
 	"meridian/edge/balance"
 	"meridian/edge/command"
 	"meridian/edge/session"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/verify"
 	"meridian/internal/setting"
-	"meridian/internal/verify"
 )
 
 // Subscription is a subscription's feed row and its service state, which the home

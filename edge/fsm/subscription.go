@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"meridian/edge/command"
-	"meridian/internal/canon"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // row is a subscription as the feed brought it, but for its offering: see sold.

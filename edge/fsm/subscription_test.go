@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/feed"
-	"meridian/internal/journal"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 )
 
 // An account's subscriptions are found by id whether it has one or several, and

@@ -5,7 +5,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/session"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // applyServiceSession takes a request that may be of a service session: a second account of the traffic of a parent

@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // Money that an ended epoch had on lease is in suspense. It pays for no usage, but it keeps a service running: a fee

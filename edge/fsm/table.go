@@ -4,10 +4,10 @@ import (
 	"encoding/hex"
 	"slices"
 
-	"meridian/internal/canon"
-	"meridian/internal/invariant"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/invariant"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // table is a version of a shared table of destinations, or a part of one. It never

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // plan is a numbering plan of n ported numbers, by turns of three operators, under the

@@ -6,8 +6,8 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/session"
-	"meridian/internal/feed"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/setting"
 )
 

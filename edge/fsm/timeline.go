@@ -3,7 +3,7 @@ package fsm
 import (
 	"meridian/edge/command"
 	"meridian/edge/session"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 const (

@@ -8,9 +8,9 @@ import (
 	"meridian/edge/command"
 	"meridian/edge/internal/counter"
 	"meridian/edge/session"
-	"meridian/internal/canon"
-	"meridian/internal/journal"
-	"meridian/internal/verify"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/verify"
 )
 
 // A closed session stays whole while it may still report usage: that is charged, and

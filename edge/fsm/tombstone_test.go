@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/verify"
 )
 
 // closed is a region with a session of 60 s and 100 MB (0.50 EUR) that its NAS stopped,

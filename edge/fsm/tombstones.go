@@ -5,7 +5,7 @@ import (
 	"math/bits"
 	"slices"
 
-	"meridian/internal/canon"
+	"meridian/internal/pure/canon"
 )
 
 // tombstones are all tombstones, ascending by key and start, in leaves of at most

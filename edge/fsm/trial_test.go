@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/why"
 	"meridian/internal/trial"
-	"meridian/internal/why"
 )
 
 // spoken is a session of time, by its reports.

@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // boosted is a line of 10 Mbit/s that is 200 fast for half an hour at 0.50, at most 2.00 a

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"testing"
 
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
 )
 
 // Who is not barred loses nothing of a fee in arrears by an order that lifts a bar. By hand: 10.00

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
 )
 
 func dayOf2027(m time.Month, day int) int64 {

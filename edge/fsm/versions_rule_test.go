@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"testing"
 
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // It tries every catalog of four versions that begin at one of three instants, and last, expire or are grandfathered.

@@ -4,9 +4,9 @@ import (
 	"net/netip"
 	"slices"
 
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/addrlist"
 	"meridian/internal/setting"
-	"meridian/internal/setting/addrlist"
 )
 
 // recentChanges remembers whose service or money has changed last, so that address lists need not read every line. No

@@ -1,8 +1,8 @@
 package fsm
 
 import (
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
 )
 
 // Authorization is all that a session is allowed at present. A CoA repeats it for a NAS that resets omitted values.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // Fees says how the fees of subscriptions stand. It is not ok until the region has its time and

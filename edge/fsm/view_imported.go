@@ -5,8 +5,8 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/session"
-	"meridian/internal/tariff"
-	"meridian/internal/verify"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/verify"
 )
 
 // ImportCheck says what would become of a Stop that is made of a CDR.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"meridian/edge/balance"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // HeldEntity is an entity of the feed as the region holds it. Entity shares nothing that the state changes.

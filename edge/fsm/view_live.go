@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // Live is what this replica knows of a subscription at this moment: its open sessions and

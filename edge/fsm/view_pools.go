@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"iter"
 
-	"meridian/internal/pool"
+	"meridian/internal/pure/region/pool"
 )
 
 // poolCountStep is how many addresses are counted while the state's lock is held.

@@ -3,8 +3,8 @@ package fsm
 import (
 	"cmp"
 
-	"meridian/internal/local"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/local"
 )
 
 // SelfCare returns what the subscriber with a login may see. It changes nothing.

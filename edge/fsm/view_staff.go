@@ -3,7 +3,7 @@ package fsm
 import (
 	"bytes"
 
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // FirstOperator returns the row that is not revoked and has the earliest of these values as its TokenHash. Unlike

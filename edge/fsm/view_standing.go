@@ -4,11 +4,11 @@ import (
 	"slices"
 
 	"meridian/edge/command"
-	"meridian/internal/charging"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // Quote returns what an order would charge and refund if it were executed now. It is not ok for an unknown

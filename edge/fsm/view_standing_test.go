@@ -5,11 +5,11 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 func quotedPlan(id string, price money.Amount, due tariff.Due, proration tariff.Proration) *tariff.Offering {

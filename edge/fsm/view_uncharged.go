@@ -1,6 +1,6 @@
 package fsm
 
-import "meridian/internal/journal"
+import "meridian/internal/pure/journal"
 
 // UnchargedSession is an open session whose usage since its last record has no price. In, Out and Seconds count that
 // usage only. It enters the ledger as journal.KindQuarantine with the next record.

@@ -4,8 +4,8 @@ import (
 	"math"
 	"slices"
 
-	"meridian/internal/journal"
-	"meridian/internal/noc/uptime"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/region/uptime"
 )
 
 func (sess *Session) attachment() uptime.Place {

@@ -3,7 +3,7 @@ package fsm
 import (
 	"slices"
 
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // OfferingVersion is a version of an offering that is known here, nil = it is not. It

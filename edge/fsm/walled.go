@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"meridian/edge/command"
-	"meridian/internal/pool"
+	"meridian/internal/pure/region/pool"
 	"meridian/internal/setting"
 )
 

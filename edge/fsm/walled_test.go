@@ -8,11 +8,11 @@ import (
 	"pgregory.net/rapid"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/pool"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/pool"
+	"meridian/internal/pure/tariff"
 )
 
 func blockedRegion(t testing.TB, o *tariff.Offering) *region {

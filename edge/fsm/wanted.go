@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"meridian/edge/balance"
-	"meridian/internal/charging"
-	"meridian/internal/journal"
-	"meridian/internal/verify"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/verify"
 )
 
 // Wanted is a total that G of a bucket should reach.

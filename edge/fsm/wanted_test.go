@@ -6,8 +6,8 @@ import (
 
 	"meridian/edge/balance"
 	"meridian/edge/command"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // Of 2 EUR the region has 1. A quota is 100 MB, 0.50 EUR; the hold is made anew when less

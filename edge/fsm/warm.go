@@ -3,7 +3,7 @@ package fsm
 import (
 	"meridian/edge/balance"
 	"meridian/edge/command"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // WarmBatch is how many commands Warm takes at once: what they need fits the processor's first cache.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // The watermark is an instant of which the region says in its ledger: whatever was used

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // marks are the watermarks that the region wrote, as seconds after t0.

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // worked plays a case that was worked out by hand. Its script is of steps: "@01-31 23:00" lets time

@@ -13,7 +13,7 @@ import (
 	"sync"
 	"syscall"
 
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // File is the book's name in a node's directory.

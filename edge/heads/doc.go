@@ -3,7 +3,7 @@
 //
 // It owns the comparison (who differs from the majority) and the book: the signed
 // heads of all nodes, which each node keeps on its own disk. It does not own what
-// a head is (internal/journal), how it is signed (replication/identity), how nodes
+// a head is (internal/pure/journal), how it is signed (replication/identity), how nodes
 // ask each other (replication/forward), nor what a node does that differs (edge).
 //
 // Heads go from node to node beside the raft log and not through it: the leader

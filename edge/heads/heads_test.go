@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"testing"
 
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 func head(node string, index uint64, change ...func(*journal.Head)) journal.Head {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Finding is what a comparison of heads shows.

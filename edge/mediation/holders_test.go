@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
 	"meridian/internal/format/cdr"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/loginrule"
 )
 
 // sell gives a login to a subscription for calls, which has an account of the same id.

@@ -12,12 +12,12 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
 	"meridian/internal/format/cdr"
-	"meridian/internal/loginrule"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/loginrule"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/setting"
-	"meridian/internal/tariff"
 	"meridian/replication/seal"
 )
 

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/internal/feed"
 	"meridian/internal/format/cdr"
+	"meridian/internal/pure/feed"
 )
 
 func newSwitch(t *testing.T, source string) *region {

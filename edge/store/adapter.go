@@ -14,7 +14,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 	"meridian/replication/disk"
 	"meridian/replication/raftnode"
 )

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/replication/forward"
 )
 

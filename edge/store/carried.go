@@ -10,7 +10,7 @@ import (
 	"slices"
 	"sync"
 
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 	"meridian/replication/seal"
 )
 

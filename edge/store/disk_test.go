@@ -21,7 +21,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/replication/disk"
 	"meridian/replication/forward"
 	"meridian/replication/raftnode"

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"meridian/edge/fsm"
-	"meridian/internal/journal"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/verify"
 )
 
 // Kept is which entries this node has on disk of the newest epoch that has any: what was

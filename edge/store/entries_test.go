@@ -8,8 +8,8 @@ import (
 	"testing/synctest"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/verify"
 	"meridian/replication/disk"
 )
 

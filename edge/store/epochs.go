@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 	"meridian/replication/disk"
 	"meridian/replication/seal"
 )

@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // maxHeads bounds the heads kept in memory: ten minutes at a tick each second.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 	"meridian/replication/disk"
 	"meridian/replication/forward"
 )

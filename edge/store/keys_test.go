@@ -21,7 +21,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 	"meridian/replication/identity"
 	"meridian/replication/raftnode"
 	"meridian/replication/seal"

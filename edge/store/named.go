@@ -5,9 +5,9 @@ import (
 	"fmt"
 
 	"meridian/edge/fsm"
-	"meridian/internal/canon"
-	"meridian/internal/journal"
-	"meridian/internal/verify"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/verify"
 )
 
 // markEach is how many entries lie between two marks at most: what is altered is told

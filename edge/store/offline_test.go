@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 	"meridian/replication/raftnode"
 )
 

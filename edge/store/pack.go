@@ -8,8 +8,8 @@ import (
 	"github.com/klauspost/compress/s2"
 
 	"meridian/edge/command"
-	"meridian/internal/canon"
-	"meridian/internal/feed"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/feed"
 )
 
 // A log entry is a batch of commands as edge/command frames it or, from command.LevelPacked on,

@@ -11,7 +11,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/canon"
+	"meridian/internal/pure/canon"
 	"meridian/replication/raftnode"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/canon"
-	"meridian/internal/verify"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/verify"
 	"meridian/replication/forward"
 )
 

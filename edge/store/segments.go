@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"meridian/internal/canon"
-	"meridian/internal/verify"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/verify"
 	"meridian/replication/disk"
 	"meridian/replication/seal"
 )

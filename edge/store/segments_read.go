@@ -12,9 +12,9 @@ import (
 	"sort"
 	"strings"
 
-	"meridian/internal/canon"
-	"meridian/internal/journal"
-	"meridian/internal/verify"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/verify"
 	"meridian/replication/disk"
 	"meridian/replication/seal"
 )

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/internal/canon"
-	"meridian/internal/verify"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/verify"
 	"meridian/replication/disk"
 	"meridian/replication/seal"
 )

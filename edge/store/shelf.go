@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 	"meridian/replication/disk"
 	"meridian/replication/forward"
 	"meridian/replication/seal"

@@ -17,8 +17,8 @@ import (
 	"testing"
 
 	"meridian/edge/fsm"
-	"meridian/internal/journal"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/verify"
 )
 
 // disked is a node's state and segments without raft: the entries are made by number, the

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"sync"
 
-	"meridian/internal/journal"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/verify"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // levelError keeps a row out of the log while the region has a node that could not read it.

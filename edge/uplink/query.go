@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/replication/link"
 )
 

@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"meridian/edge/fsm"
-	"meridian/internal/journal"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/verify"
 	"meridian/replication/link"
 )
 

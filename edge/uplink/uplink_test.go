@@ -11,10 +11,10 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
-	"meridian/internal/verify"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/verify"
 	"meridian/replication/link"
 )
 

@@ -8,7 +8,7 @@ package setting
 import (
 	"strings"
 
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // Kind names a type of settings. It has no slash.

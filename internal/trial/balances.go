@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"time"
 
-	"meridian/internal/charging"
-	"meridian/internal/money"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // Events of balances. Time passes up to them, and they tell what each balance has.

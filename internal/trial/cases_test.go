@@ -9,9 +9,9 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
-	"meridian/internal/why"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/why"
 )
 
 // workedCase is a case of testdata/cases.yaml.

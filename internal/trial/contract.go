@@ -7,12 +7,12 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/charging"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
-	"meridian/internal/why"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/why"
 )
 
 // Events of a subscription's life. What falls due by its contract until an event is

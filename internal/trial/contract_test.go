@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/sheet"
-	"meridian/internal/why"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/why"
 )
 
 const lifeSheet = `id: basic

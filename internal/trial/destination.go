@@ -4,8 +4,8 @@ import (
 	"regexp"
 	"strings"
 
-	"meridian/internal/charging"
-	"meridian/internal/rating"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/rating"
 )
 
 // rounded is a telephone number that a spreadsheet took for an amount: 4.91512E+11.

@@ -3,6 +3,6 @@
 // wallets that begin with the offering's allowances and the balances given, their
 // renewal, thresholds and profiles.
 //
-// Prices are internal/rating's and payments internal/charging's, so that a trial
+// Prices are internal/pure/rating's and payments internal/pure/charging's, so that a trial
 // comes to what a live region comes to. Nothing is stored.
 package trial

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // Backdated is a draft as it is tried on usage of the past. Of an offering that has versions which begin

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/why"
+	"meridian/internal/pure/why"
 )
 
 // A MB costs 10.00, and 4.00 for all beyond 1000; a bonus of money lasts a day.
@@ -21,7 +21,7 @@ reservation: {quota: 1MB, ttl: 180s}
 overrun: owed
 `
 
-// The cases of internal/charging (TestAFallGoesBackToWhoPaid) and edge/fsm
+// The cases of internal/pure/charging (TestAFallGoesBackToWhoPaid) and edge/fsm
 // (TestAFallAtTheEdgeGoesBackToWhoPaid), as meridian rate tells them.
 func TestAFallInATrial(t *testing.T) {
 	for _, c := range []struct {

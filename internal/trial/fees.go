@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"meridian/internal/money"
-	"meridian/internal/tariff"
-	"meridian/internal/zones"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 )
 
 // Fees are the months in which a file's usage lies, for which everybody who has usage pays

@@ -3,8 +3,8 @@ package trial
 import (
 	"testing"
 
-	"meridian/internal/sheet"
-	"meridian/internal/why"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/why"
 )
 
 // By hand: two months at 10.00 in advance and 2.00 in arrears, 1.00 off, are 22.00, whenever the usage

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/internal/sheet"
+	"meridian/internal/format/sheet"
 )
 
 // MaxRows bounds a file of usage or balances that is read into memory. RateFile does not limit the rows of usage.

@@ -15,7 +15,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
 )
 
 // withoutMark drops a byte-order mark, and converts the UTF-16 that one announces.

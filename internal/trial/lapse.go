@@ -1,9 +1,9 @@
 package trial
 
 import (
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/why"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/why"
 )
 
 // retryAfter notes the first day after an instant on which a lapsed subscription can pay, as a region's timer does.

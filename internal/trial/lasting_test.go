@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"meridian/internal/why"
+	"meridian/internal/pure/why"
 )
 
 // Usage that lasts over the instant at which an allowance is given anew is paid by what

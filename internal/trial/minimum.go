@@ -4,11 +4,11 @@ import (
 	"slices"
 	"time"
 
-	"meridian/internal/charging"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
-	"meridian/internal/why"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/why"
 )
 
 // openMinimums begins the periods of the components that cost something at least.

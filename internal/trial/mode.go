@@ -4,11 +4,11 @@ import (
 	"maps"
 	"slices"
 
-	"meridian/internal/charging"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/sheet"
-	"meridian/internal/why"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/why"
 )
 
 // Events of usage that depend on what the balances have. Usage itself has happened,

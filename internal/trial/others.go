@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // Others is what a simulation does with events of offerings that the draft lacks;

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // Of three subscribers one has an offering that the draft lacks, one changes to it.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/sheet"
-	"meridian/internal/why"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/why"
 )
 
 const slowInDebt = `{id: d, name: D, currency: EUR, service: main, profile: {session_limit: 1, interim: 60s}, overrun: owed,

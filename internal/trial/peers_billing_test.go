@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 type tierText struct {

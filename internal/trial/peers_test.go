@@ -14,7 +14,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"meridian/internal/why"
+	"meridian/internal/pure/why"
 )
 
 // The peers' cases speak their own vocabulary. peers_rating_test.go and

@@ -3,7 +3,7 @@ package trial
 import (
 	"time"
 
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // within is the period that holds t, as the edges count them: of the calendar in the

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/why"
+	"meridian/internal/pure/why"
 )
 
 const pooled = `id: p

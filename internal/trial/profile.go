@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // inForce is the profile that the switches, or else a threshold that was crossed, put in

@@ -1,8 +1,8 @@
 package trial
 
 import (
-	"meridian/internal/charging"
-	"meridian/internal/rating"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/rating"
 )
 
 // family looks up the account's other subscriptions of the offering, for promotions.

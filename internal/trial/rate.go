@@ -6,12 +6,12 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/charging"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
-	"meridian/internal/why"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/why"
 )
 
 // one rates one event.

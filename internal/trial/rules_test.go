@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/why"
+	"meridian/internal/pure/why"
 )
 
 // paidBy writes who paid each row of a trial.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Customer is what a simulation says of one subscription.

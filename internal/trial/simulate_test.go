@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/money"
-	"meridian/internal/why"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/why"
 )
 
 // ann pays less by the draft, ben more, cid the same, dan something for the first

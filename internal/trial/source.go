@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/tabular"
-	"meridian/internal/tariff"
+	"meridian/internal/format/tabular"
+	"meridian/internal/pure/tariff"
 )
 
 // File is a file of usage or balances: CSV, XLSX or JSON. It may be read more than once.

@@ -9,9 +9,9 @@ import (
 	"math/big"
 	"time"
 
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
-	"meridian/internal/why"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/why"
 )
 
 // MaxSubscriptions bounds the subscriptions of a file for RateFile, which keeps the balances of each in memory.

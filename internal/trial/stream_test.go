@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/internal/sheet"
-	"meridian/internal/why"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/why"
 )
 
 const streamHead = "id: s\nname: S\ncurrency: EUR\nservice: voice\nprofile: {session_limit: 1, interim: 60s}\n" +

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // Tax is the tax in an event's cost. Amount is by how much the event changes the tax of all

@@ -3,8 +3,8 @@ package trial
 import (
 	"testing"
 
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
 )
 
 // By hand: of three events at 0.10 the tax at 20 % is 0.016667 (0.0166666…), then 0.033333 in

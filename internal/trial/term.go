@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // Term is a span of time over which offerings are compared.

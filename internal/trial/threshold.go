@@ -1,8 +1,8 @@
 package trial
 
 import (
-	"meridian/internal/charging"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/tariff"
 )
 
 // observe lets thresholds fire and does what they say; without a session those on balances. The usage

@@ -7,13 +7,13 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/charging"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
-	"meridian/internal/why"
-	"meridian/internal/zones"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/why"
+	"meridian/internal/pure/zones"
 )
 
 // Trial rates events by the offerings of a sheet. It is not safe for concurrent

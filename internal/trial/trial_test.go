@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
-	"meridian/internal/why"
-	"meridian/internal/zones"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/why"
+	"meridian/internal/pure/zones"
 )
 
 const converged = `id: family

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"meridian/internal/charging"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/charging"
+	"meridian/internal/pure/tariff"
 )
 
 // renew brings a person to an instant: versions of the offering come into force one after the

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
-	"meridian/internal/why"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/why"
 )
 
 // What a later version changes of allowances holds as at the edges: terms from its start, the

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"meridian/internal/sheet"
+	"meridian/internal/format/sheet"
 )
 
 // warnings keeps the first warning of each kind in each file, and counts the rest.

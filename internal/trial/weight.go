@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"strings"
 
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // change reads a quantity; of weighted units, a level's change, it may be negative.

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // knownZones tells of zones that no table or list of destinations has, where shared tables are

@@ -4,9 +4,9 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/rating"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // A zone that neither the shared table nor the sheet has is told where the table is at hand:

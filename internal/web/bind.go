@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/invariant"
+	"meridian/internal/pure/invariant"
 )
 
 // Bind returns the request in, a struct, with its fields read from the form's fields of the same JSON name.

@@ -8,8 +8,8 @@ import (
 	"golang.org/x/text/feature/plural"
 	"golang.org/x/text/language"
 
-	"meridian/internal/invariant"
-	"meridian/internal/lang"
+	"meridian/internal/pure/invariant"
+	"meridian/internal/web/lang"
 )
 
 // Context names a feature in the catalogs of package lang, which may word a text differently for it.

@@ -37,7 +37,7 @@
 //	web.N(ctx, count, "{n} session", "{n} sessions")
 //	web.Mark("Regions") // only marks the text; web.T(ctx, variable) translates it later
 //
-// The translations are in internal/lang/builtin, one PO file for each language. `make texts` adds new texts there and
+// The translations are in internal/web/lang/builtin, one PO file for each language. `make texts` adds new texts there and
 // removes unused ones; a test fails while one is not translated. An API error's message is translated if the file has
 // it. To word a text differently for one feature, add an entry whose msgctxt is the feature's [Context].
 //

@@ -8,7 +8,7 @@ import (
 	"maps"
 	"net/http"
 
-	"meridian/internal/bounded"
+	"meridian/internal/format/bounded"
 )
 
 const (

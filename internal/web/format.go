@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/lang"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
+	"meridian/internal/web/lang"
 )
 
 // None stands for a value that is absent.

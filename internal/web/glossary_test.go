@@ -10,7 +10,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"meridian/internal/lang"
+	"meridian/internal/web/lang"
 )
 
 const glossaryPage = "docs/reference/glossary.md"

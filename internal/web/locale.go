@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"meridian/internal/lang"
+	"meridian/internal/web/lang"
 )
 
 // Language is a language of the pages.

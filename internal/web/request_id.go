@@ -5,7 +5,7 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/internal/requests"
+	"meridian/internal/process/requests"
 )
 
 // RequestID shows the id by which the log knows the request, for an error page. It is nil if there is none.

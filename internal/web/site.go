@@ -18,8 +18,8 @@ import (
 	"github.com/a-h/templ"
 	"golang.org/x/text/language"
 
-	"meridian/internal/bounded"
-	"meridian/internal/lang"
+	"meridian/internal/format/bounded"
+	"meridian/internal/web/lang"
 )
 
 //go:embed assets

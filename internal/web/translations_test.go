@@ -16,7 +16,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"meridian/internal/lang"
+	"meridian/internal/web/lang"
 )
 
 var update = flag.Bool("update", false, "rewrite the built-in catalogs from the sources")
@@ -28,7 +28,7 @@ func TestTranslations(t *testing.T) {
 		t.Error(problem)
 	}
 	for _, l := range lang.All()[1:] {
-		name := "../lang/builtin/" + l.Code + ".po"
+		name := "lang/builtin/" + l.Code + ".po"
 		wanted, problems := u.compare(l.Catalog())
 		if *update {
 			if err := os.WriteFile(name, wanted.Format(), 0o644); err != nil {

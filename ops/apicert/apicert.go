@@ -14,7 +14,7 @@ import (
 	"sync"
 	"time"
 
-	"meridian/internal/expiry"
+	"meridian/internal/process/expiry"
 )
 
 // Warning is the least notice of a certificate's end. One that lasts over 100 days gets a month.

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/internal/loopback"
+	"meridian/internal/testkit/loopback"
 	"meridian/replication/identity"
 )
 

@@ -13,11 +13,11 @@ import (
 
 	"meridian/central/cockroach"
 	"meridian/central/cockroach/testdb"
+	"meridian/central/core"
 	"meridian/central/enrolment"
 	"meridian/central/fault"
 	"meridian/central/feed"
 	"meridian/central/store"
-	"meridian/internal/centrecore"
 	"meridian/replication/identity"
 )
 
@@ -46,8 +46,8 @@ func newCentre(t *testing.T) *centre {
 		t.Fatal(err)
 	}
 	clock, keys := func() time.Time { return c.now }, &enrolment.KeyDir{Path: t.TempDir()}
-	services := centrecore.NewServices(db, centrecore.Deps{Now: clock, NewID: rand.Text,
-		Sealer: centrecore.Rings{}, Feed: feed.DefaultConfig(), NewRegion: keys.Create})
+	services := core.NewServices(db, core.Deps{Now: clock, NewID: rand.Text,
+		Sealer: core.Rings{}, Feed: feed.DefaultConfig(), NewRegion: keys.Create})
 	ca := must(identity.NewCA("test", c.now, 1000*24*time.Hour))
 	c.Service = &enrolment.Service{Deps: enrolment.Deps{
 		Runner: db, Stores: db.Enrolment, Registry: services.Registry, Audit: services.Access.Record, Now: clock,

@@ -20,7 +20,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"meridian/internal/expiry"
+	"meridian/internal/process/expiry"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"syscall"
 	"time"
 
-	"meridian/internal/expiry"
+	"meridian/internal/process/expiry"
 )
 
 const (

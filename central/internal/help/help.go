@@ -14,8 +14,8 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/console"
-	"meridian/internal/lang"
 	"meridian/internal/web"
+	"meridian/internal/web/lang"
 )
 
 // Base is the path of the manual.

@@ -17,7 +17,7 @@ import (
 	"github.com/yuin/goldmark/text"
 	"github.com/yuin/goldmark/util"
 
-	"meridian/internal/lang"
+	"meridian/internal/web/lang"
 )
 
 // manual is every page, rendered and indexed. It does not change once it is read.

@@ -17,7 +17,7 @@ import (
 	"meridian/central/enrolment"
 	"meridian/central/internal/corerows"
 	"meridian/central/store"
-	"meridian/internal/bounded"
+	"meridian/internal/format/bounded"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/internal/corerows"
 	"meridian/central/store"
-	"meridian/internal/bounded"
+	"meridian/internal/format/bounded"
 )
 
 const (

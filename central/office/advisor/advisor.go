@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/billing"
 	"meridian/central/office/feature"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Route is the path of the advisor in the API.

@@ -16,9 +16,9 @@ import (
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/offerings"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
 )
 
 const day = 24 * time.Hour

@@ -10,8 +10,8 @@ import (
 	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/invoices"
 	"meridian/central/office/offerings"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // listed leaves out what is not worth an explanation, and other companies' own prices.

@@ -12,11 +12,11 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/offerings"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 	"meridian/internal/trial"
-	"meridian/internal/zones"
 )
 
 type cost struct {

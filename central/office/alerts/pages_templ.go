@@ -12,9 +12,9 @@ import templruntime "github.com/a-h/templ/runtime"
 import (
 	"time"
 
-	"meridian/internal/noc/nocwords"
 	"meridian/internal/setting/alerting"
 	"meridian/internal/web"
+	"meridian/internal/web/nocwords"
 )
 
 func listView(own alerting.RegionReport, columns []web.Column[RegionAlarms], regions []RegionAlarms) templ.Component {

@@ -8,7 +8,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/jobs"
 	"meridian/central/office/jobs/long"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Outcomes of a case.

@@ -3,9 +3,9 @@ package assurance
 import (
 	"slices"
 
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
-	"meridian/internal/verify"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/verify"
 )
 
 // serviceState is what a service can do for an add-on, from the worst to the best.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

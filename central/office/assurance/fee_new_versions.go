@@ -4,11 +4,11 @@ import (
 	"slices"
 	"time"
 
-	"meridian/internal/contract"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
-	"meridian/internal/verify"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/verify"
 )
 
 // laterPrices finds the days in arrears that were charged by a version that took effect after them.

@@ -4,10 +4,10 @@ import (
 	"math"
 	"slices"
 
-	"meridian/internal/feed"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
-	"meridian/internal/verify"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/verify"
 )
 
 // changes lists the orders that gave the subscription another plan or ended it.

@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"meridian/central/catalog"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
-	"meridian/internal/verify"
-	"meridian/internal/zones"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/verify"
+	"meridian/internal/pure/zones"
 )
 
 const secondsPerDay = int64(day / time.Second)

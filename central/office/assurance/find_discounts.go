@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"meridian/central/office/internal/customers/discounts"
-	"meridian/internal/contract"
+	"meridian/internal/pure/contract"
 )
 
 // A service is nearly free if discounts take so many percent off its fees for over three months.

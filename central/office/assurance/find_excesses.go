@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 func (s *scan) refundedTooMuch(ctx context.Context) ([]finding, error) { return s.tooMuch(ctx, false) }

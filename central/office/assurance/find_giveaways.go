@@ -8,8 +8,8 @@ import (
 
 	"meridian/central/office/internal/insight/reports/listprice"
 	"meridian/central/office/internal/platform/tz"
-	"meridian/internal/branch/check"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
+	"meridian/internal/takeover/check"
 )
 
 // clusterTimes is how many times their colleagues' average an employee may give.

@@ -13,9 +13,9 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/branch/check"
 	"meridian/internal/format/bankfile"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
+	"meridian/internal/takeover/check"
 )
 
 // accountColumns fill a finding from accounts AS a.

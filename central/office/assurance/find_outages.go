@@ -10,8 +10,8 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/regionactions"
 	"meridian/central/store"
-	"meridian/internal/local"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/local"
 )
 
 // regionActions reads the actions that meet a condition, each region's in ledger order.

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"meridian/central/office/projection"
-	"meridian/internal/branch/check"
+	"meridian/internal/takeover/check"
 )
 
 // onlineNotBilled leaves out unpaid subscriptions whose plan may keep them online in another profile.

@@ -3,8 +3,8 @@ package assurance
 import (
 	"context"
 
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
 )
 
 // Below feature level 10, a region charged whatever a byte counter said.

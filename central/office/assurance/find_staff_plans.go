@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 const staffSignIn = "staff-sign-in"

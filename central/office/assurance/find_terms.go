@@ -6,7 +6,7 @@ import (
 	"meridian/central/office/internal/sales/mass"
 	"meridian/central/office/termination"
 	"meridian/central/store"
-	"meridian/internal/lang"
+	"meridian/internal/web/lang"
 )
 
 // imposedTerm lists the terms that mass changes began: those that still run, and those whose exit fee was charged.

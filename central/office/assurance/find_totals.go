@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // A NAS's totals go by the region's clock, and its records by its own.

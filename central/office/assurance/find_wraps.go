@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // Below feature level 9, a region took a byte counter that was absent, zero or reset for one that had wrapped.

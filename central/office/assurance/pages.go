@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/console"
 	"meridian/central/office/internal/platform/branchfilter"
 	"meridian/central/office/regionactions"
-	"meridian/internal/branch/check"
+	"meridian/internal/takeover/check"
 	"meridian/internal/web"
 )
 

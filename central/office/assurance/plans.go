@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"meridian/central/office/db"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // plan is an offering's newest version. Subscribers may be on an older one, so the limits are the most generous of all.

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/jobs/long"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 const (

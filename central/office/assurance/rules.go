@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"meridian/internal/branch/check"
+	"meridian/internal/takeover/check"
 	"meridian/internal/web"
 )
 

@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/jobs/long"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"meridian/central/cockroach"
 	"meridian/central/office/internal/insight/assurance/days"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // VerifyDays checks that no day of service was given back twice (I10), or charged to two holders of a line (I11).

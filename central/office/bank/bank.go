@@ -18,7 +18,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/intake"
 	"meridian/internal/format/bankfile"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Channel is the channel and the method of the payments that statements bring.

@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/internal/customers/customers/payref"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 var (

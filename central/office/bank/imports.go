@@ -19,7 +19,7 @@ import (
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 	"meridian/internal/format/bankfile"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // States of an import.

@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/intake"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Line is one transaction of a statement.

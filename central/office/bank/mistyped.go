@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/entities"
 	"meridian/central/office/invoices"
 	"meridian/internal/format/bankfile"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
 )
 
 // An invoice number that lacks a zero or its prefix may be any other number. So it is suggested, and never credited.

@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/intake"
 	"meridian/central/office/internal/customers/customers/payref"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // A known payer decides only if the purpose names nobody else. Any sign of another account is enough to let a transfer

@@ -15,7 +15,7 @@ import (
 	"meridian/central/payments"
 	"meridian/central/store"
 	"meridian/internal/format/bankfile"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // digest is a keyed hash. Its callers have checked the data key.

@@ -15,8 +15,8 @@ import (
 	"meridian/central/office/intake"
 	"meridian/central/office/internal/customers/customers/payref"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
+	"meridian/internal/pure/money"
 )
 
 const maxSuggestions = 10

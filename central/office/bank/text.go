@@ -9,7 +9,7 @@ import (
 	"unicode"
 
 	"meridian/central/office/entities"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
 )
 
 // mentions is what a payment's text may name.

@@ -6,7 +6,7 @@ import (
 	"meridian/central/office/entities"
 	"meridian/central/office/internal/customers/customers/payref"
 	"meridian/central/office/invoices"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 var testPatterns = patternsOf([]entities.NumberSeries{{Prefix: "INV-{year}-", Digits: 6}, {Prefix: "ACME-INV-{year}-", Digits: 6}, {Prefix: "", Digits: 4}})

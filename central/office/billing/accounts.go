@@ -10,7 +10,7 @@ import (
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // profile is a row of billing_profiles. Empty fields, and a term of -1, stand for the defaults.

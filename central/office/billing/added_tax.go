@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // AddedTax is the tax that one buyer's invoices add to net prices.

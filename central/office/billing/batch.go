@@ -15,10 +15,10 @@ import (
 	"meridian/central/office/postpaid"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/contract"
 	"meridian/internal/format/taxdoc"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // errRebuilding is wrapped by the refusal to bill while the projections are rebuilt.

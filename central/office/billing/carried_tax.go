@@ -10,8 +10,8 @@ import (
 	"meridian/central/observe"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

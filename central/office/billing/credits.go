@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/postpaid"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // creditsJob issues the credit notes for refunds.

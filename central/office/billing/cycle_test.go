@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"meridian/central/office/invoices"
-	"meridian/internal/money"
-	"meridian/internal/zones"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/zones"
 )
 
 func TestPeriods(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/noc/uptime"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/uptime"
 )
 
 // lineCredit is an amount to give back of an invoice's line, with the dates that it is for.

@@ -16,8 +16,8 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/revenue"
 	"meridian/central/store"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
 )
 
 // usualTaxCode is the code of the default rate, unless the request names another.

@@ -5,7 +5,7 @@ import (
 
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // sendDueDates tells the regions how their usage limits follow due dates. It writes only a change.

@@ -10,8 +10,8 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // Forecaster composes the invoices that charges would get, with the code of a billing run. It writes nothing.

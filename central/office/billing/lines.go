@@ -13,11 +13,11 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 	"meridian/internal/web"
-	"meridian/internal/zones"
 )
 
 // shortFeeDays is the longest period of a fee that shares its line with the same fee of other periods.

@@ -13,9 +13,9 @@ import (
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/noc/uptime"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/uptime"
+	"meridian/internal/pure/tariff"
 )
 
 // lostFee is the part of an invoice line that pays for time in which its service was down.

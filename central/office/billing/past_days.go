@@ -16,8 +16,8 @@ import (
 	"meridian/central/office/jobs"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

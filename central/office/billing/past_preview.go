@@ -12,9 +12,9 @@ import (
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Ready is the state of an account in a preview whose invoice a run would issue.

@@ -12,8 +12,8 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/regions"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // These are in real time, like the regions' clocks.

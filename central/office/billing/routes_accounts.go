@@ -18,12 +18,12 @@ import (
 	"meridian/central/office/internal/platform/settings"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/contract"
 	"meridian/internal/format/taxdoc"
-	"meridian/internal/lang"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
+	"meridian/internal/web/lang"
 )
 
 // Anchors of a cycle.

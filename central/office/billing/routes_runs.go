@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // States of a run.

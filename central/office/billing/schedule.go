@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/internal/platform/settings"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/internal/web"
 )
 

@@ -10,8 +10,8 @@ import (
 	"meridian/central/office/internal/platform/settings"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 )
 
 const tag = "Billing"

@@ -19,9 +19,9 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/revenue"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // maxTaxRules bounds the entities' rates, and the offerings with net prices.

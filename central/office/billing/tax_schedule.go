@@ -8,7 +8,7 @@ import (
 	"meridian/central/office/entities"
 	"meridian/central/office/feature"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // AccountTaxes is a subquery for reports: the accounts that have a billing profile, each with its legal entity, or "",

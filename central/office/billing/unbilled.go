@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/postpaid"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // latestZone is how long after the installation's midnight the same day can end in an account's own time zone.

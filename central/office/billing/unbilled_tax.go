@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // UnbilledTax is the tax that an account's next invoice adds to net prices, with some charges that are still to come.

@@ -21,7 +21,7 @@ import (
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/jobs"
 	"meridian/central/office/projection"
-	"meridian/internal/invariant"
+	"meridian/internal/pure/invariant"
 )
 
 // monthLayout is the form of a month. Days and months are strings in this package, which sort as the dates do.

@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/intake"
 	"meridian/central/office/internal/billing/valuedate"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // The core books every payment to journal.Cash. These accounts replace it where the money is not in the bank.

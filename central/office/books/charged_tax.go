@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/vouchers"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 type chargedTaxQuery struct {

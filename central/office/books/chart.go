@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/buckets"
 	"meridian/central/office/vouchers"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/internal/web"
 )
 

@@ -14,8 +14,8 @@ import (
 	"meridian/central/office/internal/billing/monthend"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // periodChecks is what the accountant signs a month on.

@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/billing/monthend"
 	"meridian/central/office/internal/payments/bank/continuity"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // bankRows has, for the days $1 to $2, the ledger's bank transfers, and of those the ones that staff have entered.

@@ -1,6 +1,6 @@
 package books
 
-import "meridian/internal/journal"
+import "meridian/internal/pure/journal"
 
 const (
 	creditLimits = "asset/credit-line"

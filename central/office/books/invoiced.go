@@ -19,8 +19,8 @@ import (
 	"meridian/central/office/internal/platform/rollup"
 	"meridian/central/office/vouchers"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 type receivablesQuery struct {

@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/billing/monthend"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Accounts of the month-end entries.

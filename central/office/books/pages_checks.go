@@ -11,7 +11,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/billing/monthend"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/internal/web"
 )
 

@@ -15,9 +15,9 @@ import (
 	"meridian/central/office/internal/platform/hold"
 	"meridian/central/revenue"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // Kinds of journals.

@@ -17,7 +17,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/billing/invoices/bookregion"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Limits of posting.

@@ -10,7 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/billing/monthend"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 type entityQuery struct {

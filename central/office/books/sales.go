@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/entities"
 	"meridian/central/office/internal/billing/invoices/bookregion"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // sale is a sum of postings against customers' balances, with where it was booked and who the seller is.

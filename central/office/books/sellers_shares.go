@@ -13,8 +13,8 @@ import (
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/revenue"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
 )
 
 // saleDay groups the charges that one entity sold in a region of another.

@@ -5,7 +5,7 @@ import (
 	"math/big"
 	"strings"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // sum is an amount in micro-units without a bound: years of turnover in a weak currency do not fit in 64 bits.

@@ -12,7 +12,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
 	"meridian/internal/web"
 )
 

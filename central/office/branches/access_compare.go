@@ -9,9 +9,9 @@ import (
 
 	"meridian/central/office/branches/internal/parity"
 	"meridian/central/store"
-	"meridian/internal/branch/pack"
-	"meridian/internal/loginrule"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/loginrule"
+	"meridian/internal/takeover/pack"
 )
 
 // A dry run lists the access differences. A wave finds them again, with the newest answers, and holds back each account

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"meridian/central/imports"
-	"meridian/internal/branch/pack"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/takeover/pack"
 )
 
 // serviceOf returns a plan's kind of service as the catalog names it, or "" for internet.

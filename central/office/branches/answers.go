@@ -16,9 +16,9 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/regions"
 	"meridian/central/store"
-	"meridian/internal/branch/shadow"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/setting/realm"
+	"meridian/internal/takeover/shadow"
 )
 
 // Answers that the old server was seen to give are kept beside the package, sealed, and are deleted with it. Each login

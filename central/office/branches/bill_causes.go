@@ -6,8 +6,8 @@ import (
 
 	"meridian/central/office/branches/internal/bills"
 	"meridian/central/office/branches/parallel"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // lastBill returns the invoices of the last day that has any or, without invoices, the last month of charges. It is

@@ -11,9 +11,9 @@ import (
 	"meridian/central/office/internal/platform/regionlevel"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/branch/pack"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/takeover/pack"
 )
 
 const (

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"meridian/central/office/jobs"
-	"meridian/internal/branch/acquisition"
-	"meridian/internal/branch/pack"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
+	"meridian/internal/takeover/acquisition"
+	"meridian/internal/takeover/pack"
 )
 
 // Limits of a package.

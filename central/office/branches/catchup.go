@@ -13,8 +13,8 @@ import (
 	"meridian/central/office/intake"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/branch/pack"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
+	"meridian/internal/takeover/pack"
 )
 
 // unbooked begins the side of an entry that was listed instead of booked.

@@ -12,9 +12,9 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/branch/pack"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/takeover/pack"
 )
 
 // closedRow is what is kept of a moved account's subscription, because its unit lacks the closed ones.

@@ -9,8 +9,8 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/branch/pack"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
+	"meridian/internal/takeover/pack"
 )
 
 // readSpellings notes the region's logins and aliases that are not in lower case, if the region ignores case or will

@@ -8,8 +8,8 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/branches/parallel"
 	"meridian/central/store"
-	"meridian/internal/branch/pack"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/takeover/pack"
 )
 
 func period(p *pack.Package, in *ParallelRequest) (from, until time.Time, err error) {

@@ -15,11 +15,11 @@ import (
 	"meridian/central/office/billing"
 	"meridian/central/office/branches/internal/parity"
 	"meridian/central/office/customers"
-	"meridian/internal/branch/pack"
 	"meridian/internal/format/passhash"
-	"meridian/internal/loginrule"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/loginrule"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/takeover/pack"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"meridian/central/imports"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // dueDates divides an account's debt by what its history says, oldest first. Payments are taken to have settled the

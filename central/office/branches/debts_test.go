@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 func TestDueDates(t *testing.T) {

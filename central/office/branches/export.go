@@ -14,7 +14,7 @@ import (
 	"meridian/central/payments"
 	"meridian/central/statement"
 	"meridian/central/store"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
 )
 
 func (s *service) auditDownload(ctx context.Context, c *api.Call, branch, path string) error {

@@ -11,8 +11,8 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/store"
-	"meridian/internal/branch/check"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
+	"meridian/internal/takeover/check"
 )
 
 func (w *worker) check(ctx context.Context) error {

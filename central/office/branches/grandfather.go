@@ -12,10 +12,10 @@ import (
 	"meridian/central/office/billing"
 	"meridian/central/office/branches/parallel"
 	"meridian/central/office/db"
-	"meridian/internal/branch/pack"
-	"meridian/internal/money"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/takeover/pack"
 )
 
 // staysNet reports whether the plan's offering gets net prices, which a prepaid account cannot have.

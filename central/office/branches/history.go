@@ -11,8 +11,8 @@ import (
 	"meridian/central/office/branches/internal/changes"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/branch/pack"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
+	"meridian/internal/takeover/pack"
 )
 
 // insertHistory stores the accounts' entries and sessions. bookedWave is the wave that has booked the entries one by

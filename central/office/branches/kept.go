@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/jobs"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/internal/setting/realm"
 )
 

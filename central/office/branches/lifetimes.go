@@ -9,8 +9,8 @@ import (
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // storeDates keeps when the accounts' customers joined and left in the old system, for the view branch_lifetimes.

@@ -10,8 +10,8 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/branch/oldreply"
-	"meridian/internal/branch/pack"
+	"meridian/internal/takeover/oldreply"
+	"meridian/internal/takeover/pack"
 )
 
 // maxGroups is how many groups a map's result lists.

@@ -7,7 +7,7 @@ import (
 	"meridian/central/office/billing"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // missedFees sums the fees that fell due between the extract and a time. The region charges them at the cut-over.

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/loginrules"
 	"meridian/central/store"
-	"meridian/internal/branch/pack"
+	"meridian/internal/takeover/pack"
 	"meridian/radius/nasprofile"
 	"meridian/radius/vendor"
 )

@@ -15,10 +15,10 @@ import (
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 const (

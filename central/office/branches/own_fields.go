@@ -11,8 +11,8 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/ownfields"
 	"meridian/central/store"
-	"meridian/internal/branch/pack"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
+	"meridian/internal/takeover/pack"
 )
 
 // ownFieldKinds reads the definitions for a package's reader. With a nil tx, it uses a transaction of its own.

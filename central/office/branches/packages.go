@@ -14,8 +14,8 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/branch/pack"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
+	"meridian/internal/takeover/pack"
 )
 
 // A package holds passwords and personal data. It is stored in sealed chunks, and only while the migration goes on.

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"meridian/internal/branch/check"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/takeover/check"
 )
 
 // maxPeriodsPaid bounds the periods that the fees of one day pay for.

@@ -12,8 +12,8 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/branch/pack"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/takeover/pack"
 )
 
 // maxGrandfathered is how many plans one request publishes.

@@ -10,8 +10,8 @@ import (
 	"meridian/central/imports"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // measures are what is reconciled. Credit balances and debts stand apart, so that errors cannot cancel out.

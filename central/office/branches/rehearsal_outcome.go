@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/jobs"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 const outcomeBatch = 200

@@ -20,7 +20,7 @@ import (
 	"meridian/central/orders"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // A roll-back terminates a wave's subscriptions, reverses its opening balances, and hands what has happened since back

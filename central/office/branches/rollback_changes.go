@@ -13,8 +13,8 @@ import (
 	"meridian/central/office/events"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/feed"
 	"meridian/internal/format/passhash"
+	"meridian/internal/pure/feed"
 )
 
 // changeList has what staff and customers changed in a wave's accounts. It is stored by the roll-back, which then frees

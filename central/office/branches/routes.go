@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/branch/pack"
+	"meridian/internal/takeover/pack"
 )
 
 // Path is where the API has the branches.

@@ -17,8 +17,8 @@ import (
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/branch/acquisition"
-	"meridian/internal/branch/pack"
+	"meridian/internal/takeover/acquisition"
+	"meridian/internal/takeover/pack"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 	"meridian/central/imports"
 	"meridian/central/office/branches/internal/changes"
 	"meridian/central/office/internal/customers/minterm"
-	"meridian/internal/contract"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/tariff"
 )
 
 // steps is what continues a subscription's old contract. Times are Unix seconds, and 0 is none.

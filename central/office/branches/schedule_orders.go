@@ -15,8 +15,8 @@ import (
 	"meridian/central/office/sales"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/contract/addon"
-	"meridian/internal/feed"
+	"meridian/internal/pure/contract/addon"
+	"meridian/internal/pure/feed"
 )
 
 // asBefore is the reason of the orders that a wave places.

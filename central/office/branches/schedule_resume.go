@@ -15,7 +15,7 @@ import (
 	"meridian/central/orders"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // debtPause begins the id of an imported suspension that collections do not follow: that of a prepaid account, of one

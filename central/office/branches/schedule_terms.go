@@ -9,10 +9,10 @@ import (
 	"meridian/central/office/calendar"
 	"meridian/central/office/internal/customers/discounts"
 	"meridian/central/office/internal/customers/minterm"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 const (

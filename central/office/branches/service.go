@@ -12,9 +12,9 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/branch/acquisition"
-	"meridian/internal/invariant"
-	"meridian/internal/money"
+	"meridian/internal/pure/invariant"
+	"meridian/internal/pure/money"
+	"meridian/internal/takeover/acquisition"
 )
 
 func conflict(message, remedy string) error {

@@ -12,8 +12,8 @@ import (
 	"meridian/central/office/realms"
 	"meridian/central/office/regionsettings"
 	"meridian/central/regions"
-	"meridian/internal/branch/shadow"
 	"meridian/internal/setting/realm"
+	"meridian/internal/takeover/shadow"
 )
 
 // routeOf names the proxy route to a branch's old server.

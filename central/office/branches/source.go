@@ -11,10 +11,10 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/branches/internal/parity"
-	"meridian/internal/branch/pack"
-	"meridian/internal/loginrule"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/loginrule"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/takeover/pack"
 )
 
 // The sides of an entry.

@@ -9,8 +9,8 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/branch/acquisition"
-	"meridian/internal/zones"
+	"meridian/internal/pure/zones"
+	"meridian/internal/takeover/acquisition"
 )
 
 type branchStatementRequest struct {

@@ -10,12 +10,12 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/store"
-	"meridian/internal/branch/acquisition"
-	"meridian/internal/branch/check"
-	"meridian/internal/contract"
-	"meridian/internal/loginrule"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/loginrule"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/takeover/acquisition"
+	"meridian/internal/takeover/check"
 )
 
 // liveReader reads moved accounts as a statement needs them, with their history in both systems.

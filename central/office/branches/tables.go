@@ -14,8 +14,8 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/store"
-	"meridian/internal/branch/pack"
-	"meridian/internal/branch/survey"
+	"meridian/internal/takeover/pack"
+	"meridian/internal/takeover/survey"
 )
 
 // The tables of a system without a reader are stored as they were uploaded, and are read through a mapping.

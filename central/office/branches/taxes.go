@@ -12,9 +12,9 @@ import (
 	"meridian/central/office/billing"
 	"meridian/central/office/entities"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // taxes are the rules by which the legal entity of a branch's region invoices today.

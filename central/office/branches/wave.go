@@ -13,9 +13,9 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/branch/check"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/takeover/check"
 )
 
 const (

@@ -14,10 +14,10 @@ import (
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/regions"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // sale is a new service that has passed the rules of sale.

@@ -14,10 +14,10 @@ import (
 	"meridian/central/office/internal/customers/addons"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/store"
-	"meridian/internal/contract/addon"
-	"meridian/internal/feed"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract/addon"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // OrderPreview is the preview of an order, with the add-ons that end with it.

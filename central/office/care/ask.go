@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"meridian/central/regions"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 const (

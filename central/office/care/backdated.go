@@ -12,10 +12,10 @@ import (
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/internal/platform/regionlevel"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // backdated is a sale whose first day is before today.

@@ -16,8 +16,8 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/tariff"
 )
 
 // Channel is the sales channel of the console, for offerings that are limited to channels.

@@ -7,11 +7,11 @@ import (
 
 	"meridian/central/buckets"
 	"meridian/central/office/care/status"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // refusalAge is how long a refused login counts as a present problem, unless a session or a new password follows.

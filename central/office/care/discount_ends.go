@@ -9,8 +9,8 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // DiscountEnds returns, by subscription and promotion, the end of the last period that a running discount reduces if fees

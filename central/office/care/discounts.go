@@ -21,10 +21,10 @@ import (
 	"meridian/central/office/internal/platform/giveaway"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
-	"meridian/internal/zones"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 )
 
 func (s *service) registerDiscounts() {

@@ -8,8 +8,8 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/internal/author"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
 )
 
 // Replace removes some discounts of a service and adds others. Unlike Set, it leaves the rest, and asks no region.

@@ -13,8 +13,8 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
 )
 
 // A service's discounts are a setting of its home region. So they outlast a new epoch, and a restored centre gets them

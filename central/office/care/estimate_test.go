@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"meridian/central/office/internal/customers/timeline"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 func TestNextFeeAfterALateFirstPayment(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 
 	"meridian/central/office/care/status"
 	"meridian/central/office/internal/customers/minterm"
-	"meridian/internal/contract"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/tariff"
 )
 
 // promotionsOf lists the promotions of a quote, and then those of the running periods that it lacks. o has their names

@@ -6,8 +6,8 @@ import (
 
 	"meridian/central/buckets"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // funds is an account's money as the centre knows it.

@@ -14,8 +14,8 @@ import (
 	"meridian/central/office/events"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/why"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/why"
 )
 
 type historyRequest struct {

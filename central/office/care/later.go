@@ -11,10 +11,10 @@ import (
 	"meridian/central/office/internal/customers/addons"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // on makes a preview that of a later instant. It drops what depends on the balance, which is unknown until then.

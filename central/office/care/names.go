@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/internal/customers/naming"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // names looks up, in a few queries, what the rows of a statement or history refer to by id.

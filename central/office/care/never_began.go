@@ -14,9 +14,9 @@ import (
 	"meridian/central/office/projection"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 )
 
 // guardChanges applies checkBegun to the plan changes of every route.

@@ -9,9 +9,9 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // NextFee estimates a subscription's next fee from its timeline, which also decides the version of its plan. due is in

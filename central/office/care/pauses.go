@@ -6,8 +6,8 @@ import (
 
 	"meridian/central/office/care/status"
 	"meridian/central/orders"
-	"meridian/internal/feed"
-	"meridian/internal/zones"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/zones"
 )
 
 // scheduledPause reports whether an order starts or ends a pause on a date, so that it is open by design.

@@ -15,8 +15,8 @@ import (
 	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // maxOffers bounds the offerings that are considered for a sale.

@@ -7,9 +7,9 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/office/internal/customers/care/fixedlimit"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // terms returns the account's credit terms.

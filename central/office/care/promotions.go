@@ -10,8 +10,8 @@ import (
 	"meridian/central/office/internal/customers/minterm"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/tariff"
 )
 
 // promotionFor returns the id of the promotion that the core would sell with an offering, or "".

@@ -17,7 +17,7 @@ import (
 	"meridian/central/payments"
 	"meridian/central/statement"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 const (

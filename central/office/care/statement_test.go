@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/statement"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 func TestRowsOfAStatement(t *testing.T) {

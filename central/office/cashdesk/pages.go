@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
 	"meridian/central/office/invoices"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/office/console"
 	"meridian/central/office/invoices"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/internal/billing/invoices/bookregion"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Receipt is cash that was taken or, in a shift's list, the reversal of that or a payout.

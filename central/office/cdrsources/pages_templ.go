@@ -11,8 +11,8 @@ import templruntime "github.com/a-h/templ/runtime"
 
 import (
 	"meridian/internal/format/cdr"
-	"meridian/internal/noc/nocwords"
 	"meridian/internal/web"
+	"meridian/internal/web/nocwords"
 )
 
 func listView(readOnly bool, sources []CDRSourceState, columns []web.Column[CDRSourceState]) templ.Component {

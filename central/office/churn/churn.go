@@ -7,10 +7,10 @@ package churn
 import (
 	"time"
 
+	"meridian/central/office/churn/logit"
 	"meridian/central/office/feature"
 	"meridian/central/office/jobs"
 	"meridian/central/office/jobs/long"
-	"meridian/internal/logit"
 )
 
 // States of the model. Only a ready model gives scores.

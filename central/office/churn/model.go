@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/internal/logit"
+	"meridian/central/office/churn/logit"
 	"meridian/internal/web"
 )
 

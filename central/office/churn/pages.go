@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"meridian/central/access"
+	"meridian/central/office/churn/logit"
 	"meridian/central/office/console"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/customers/idfile"
-	"meridian/internal/logit"
 	"meridian/internal/web"
 )
 

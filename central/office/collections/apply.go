@@ -15,10 +15,10 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/lang"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
+	"meridian/internal/web/lang"
 )
 
 // PausePrefix starts the ids of the pauses that collections order.

@@ -16,8 +16,8 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
+	"meridian/internal/pure/money"
 )
 
 // maxFileRows is the most invoices in one file for an agency.

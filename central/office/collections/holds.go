@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // hold is a row of collection_holds, with its invoice's number and its account's currency.

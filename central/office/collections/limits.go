@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // A usage limit leaves fees out until the account is flagged as overdue. This file sets and clears that flag, whether or

@@ -12,9 +12,9 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/lang"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
+	"meridian/internal/web/lang"
 )
 
 // reviewJob credits the late fees of one account that a payment's value date or a backdated end has proved wrong.

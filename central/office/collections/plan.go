@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/office/calendar"
 	"meridian/central/office/invoices"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Reasons for which an account takes no step. They are also the causes of EventRestored, with "paid".

@@ -15,8 +15,8 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/events"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // Action is what a step does.

@@ -6,7 +6,7 @@ import (
 	"meridian/central/internal/cause"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // TerminateWith has fn end the services of debtors and settle their accounts. Call it while the features register.

@@ -37,10 +37,10 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
-	"meridian/internal/invariant"
-	"meridian/internal/requests"
+	"meridian/internal/process/requests"
+	"meridian/internal/pure/invariant"
+	"meridian/internal/pure/zones"
 	"meridian/internal/web"
-	"meridian/internal/zones"
 )
 
 const textContext = web.Context("console")

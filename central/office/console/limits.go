@@ -2,7 +2,7 @@ package console
 
 import (
 	"meridian/central/access"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -16,7 +16,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
 	"meridian/internal/web"
 )
 

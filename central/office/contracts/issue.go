@@ -14,8 +14,8 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/events"
 	"meridian/central/store"
-	"meridian/internal/lang"
 	"meridian/internal/web"
+	"meridian/internal/web/lang"
 )
 
 const maxTermMonths = 120

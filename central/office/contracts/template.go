@@ -12,7 +12,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/lang"
+	"meridian/internal/web/lang"
 )
 
 //go:embed templates

@@ -8,7 +8,7 @@ import (
 	"meridian/central/office/events"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // allPages reads a list to its end.

@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 const (

@@ -15,9 +15,9 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/clause"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // In these expressions c is a customer, a an account and s a subscription.

@@ -12,10 +12,10 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/ownfields"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/why"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/why"
 )
 
 const (

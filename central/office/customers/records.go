@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/events"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // customerRef is the path parameter of a customer's routes.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"meridian/central/fault"
-	"meridian/internal/invariant"
+	"meridian/internal/pure/invariant"
 )
 
 // Cursor encodes the sort key of a list's last row: strings, integers and times.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"meridian/central/store"
-	"meridian/internal/invariant"
+	"meridian/internal/pure/invariant"
 )
 
 // keysPerStatement bounds the size of PerKey's statements, and how many different ones a connection prepares.

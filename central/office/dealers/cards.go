@@ -8,8 +8,8 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // CardsSold implements vouchers.Commission. The line is written even without a share, so that the statement shows the

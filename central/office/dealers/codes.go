@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/offerings"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // FormPath is the public form of package leads, which takes a code in the parameter ref.

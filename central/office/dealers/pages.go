@@ -12,7 +12,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/console"
 	"meridian/central/office/offerings"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -14,7 +14,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/bounded"
+	"meridian/internal/format/bounded"
 )
 
 // Limits of a logo. Every PDF holds a copy.

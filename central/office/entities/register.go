@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/numbers"
+	"meridian/internal/pure/numbers"
 	"meridian/ops/alarm"
 )
 

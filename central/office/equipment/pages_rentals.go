@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/console"
 	"meridian/central/office/internal/billing/taxcodes"
 	"meridian/central/office/postpaid"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

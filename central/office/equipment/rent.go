@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/postpaid"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 const maxPerOrder = 20

@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/clause"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Rental is one customer's time with one item.

@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/postpaid"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/internal/platform/clause"
 	"meridian/central/office/postpaid"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 const maxModel = 60 // characters

@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Total is the number and the sum of the events of one kind and currency.

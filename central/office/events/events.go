@@ -19,7 +19,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Kind names what happened, as object.verb. The core's kinds are the constants of package observe,

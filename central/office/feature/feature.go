@@ -35,8 +35,8 @@ import (
 	"meridian/central/statement"
 	"meridian/central/store"
 	"meridian/central/usage"
-	"meridian/internal/clockfile"
-	"meridian/internal/fleet"
+	"meridian/internal/process/clockfile"
+	"meridian/internal/setting/fleet"
 	"meridian/ops/alarm"
 	"meridian/ops/metrics"
 )

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/invariant"
-	"meridian/internal/requests"
+	"meridian/internal/process/requests"
+	"meridian/internal/pure/invariant"
 )
 
 // PublicPath is the prefix of everything that outsiders call, so a reverse proxy needs to expose only this.

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/gateways/provider"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 const (

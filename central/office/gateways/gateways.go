@@ -25,7 +25,7 @@ import (
 	"meridian/central/office/intake"
 	"meridian/central/office/internal/platform/outbox"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/send/webhook"
 )
 

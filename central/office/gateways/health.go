@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/gateways/provider"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Values of CardGateway.Health.

@@ -8,7 +8,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/gateways/provider"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/intake"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/gateways/provider"
 	"meridian/central/office/intake"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Why a notice is not booked.

@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
 	"meridian/central/office/gateways/provider"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/gateways/provider"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Why a payment cannot start although the gateway works.

@@ -15,8 +15,8 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/gateways/provider"
 	"meridian/central/store"
-	"meridian/internal/lang"
 	"meridian/internal/web"
+	"meridian/internal/web/lang"
 )
 
 const (

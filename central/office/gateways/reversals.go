@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/gateways/provider"
 	"meridian/central/office/intake"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // returnPrefix begins the channel's id of the payment that gives a reversal back. The reversal's id follows.

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/outbox"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // maxUnpaidPerDay bounds the payments that a customer starts and leaves unpaid, as someone does who tests stolen cards.

@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/gateways/provider"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Statuses of an approval, beside the outcomes approved and rejected.

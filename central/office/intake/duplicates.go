@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // How long a payment without a channel's id counts as a probable duplicate of one with the same account and amount.

@@ -28,7 +28,7 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // MaxID is the longest id of a channel's payment or reversal, in bytes.

@@ -7,7 +7,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/internal/platform/hold"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 type accountRef struct {

@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/internal/billing/valuedate"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Reversal is a refund or chargeback that a channel reports.

@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 const tag = "Payments"

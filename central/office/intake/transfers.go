@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // One bank transfer can arrive by a statement, and as a payment that staff or a program enter. This file has the rule

@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/projection"
 	"meridian/internal/format/pdf"
 	"meridian/internal/format/taxdoc"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

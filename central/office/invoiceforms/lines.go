@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"meridian/central/office/invoices"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

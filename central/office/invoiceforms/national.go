@@ -4,14 +4,14 @@ import (
 	"cmp"
 	"context"
 
+	"meridian/central/office/invoiceforms/layout"
 	"meridian/central/office/invoices"
 	"meridian/central/office/projection"
 	"meridian/central/store"
 	"meridian/internal/format/pdf"
 	"meridian/internal/format/taxdoc"
-	"meridian/internal/format/taxdoc/layout"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

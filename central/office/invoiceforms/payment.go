@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/office/invoices"
 	"meridian/internal/format/pdf"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

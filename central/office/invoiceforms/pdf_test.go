@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/internal/format/pdf"
 	"meridian/internal/format/pdf/pdftest"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

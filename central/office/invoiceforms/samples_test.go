@@ -13,8 +13,8 @@ import (
 	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"
 	"meridian/internal/format/pdf/pdftest"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 const (

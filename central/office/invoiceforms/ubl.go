@@ -12,8 +12,8 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/invoices"
 	"meridian/internal/format/taxdoc"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

@@ -18,8 +18,8 @@ import (
 	"meridian/central/office/entities"
 	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // element is any XML element, so that the checks share no type with the writer.

@@ -11,8 +11,8 @@ import (
 	"golang.org/x/text/language/display"
 
 	"meridian/central/office/invoices"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

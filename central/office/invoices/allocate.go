@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/projection"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Allocate compares the accounts' funds with what is allocated to their open items, and allocates or releases the

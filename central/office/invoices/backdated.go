@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/billing/valuedate"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // EndedBefore returns how much less would have been open on an invoice at an instant, had the terminations been entered

@@ -8,8 +8,8 @@ import (
 	"meridian/central/office/internal/platform/giveaway"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // TaxIncluded is the account of the general ledger that reduces revenue, which is booked gross, by the tax in it.

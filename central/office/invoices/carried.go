@@ -15,10 +15,10 @@ import (
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/lang"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
+	"meridian/internal/web/lang"
 )
 
 // A change of plan can carry a fee's unused days over to the new plan. This file keeps a credit note from giving the

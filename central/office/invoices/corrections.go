@@ -10,7 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // maxReason is in bytes. With the invoice's number it must fit the reason of an adjustment.

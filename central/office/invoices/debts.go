@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Debt is what is open of one item for one subscription. Subscription is empty for lines without one.

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // AmountText writes an amount as [money.Currency.Exact] does.

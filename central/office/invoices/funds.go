@@ -8,7 +8,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // fundRows lists the funds of the accounts $1. It leaves out the movements that this package makes for documents, whose

@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/imports"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // openImported makes open items of new opening debts: one for each dated part, and one due today for the rest.

@@ -12,8 +12,8 @@ import (
 
 	"meridian/central/office/customers"
 	"meridian/central/office/entities"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // Kind says what a document is.

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // itemPrefixes begin the numbers of the open items that are no documents.

@@ -8,7 +8,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // zeroDate is Go's zero time, which stands for NULL in a date.

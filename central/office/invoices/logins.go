@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // handoverSuffix is what a handover appends to the login of the former holder's service.

@@ -7,8 +7,8 @@ import (
 	"meridian/central/office/projection"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/verify"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/verify"
 )
 
 // Mismatches applies the balance check of Verify to one batch of invoiced accounts after a given one. It returns each

@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/internal/platform/giveaway"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Credit asks for a credit note. Its amounts are positive and include tax. Without Amount and Lines it credits all

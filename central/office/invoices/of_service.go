@@ -5,7 +5,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // OfService sums a service's fees and usage, with tax, on the invoices whose periods end between two days. It returns nil

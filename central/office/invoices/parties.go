@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/entities"
 	"meridian/central/store"
 	"meridian/internal/format/taxdoc"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // buyerPurpose seals a buyer with the installation's key. The customer's own key will not do, because erasure destroys

@@ -11,8 +11,8 @@ import (
 	"meridian/central/orders"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 )
 
 // flow is one change of an account's balance.

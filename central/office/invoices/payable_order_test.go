@@ -3,7 +3,7 @@ package invoices
 import (
 	"testing"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 func TestAGiftPaysTheFeeThatItReleases(t *testing.T) {

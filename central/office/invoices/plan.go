@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Kinds of funds.

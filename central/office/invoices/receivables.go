@@ -8,7 +8,7 @@ import (
 	"meridian/central/office/internal/billing/invoices/dayend"
 	"meridian/central/office/internal/billing/valuedate"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // ReceivablesSQL returns a subquery with what was open of each item at the end of a day. Its columns are entity, region,

@@ -8,7 +8,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // sinceSQL is the Unix microsecond up to which an earlier release made the documents, refunds and payouts.

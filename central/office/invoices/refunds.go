@@ -12,8 +12,8 @@ import (
 	"meridian/central/office/projection"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // takenBack stands in daily_charges for the document of the part of a refund that was debited again.

@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // column is one column of a set-based insert.

@@ -8,8 +8,8 @@ import (
 
 	"meridian/central/fault"
 	"meridian/internal/format/taxdoc"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // MaxAmount bounds the sum of a document's lines, taken without their signs. With 100 % tax it still fits 63 bits.

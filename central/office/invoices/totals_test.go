@@ -7,8 +7,8 @@ import (
 	"pgregory.net/rapid"
 
 	"meridian/central/fault"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 func amountOf(text string) money.Amount {

@@ -9,9 +9,9 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/verify"
 )
 
 // Ids of the findings of Verify.

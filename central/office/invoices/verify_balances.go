@@ -9,8 +9,8 @@ import (
 	"meridian/central/office/projection"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/verify"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/verify"
 )
 
 // expectedBalances is the balance identity for the accounts $1: funds, less documents with their carry, less unbilled

@@ -8,8 +8,8 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/verify"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/verify"
 )
 
 // Excess is an amount that was given back, or paid out, beyond what the rules allow.

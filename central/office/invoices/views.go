@@ -3,7 +3,7 @@ package invoices
 import (
 	"time"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // InvoiceSummary is a document in a list. The amounts of a credit note are negative.

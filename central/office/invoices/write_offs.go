@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"meridian/central/payments"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // recover lets up to an amount of a fresh fund pay what was written off an item, and reverses that much of the write-off.

@@ -21,7 +21,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/agenda"
 	"meridian/central/store"
-	"meridian/internal/invariant"
+	"meridian/internal/pure/invariant"
 )
 
 // State is where a job stands.

@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/network"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
 )
 
 // BindingChange replaces a subscription's binding, and makes the region forget what it has learned.

@@ -7,7 +7,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
 )
 
 // HandedOver tells the regions when a subscription got its login from another holder, so that they refuse the

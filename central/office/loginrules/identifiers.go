@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
 )
 
 const maxIdentifiers = 32 // of one subscription

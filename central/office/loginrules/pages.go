@@ -11,7 +11,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/console"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/web"
 )
 

@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/web"
 )
 

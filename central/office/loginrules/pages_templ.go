@@ -11,7 +11,7 @@ import templruntime "github.com/a-h/templ/runtime"
 
 import (
 	"meridian/central/office/care/status"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/web"
 )
 

@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/jobs"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
 )
 
 const forgetJob = "logins.erase_identifiers"

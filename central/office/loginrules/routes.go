@@ -6,7 +6,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/regionsettings"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
 )
 
 // Path is where the API has the rules.

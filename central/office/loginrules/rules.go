@@ -12,7 +12,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
 )
 
 // RulesScope says where login rules apply.

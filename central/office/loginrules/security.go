@@ -11,7 +11,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
 )
 
 // DefaultOverlapHours is how long an old secret is accepted unless the request says otherwise.

@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
 )
 
 // shortestIMSI is in digits. A shorter one has probably lost its leading zeros in a spreadsheet.

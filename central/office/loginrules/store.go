@@ -1,5 +1,5 @@
 // Package loginrules has the routes and pages of login rules, and of the identifiers, aliases and bindings of
-// subscriptions. The regions apply them: see internal/loginrule.
+// subscriptions. The regions apply them: see internal/pure/region/loginrule.
 package loginrules
 
 import (
@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
 )
 
 // maxName is what a RADIUS attribute holds, in bytes.

@@ -13,8 +13,8 @@ import (
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
+	"meridian/internal/pure/region/addrlist"
 	"meridian/internal/setting"
-	"meridian/internal/setting/addrlist"
 	"meridian/internal/setting/flowrule"
 )
 

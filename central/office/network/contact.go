@@ -8,8 +8,8 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/format/diameter/peer"
+	"meridian/internal/pure/feed"
+	"meridian/internal/setting/diameter/peer"
 )
 
 // NASContact says where a NAS must send its requests, and whether it has.

@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/format/diameter/peer"
+	"meridian/internal/setting/diameter/peer"
 )
 
 // DiameterPeer says whether a NAS is served over Diameter, and how.

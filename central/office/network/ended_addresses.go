@@ -14,10 +14,10 @@ import (
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/pool"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/addrlist"
+	"meridian/internal/pure/region/pool"
 	"meridian/internal/setting"
-	"meridian/internal/setting/addrlist"
 	"meridian/internal/setting/flowrule"
 	"meridian/internal/setting/reply"
 )

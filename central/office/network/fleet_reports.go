@@ -10,8 +10,8 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/fleet"
+	"meridian/internal/pure/feed"
+	"meridian/internal/setting/fleet"
 )
 
 const (

@@ -13,8 +13,8 @@ import (
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/noc/uptime"
-	"meridian/internal/setting/addrlist"
+	"meridian/internal/pure/region/addrlist"
+	"meridian/internal/pure/region/uptime"
 )
 
 // routerHealth is how a NAS is doing.

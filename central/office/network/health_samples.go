@@ -12,7 +12,7 @@ import (
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/noc/uptime"
+	"meridian/internal/pure/region/uptime"
 )
 
 const (

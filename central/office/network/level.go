@@ -9,7 +9,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/fleet"
+	"meridian/internal/setting/fleet"
 )
 
 // regionLevel is a feature level that a region may rise to.

@@ -8,8 +8,8 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/regionlevel"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // oldestReleased is the feature level of 0.1.0. A region reports a lower one only while it is being founded.

@@ -16,7 +16,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/feature"
 	"meridian/central/regions"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // maxAsking bounds the regions that one request waits for at a time, since each polls the database.

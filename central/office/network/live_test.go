@@ -11,7 +11,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/regions"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // fakeLink has regions that send at most three sessions at a time, as when long rows fill the link.

@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // keepPeriods is how many offline periods of a region are kept. A new one deletes the oldest.

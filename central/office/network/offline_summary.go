@@ -15,8 +15,8 @@ import (
 	"meridian/central/regions"
 	"meridian/central/settlement"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 
 	"meridian/central/office/console"
 	"meridian/central/office/db"
-	"meridian/internal/format/diameter/peer"
+	"meridian/internal/setting/diameter/peer"
 	"meridian/internal/web"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"meridian/central/office/console"
-	"meridian/internal/fleet"
+	"meridian/internal/setting/fleet"
 	"meridian/internal/web"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/console"
-	"meridian/internal/noc/uptime"
-	"meridian/internal/setting/addrlist"
+	"meridian/internal/pure/region/addrlist"
+	"meridian/internal/pure/region/uptime"
 	"meridian/internal/web"
 )
 

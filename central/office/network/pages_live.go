@@ -11,8 +11,8 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/console"
-	"meridian/internal/noc/nocwords"
 	"meridian/internal/web"
+	"meridian/internal/web/nocwords"
 )
 
 // regionFilter returns the list of the user's regions. It fails if chosen is neither empty nor one of them.

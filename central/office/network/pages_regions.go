@@ -11,8 +11,8 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/console"
-	"meridian/internal/noc/nocwords"
 	"meridian/internal/web"
+	"meridian/internal/web/nocwords"
 )
 
 // refresh is how often the live pages reload.

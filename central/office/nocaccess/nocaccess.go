@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/revocation"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/internal/setting/grant"
 )
 

@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/regions"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
+	feedrow "meridian/internal/pure/feed"
 	"meridian/internal/setting/grant"
 )
 

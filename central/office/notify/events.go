@@ -16,9 +16,9 @@ import (
 	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"meridian/central/office/events"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 func TestMessagesNameThePlanInTheirLanguage(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/events"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 func (f *facts) customer() string { return cmp.Or(f.Customer, f.account.Customer) }

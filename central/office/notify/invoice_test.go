@@ -8,7 +8,7 @@ import (
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
 	"meridian/central/office/invoices"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

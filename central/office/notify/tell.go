@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/events"
 	"meridian/central/store"
-	"meridian/internal/invariant"
+	"meridian/internal/pure/invariant"
 	"meridian/internal/send/mail"
 )
 

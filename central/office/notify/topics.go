@@ -16,9 +16,9 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/internal/platform/settings"
 	"meridian/central/store"
-	"meridian/internal/invariant"
-	"meridian/internal/lang"
+	"meridian/internal/pure/invariant"
 	"meridian/internal/web"
+	"meridian/internal/web/lang"
 )
 
 // topic is something that customers are told about.

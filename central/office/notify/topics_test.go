@@ -8,8 +8,8 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/events"
-	"meridian/internal/lang"
 	"meridian/internal/web"
+	"meridian/internal/web/lang"
 )
 
 func TestMessagesShowAmountsAsPagesDo(t *testing.T) {

@@ -14,10 +14,10 @@ import (
 	"meridian/central/office/internal/customers/offerings/effects"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/store"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 	"meridian/internal/web"
-	"meridian/internal/zones"
 )
 
 // maxProblems bounds the errors reported for one draft.

@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/internal/customers/care/fixedlimit"
 	"meridian/central/office/internal/customers/offerings/effects"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // namedAccounts is how many accounts with too small a limit a review names.

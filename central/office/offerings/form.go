@@ -3,7 +3,7 @@ package offerings
 import (
 	"strings"
 
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

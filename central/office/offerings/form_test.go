@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
 )
 
 func fullForm() Form {

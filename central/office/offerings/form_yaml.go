@@ -11,9 +11,9 @@ import (
 	"unicode"
 
 	"meridian/central/catalog"
-	"meridian/internal/money"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // withDefaults returns the form without spaces around its values, and with defaults in the empty fields that have one.

@@ -8,8 +8,8 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/feature"
 	"meridian/central/store"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // maxLoaded bounds the offerings that Load reads.

@@ -19,8 +19,8 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/care/fixedlimit"
 	"meridian/central/store"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
 )
 
 type service struct {

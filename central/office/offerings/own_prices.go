@@ -7,8 +7,8 @@ import (
 	"meridian/central/office/internal/customers/discounts"
 	"meridian/central/office/internal/platform/giveaway"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // giveOwnPrice is api.API.OwnPrice. An own price has no end, so it counts as a year's difference for one service.

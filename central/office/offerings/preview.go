@@ -13,10 +13,10 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/offerings/replay"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/trial"
 )
 

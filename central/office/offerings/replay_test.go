@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"meridian/central/office/internal/customers/offerings/replay"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 const byVolume = `{id: plan, name: Plan, currency: EUR, service: internet, profile: {session_limit: 1, interim: 60s}, overrun: owed,

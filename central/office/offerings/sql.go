@@ -11,7 +11,7 @@ import (
 	"meridian/central/catalog"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 func offeringIDs(ctx context.Context, tx store.Tx, after string, limit int) ([]string, error) {

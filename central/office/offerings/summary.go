@@ -8,8 +8,8 @@ import (
 
 	"meridian/central/office/internal/customers/minterm"
 	"meridian/central/office/internal/customers/naming"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
 )
 
 // Summary is one version of an offering, as far as a person needs it to choose a plan. The YAML has the rest.

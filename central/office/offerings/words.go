@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"meridian/central/office/internal/customers/naming"
-	"meridian/internal/money"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"meridian/central/access"
-	"meridian/internal/requests"
+	"meridian/internal/process/requests"
 	"meridian/internal/web"
 	"meridian/internal/web/webtest"
 )

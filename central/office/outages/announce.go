@@ -12,7 +12,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/internal/support/outages/impact"
 	"meridian/central/store"
-	"meridian/internal/noc/uptime"
+	"meridian/internal/pure/region/uptime"
 )
 
 // Announcement describes an outage.

@@ -17,7 +17,7 @@ import (
 	"meridian/central/office/regionactions"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/noc/uptime"
+	"meridian/internal/pure/region/uptime"
 	"meridian/internal/setting"
 	"meridian/internal/web"
 )

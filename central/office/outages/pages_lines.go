@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/console"
 	"meridian/central/office/internal/customers/customers/idfile"
 	"meridian/central/office/internal/support/outages/impact"
-	"meridian/internal/noc/uptime"
+	"meridian/internal/pure/region/uptime"
 	"meridian/internal/web"
 )
 

@@ -15,8 +15,8 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/internal/support/outages/impact"
 	"meridian/central/office/tickets"
-	"meridian/internal/lang"
 	"meridian/internal/web"
+	"meridian/internal/web/lang"
 )
 
 func outageView(o Outage, v *impactView, writes bool, list api.List[tickets.Ticket], columns []web.Column[tickets.Ticket]) templ.Component {

@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/console"
 	"meridian/central/office/internal/customers/addons"
 	"meridian/central/orders"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/internal/web"
 )
 

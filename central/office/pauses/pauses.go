@@ -10,9 +10,9 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/orders"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // Limits of a pause.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"meridian/central/orders"
-	"meridian/internal/feed"
-	"meridian/internal/zones"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/zones"
 )
 
 func TestPlan(t *testing.T) {

@@ -17,8 +17,8 @@ import (
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/zones"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/zones"
 )
 
 // Service pauses and resumes subscriptions.

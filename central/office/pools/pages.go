@@ -9,9 +9,9 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/console"
-	"meridian/internal/noc/nocwords"
-	"meridian/internal/pool"
+	"meridian/internal/pure/region/pool"
 	"meridian/internal/web"
+	"meridian/internal/web/nocwords"
 )
 
 const home = "/console/address-pools"

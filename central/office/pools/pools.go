@@ -18,7 +18,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/pool"
+	"meridian/internal/pure/region/pool"
 	"meridian/internal/web"
 )
 

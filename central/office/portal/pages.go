@@ -12,8 +12,8 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/fault"
-	"meridian/internal/invariant"
-	"meridian/internal/requests"
+	"meridian/internal/process/requests"
+	"meridian/internal/pure/invariant"
 	"meridian/internal/web"
 )
 

@@ -13,7 +13,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/store"
-	"meridian/internal/invariant"
+	"meridian/internal/pure/invariant"
 )
 
 // Op describes a customer's route.

@@ -12,8 +12,8 @@ import (
 	"meridian/central/office/internal/platform/giveaway"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // ManualAdjustment is a charge, credit or write-off that staff have booked.

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/internal/customers/care/fixedlimit"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // AccountCredit is an account's balance and credit, by the usage that has reached the centre.

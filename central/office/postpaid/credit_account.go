@@ -7,7 +7,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Compensate books a manual credit, which the next invoice shows with its text. The caller's route checks the

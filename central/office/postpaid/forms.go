@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/console"
 	"meridian/central/office/internal/billing/taxcodes"
 	"meridian/central/payments"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

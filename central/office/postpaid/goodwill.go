@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/internal/platform/giveaway"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // BookGoodwill books a manual credit that the system grants. Its amount is negative, and includes tax.

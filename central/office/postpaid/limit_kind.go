@@ -5,7 +5,7 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

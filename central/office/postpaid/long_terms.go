@@ -8,7 +8,7 @@ import (
 	"meridian/central/office/internal/platform/regionlevel"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/internal/web"
 )
 

@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // AssignClass gives an account a credit class, if it has none of its own or one of those in replaceable. It reports

@@ -14,8 +14,8 @@ import (
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 type service struct {

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Unbilled is a manual charge, or with a negative amount a manual credit, that is on no invoice yet.

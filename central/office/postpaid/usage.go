@@ -8,7 +8,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // UsageCharge is a charge for a service's usage that the centre has priced. It is a manual charge in the books, and

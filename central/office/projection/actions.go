@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // ActionEntry is an entry of kind journal.KindAction.

@@ -4,7 +4,7 @@ import (
 	"net/netip"
 	"strings"
 
-	"meridian/internal/pool"
+	"meridian/internal/pure/region/pool"
 )
 
 // NormalizeMAC writes a MAC address as aa:bb:cc:dd:ee:ff. It reads colons, hyphens, Cisco's dots and

@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/network/cgnat"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 const changeKey = addressColumns + `, record`

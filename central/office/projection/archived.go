@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/cockroach"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // readBatch reads the next entries of an epoch in (after, limit], and returns the number of the last. An archive file

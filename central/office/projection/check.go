@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/regions"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // A fee that cannot be paid leaves no ledger entry, so the centre asks the region: when a

@@ -3,7 +3,7 @@ package projection
 import (
 	"strings"
 
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // A row of network_sessions is a connection that RADIUS or Diameter has reported, with two exceptions. They carry bytes

@@ -10,7 +10,7 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Values of Status.Cause.

@@ -8,7 +8,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // due returns the Unix second at which a fee fell due, or at which any other entry was made.

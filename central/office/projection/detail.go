@@ -4,9 +4,9 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/canon"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/canon"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // maxTimeline is the size in bytes at which a row's timeline stops growing: about 250 usage records.

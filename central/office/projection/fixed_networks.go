@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/internal/network/cgnat"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/pool"
+	"meridian/internal/pure/region/pool"
 	"meridian/internal/setting/reply"
 )
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"meridian/central/settlement"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // maxCounter bounds a counter of one record (281 TB), so that a faulty NAS cannot overflow a sum.

@@ -14,8 +14,8 @@ import (
 	"meridian/central/office/internal/network/cgnat"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 )
 
 // Match says how a subscriber is tied to an address at a time.

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"meridian/central/office/internal/network/cgnat"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Sessions are stored by the dates of their NAS, with the error that the region has measured.

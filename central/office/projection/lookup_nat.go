@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/network/cgnat"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 const (

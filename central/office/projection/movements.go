@@ -7,8 +7,8 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // MovementKind says why a region changed a balance without charging anything.

@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/network/cgnat"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Primary keys.

@@ -3,8 +3,8 @@ package projection
 import (
 	"testing"
 
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 func TestUnusedDaysAreNoCostOfAPromotion(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Session is a network session as far as its usage records have reached the centre. An open session

@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/events"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // statusRow is a row of subscription_status, with some of its subscription.

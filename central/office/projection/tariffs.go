@@ -8,9 +8,9 @@ import (
 
 	"meridian/central/catalog"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
-	"meridian/internal/zones"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 )
 
 // terms are what the projections need to know of an offering's version.

@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // A flat-rate session has no record of today before midnight. For one customer's pages, the region is asked.

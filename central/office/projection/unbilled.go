@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // CutOff says up to which instant an account is billed. It must not be earlier than the account's last one.

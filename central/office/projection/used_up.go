@@ -11,8 +11,8 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/events"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 )
 
 // A prepaid service whose usage takes the last money stops without a ledger entry, and its fees are still paid. Only its

@@ -11,7 +11,7 @@ import (
 
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/expiry"
+	"meridian/internal/process/expiry"
 	"meridian/internal/setting"
 	"meridian/internal/setting/realm"
 	"meridian/ops/alarm"

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/expiry"
+	"meridian/internal/process/expiry"
 	"meridian/internal/web"
 )
 

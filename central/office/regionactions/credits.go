@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/local"
+	"meridian/internal/pure/region/local"
 )
 
 // Credits is the booked emergency credit of a region that counts against the limits of one more.

@@ -12,8 +12,8 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/console"
-	"meridian/internal/noc/repairs"
-	"meridian/internal/noc/uptime"
+	"meridian/central/regions/repairs"
+	"meridian/internal/pure/region/uptime"
 	"meridian/internal/web"
 )
 

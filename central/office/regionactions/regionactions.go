@@ -16,8 +16,8 @@ import (
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/local"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/local"
 )
 
 // Action is a row of region_actions.

@@ -6,8 +6,8 @@ import (
 
 	"meridian/central/office/feature"
 	"meridian/central/office/regionsettings"
+	"meridian/central/regions/repairs"
 	"meridian/central/store"
-	"meridian/internal/noc/repairs"
 	"meridian/internal/setting"
 )
 

@@ -13,8 +13,8 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/clause"
 	"meridian/central/store"
-	"meridian/internal/local"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/local"
 )
 
 // Route lists the actions, and Page shows them.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"meridian/internal/noc/repairs"
+	"meridian/central/regions/repairs"
 	"meridian/internal/web"
 )
 

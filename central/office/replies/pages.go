@@ -8,9 +8,9 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/console"
-	"meridian/internal/noc/radiusview"
 	"meridian/internal/setting/reply"
 	"meridian/internal/web"
+	"meridian/internal/web/radiusview"
 )
 
 const textContext = web.Context("replies")

@@ -6,8 +6,8 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/office/console"
-	"meridian/internal/noc/radiusview"
 	"meridian/internal/web"
+	"meridian/internal/web/radiusview"
 )
 
 func (a *ReplyAttributes) at(path string) string {

@@ -5,9 +5,9 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/office/console"
-	"meridian/internal/noc/nocwords"
 	"meridian/internal/setting/reply"
 	"meridian/internal/web"
+	"meridian/internal/web/nocwords"
 )
 
 // gardensOf returns the user's regions and the gardens of those that have one.

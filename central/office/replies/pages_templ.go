@@ -13,9 +13,9 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/console"
-	"meridian/internal/noc/radiusview"
 	"meridian/internal/setting/reply"
 	"meridian/internal/web"
+	"meridian/internal/web/radiusview"
 	"meridian/radius/nasprofile"
 )
 

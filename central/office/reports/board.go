@@ -12,7 +12,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/console"
 	"meridian/central/office/db"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

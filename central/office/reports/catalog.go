@@ -8,9 +8,9 @@ import (
 
 	"meridian/central/office/billing"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // catalog has the versions of each offering, oldest first, and how they are taxed.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"meridian/central/office/db"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/store"
 	"meridian/internal/format/parquetfile"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
 )
 
 const (

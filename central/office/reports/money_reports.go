@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/invoices"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/internal/web"
 )
 

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/internal/billing/monthend"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/internal/web"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/office/projection"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

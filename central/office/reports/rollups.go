@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/rollup"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // maxChanged is how many changes of services a report reads from the source. With more, it reads all from there.

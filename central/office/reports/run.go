@@ -14,7 +14,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"meridian/central/office/internal/billing/invoices/bookregion"
-	"meridian/internal/invariant"
+	"meridian/internal/pure/invariant"
 )
 
 var (

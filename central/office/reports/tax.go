@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/invoices"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Facts about income have three amounts. booked is what changed the balance, revenue is without tax, and charged is

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

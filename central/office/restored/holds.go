@@ -17,7 +17,7 @@ import (
 	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // HoldsPath is where the API has the holds.

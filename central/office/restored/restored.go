@@ -20,7 +20,7 @@ import (
 	"meridian/central/office/internal/platform/revocation"
 	"meridian/central/recovery"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/ops/alarm"
 )
 

@@ -10,7 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Role is a set of permissions with amount limits.

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // dayTotals implements api.DayTotals. A day ends in the installation's time zone.

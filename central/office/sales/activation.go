@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/termination"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // ActivationRequest confirms an order.

@@ -9,7 +9,7 @@ import (
 	"meridian/central/internal/readahead"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // The reads that serve all services of a batch. See package readahead.

@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/sales/mass/placed"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // carryOutDue sends the scheduled orders whose time has come.

@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/internal/support/partners"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // The pause between two looks at the waiting orders starts short after an activation, and then grows.

@@ -26,9 +26,9 @@ import (
 	"meridian/central/orders"
 	"meridian/central/regions"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/loginrule"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/setting/reply"
 	"meridian/internal/web"
 )

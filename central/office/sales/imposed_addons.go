@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/internal/sales/moves"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // sendAddOnsFirst lets a move follow the orders of the add-ons that still require its old plan. Otherwise the region

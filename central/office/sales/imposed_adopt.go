@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/internal/sales/moves"
 	"meridian/central/office/termination"
 	"meridian/central/store"
-	"meridian/internal/contract"
+	"meridian/internal/pure/contract"
 )
 
 // adoptAll adopts the scheduled orders of 0.4.0 ahead of their day, so that pages show what will be charged.

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/internal/sales/moves"
 	"meridian/central/office/termination"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // expired is a region's reason for refusing a command that came too late.

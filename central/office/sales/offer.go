@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/postpaid"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // OfferRequest is the choice of a plan.

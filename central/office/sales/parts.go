@@ -8,7 +8,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/bundles"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // EndPart ends a part of a bundle. It is only for a ChangeRequest: the bundle's rule makes it a plan change or a termination.

@@ -15,8 +15,8 @@ import (
 	"meridian/central/office/internal/customers/minterm"
 	"meridian/central/office/termination"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

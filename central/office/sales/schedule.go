@@ -10,8 +10,8 @@ import (
 	"meridian/central/office/internal/customers/bundles"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/zones"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/zones"
 )
 
 // PeriodEnd is the date of a change at the end of the paid period.

@@ -13,8 +13,8 @@ import (
 	"meridian/central/office/internal/customers/minterm"
 	"meridian/central/office/termination"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/zones"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/zones"
 )
 
 // Term is a service's running minimum term. A later contract can lengthen it and raise its fee, but not the reverse.

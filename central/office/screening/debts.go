@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Debt is money that one account did not pay in time.

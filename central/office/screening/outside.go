@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/jobs"
 	"meridian/central/office/postpaid"
 	"meridian/central/store"
-	"meridian/internal/bounded"
+	"meridian/internal/format/bounded"
 	"meridian/internal/send/webhook"
 )
 

@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/postpaid"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/send/webhook"
 )
 

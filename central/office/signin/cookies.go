@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"meridian/central/office/console"
-	"meridian/internal/bounded"
+	"meridian/internal/format/bounded"
 	"meridian/internal/web"
 )
 

@@ -16,9 +16,9 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/intake"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
-	"meridian/internal/zones"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 )
 
 // What a payer may type to name an account.

@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/intake"
 	"meridian/central/office/terminals/osmp"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 func (s *service) openDifference(ctx context.Context, tx store.Tx, id, note string) (difference, error) {

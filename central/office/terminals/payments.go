@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/intake"
 	"meridian/central/office/terminals/osmp"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Payment is a payment that an agent reported.

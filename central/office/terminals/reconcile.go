@@ -13,8 +13,8 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/terminals/osmp"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/zones"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/zones"
 )
 
 const (

@@ -14,8 +14,8 @@ import (
 	"meridian/central/office/gateways"
 	"meridian/central/regions"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 )
 
 // advance takes a termination one step further, if it can. It asks the region outside the transaction.

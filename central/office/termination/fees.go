@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/postpaid"
 	"meridian/central/office/warnings"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 const (

@@ -10,9 +10,9 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/giveaway"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/money"
-	"meridian/internal/zones"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/zones"
 )
 
 // givePastDays passes the credit of a termination in the past through the gate. A job books it later.

@@ -18,8 +18,8 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -8,7 +8,7 @@ import (
 	"meridian/central/office/care"
 	"meridian/central/office/internal/billing/invoices/charged"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 func (s *Service) creditsOf(

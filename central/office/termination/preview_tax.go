@@ -11,8 +11,8 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // untaxed is a previewed charge or credit at its plan's own prices, to which the final invoice may add tax.

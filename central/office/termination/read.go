@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/equipment"
 	"meridian/central/office/internal/platform/clause"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 const (

@@ -17,7 +17,7 @@ import (
 	"meridian/central/office/internal/customers/addons"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // Limits of a request.

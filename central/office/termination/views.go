@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/equipment"
 	"meridian/central/office/internal/customers/addons"
 	"meridian/central/office/invoices"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

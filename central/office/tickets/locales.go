@@ -5,8 +5,8 @@ import (
 	"io/fs"
 	"testing/fstest"
 
-	"meridian/internal/invariant"
-	"meridian/internal/lang"
+	"meridian/internal/pure/invariant"
+	"meridian/internal/web/lang"
 )
 
 // Locales has the translations of the package's words and errors, among others, as locales/CODE.json.

@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/postpaid"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

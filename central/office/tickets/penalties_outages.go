@@ -9,8 +9,8 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/billing/losttime"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/noc/uptime"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/uptime"
 )
 
 // Of a ticket's penalties and the credits for outages while it was open, a customer gets the larger sum, in whichever

@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/tickets/sla"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Kinds of rows in ticket_settings, beside the choices.

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"meridian/central/fault"
-	"meridian/internal/invariant"
-	"meridian/internal/local"
+	"meridian/internal/pure/invariant"
+	"meridian/internal/pure/region/local"
 )
 
 const codeDigits = 16

@@ -10,8 +10,8 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/local"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/local"
 )
 
 // A hotspot card is a voucher whose code is a login in its batch's region. See docs/network/hotspot.md.

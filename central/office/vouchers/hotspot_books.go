@@ -13,9 +13,9 @@ import (
 	"meridian/central/office/entities"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // A card buys one service at a known rate of tax, so its tax is due at the sale. The rest of its price is owed to its

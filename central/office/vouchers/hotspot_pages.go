@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"meridian/central/office/console"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/regionactions"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/local"
+	"meridian/internal/pure/region/local"
 )
 
 // Conflicts of a hotspot card's use.

@@ -12,9 +12,9 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // Commission puts a share of the price of cards on a dealer's statement. The price of returned cards is negative. An

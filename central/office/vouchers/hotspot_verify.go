@@ -10,8 +10,8 @@ import (
 	"meridian/central/ledger"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/verify"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/verify"
 )
 
 // CardCheck is the id of the finding on hotspot cards.

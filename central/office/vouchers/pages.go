@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/console"
 	"meridian/central/office/internal/billing/taxcodes"
 	"meridian/central/office/internal/payments/emergency"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"meridian/internal/format/pdf"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
 	"meridian/internal/web"
 )
 

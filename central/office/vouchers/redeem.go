@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/throttle"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Voucher is one voucher, without its code.

@@ -19,8 +19,8 @@ import (
 	"meridian/central/office/regionsettings"
 	"meridian/central/regions"
 	"meridian/central/store"
-	"meridian/internal/local"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/local"
 	"meridian/internal/setting"
 )
 

@@ -12,9 +12,9 @@ import (
 	"meridian/central/office/events"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // entriesPerBatch is how many ledger entries one transaction covers.

@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // PriceNotice is the state of the notice about one version's prices.

@@ -3,7 +3,7 @@ package warnings
 import (
 	"time"
 
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // dateIn is the date of an instant in a plan's time zone.

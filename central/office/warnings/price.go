@@ -15,8 +15,8 @@ import (
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // endNoticeDays is how long before the end of a temporary price its subscribers are told of the higher one.

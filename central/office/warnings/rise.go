@@ -10,8 +10,8 @@ import (
 	"meridian/central/internal/corerows"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/tariff"
 )
 
 const defaultExitDays = 30

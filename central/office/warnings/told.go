@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // Told reports whether a customer knows the prices of a version, after an earlier one was announced to them at an

@@ -9,7 +9,7 @@ import (
 	"meridian/central/payments"
 	"meridian/central/recovery"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/replication/link"
 )
 

@@ -7,15 +7,15 @@ import (
 	"time"
 
 	"meridian/central/access"
+	"meridian/central/core"
 	"meridian/central/feed"
 	"meridian/central/recovery"
-	"meridian/internal/centrecore"
-	"meridian/internal/sim/memstore"
+	"meridian/internal/testkit/sim/memstore"
 	"meridian/replication/link"
 )
 
 type centre struct {
-	*centrecore.Services
+	*core.Services
 	t  *testing.T
 	db *memstore.Store
 }
@@ -24,7 +24,7 @@ type centre struct {
 func newCentre(t *testing.T) centre {
 	t.Helper()
 	db := memstore.NewFailingFirstCommits()
-	c := centre{centrecore.NewServices(db, centrecore.Deps{Now: time.Now, NewID: rand.Text, Sealer: centrecore.Rings{}, Feed: feed.DefaultConfig()}), t, db}
+	c := centre{core.NewServices(db, core.Deps{Now: time.Now, NewID: rand.Text, Sealer: core.Rings{}, Feed: feed.DefaultConfig()}), t, db}
 	if _, err := c.Registry.Create(t.Context(), "north"); err != nil {
 		t.Fatal(err)
 	}

@@ -13,11 +13,11 @@ import (
 	"meridian/central/fault"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/mschap"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/mschap"
+	"meridian/internal/pure/tariff"
 )
 
 // Run runs the whole contract.

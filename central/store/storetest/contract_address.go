@@ -5,8 +5,8 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/fault"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // testAddress: a fixed address is one subscription's in its region, and reaches its home's

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"meridian/central/regions"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 )
 
 // A new epoch is told what the ended one's ledger says of fees in arrears of which none was

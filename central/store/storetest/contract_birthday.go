@@ -5,7 +5,7 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/fault"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // testBirthday: the day on which a customer was born, without the year, reaches the home's

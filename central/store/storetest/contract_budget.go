@@ -9,10 +9,10 @@ import (
 	"meridian/central/budgets"
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 	"meridian/replication/link"
 )
 

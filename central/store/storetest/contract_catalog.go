@@ -13,7 +13,7 @@ import (
 	"meridian/central/catalog"
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // A version's place in each feed is told, before and after it has a number.

@@ -10,9 +10,9 @@ import (
 	"meridian/central/fault"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // A payment is taken back whose money a region holds: it is owed at once, asked back,

@@ -12,8 +12,8 @@ import (
 	"meridian/central/fault"
 	"meridian/central/ledger"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 )
 
 func (w *World) subscription(id string) accounts.Subscription {

@@ -6,11 +6,11 @@ import (
 	"testing"
 
 	"meridian/central/regions"
-	"meridian/internal/feed"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/replay"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/replay"
+	"meridian/internal/pure/tariff"
 )
 
 // A new epoch is told how far a period has come: by the newest record of each component,

@@ -9,11 +9,11 @@ import (
 	"meridian/central/fault"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/verify"
-	"meridian/internal/why"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/verify"
+	"meridian/internal/pure/why"
 )
 
 // stands checks u1's one balance, what is available, and what the region is granted and asked to return. It also

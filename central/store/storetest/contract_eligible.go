@@ -7,8 +7,8 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // Who may have an offering is asked when it is sold, one or many at once, and when a

@@ -11,10 +11,10 @@ import (
 	"meridian/central/fault"
 	"meridian/central/regions"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 	"meridian/replication/link"
 )
 

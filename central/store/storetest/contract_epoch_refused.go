@@ -5,7 +5,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/regions"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/replication/link"
 )
 

@@ -9,8 +9,8 @@ import (
 	"meridian/central/accounts"
 	centralfeed "meridian/central/feed"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 )
 
 // takeOver imports subscribers "<prefix><i>".

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"meridian/internal/feed"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 )
 
 // Newest leaves out what newer rows have overtaken and nothing else, wherever it is

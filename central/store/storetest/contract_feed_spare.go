@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	centralfeed "meridian/central/feed"
-	"meridian/internal/feed"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 	"meridian/replication/link"
 )
 

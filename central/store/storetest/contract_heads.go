@@ -10,8 +10,8 @@ import (
 
 	"meridian/central/regions"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 	"meridian/replication/identity"
 	"meridian/replication/link"
 )

@@ -8,7 +8,7 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // testIDs: who takes over many is told each id that is taken, or given twice; and no order of a person

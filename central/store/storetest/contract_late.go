@@ -13,12 +13,12 @@ import (
 	"meridian/central/regions"
 	"meridian/central/rerating"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
-	"meridian/internal/verify"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/verify"
 )
 
 // take uploads entries first…last of a disk's ledger.

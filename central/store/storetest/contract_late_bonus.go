@@ -6,8 +6,8 @@ import (
 
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
 )
 
 // Drill: a region burnt down that had given bonuses for payments, in entries that the

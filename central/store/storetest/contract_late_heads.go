@@ -9,8 +9,8 @@ import (
 	"meridian/central/fault"
 	"meridian/central/regions"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/verify"
 )
 
 // signed tells what signed heads say of the late entries of epoch 1.

@@ -9,8 +9,8 @@ import (
 	"meridian/central/payments"
 	"meridian/central/regions"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/verify"
 	"meridian/replication/link"
 )
 

@@ -13,8 +13,8 @@ import (
 	"meridian/central/orders"
 	"meridian/central/regions"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 	"meridian/replication/link"
 	"meridian/replication/seal"
 )

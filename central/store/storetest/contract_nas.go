@@ -8,7 +8,7 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // testNAS: what a NAS gives reaches its region with the whole row, as the next version.

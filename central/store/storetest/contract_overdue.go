@@ -5,7 +5,7 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/fault"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // testOverdue: since when an account owes an invoice reaches its home with each of its

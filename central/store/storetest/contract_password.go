@@ -7,8 +7,8 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/mschap"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/mschap"
 )
 
 // testPassword: a new password reaches the home's feed sealed, with its NT hash, as

@@ -6,8 +6,8 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/regions"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 )
 
 // awaits is from which regions usage of "a-u1" of before an instant may come, each with

@@ -10,8 +10,8 @@ import (
 	"meridian/central/orders"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // order reads an order, "" when there is none.

@@ -14,8 +14,8 @@ import (
 	"meridian/central/payments"
 	"meridian/central/regions"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 )
 
 // A home has released an account of which one subscription had ended, and the centre never

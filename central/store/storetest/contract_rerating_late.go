@@ -5,11 +5,11 @@ import (
 
 	"meridian/central/regions"
 	"meridian/central/rerating"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/replay"
-	"meridian/internal/tariff"
-	"meridian/internal/why"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/replay"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/why"
 )
 
 // By hand. Of 1.5 GB at 1.00 the region brought 1.0 GB before its epoch ended; the rest was

@@ -8,13 +8,13 @@ import (
 
 	"meridian/central/rerating"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/replay"
-	"meridian/internal/tariff"
-	"meridian/internal/why"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/replay"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/why"
 )
 
 // By hand. October costs at least 2.00 by version 1, 0.80 by version 2. Nothing was used, and

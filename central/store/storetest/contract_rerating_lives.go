@@ -4,10 +4,10 @@ import (
 	"testing"
 
 	"meridian/central/rerating"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/replay"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/replay"
+	"meridian/internal/pure/tariff"
 )
 
 // By hand. 100 MB cost 0.10 by version 1. By version 2 they cost 0.08, and beyond 1000 MB all of a

@@ -4,11 +4,11 @@ import (
 	"testing"
 
 	"meridian/central/rerating"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/replay"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/replay"
+	"meridian/internal/pure/tariff"
 )
 
 // By hand. A day's megabyte costs 0.01 by version 1 and 0.004 by version 2, a night's

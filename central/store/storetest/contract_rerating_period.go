@@ -5,10 +5,10 @@ import (
 	"testing"
 
 	"meridian/central/rerating"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/replay"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/replay"
+	"meridian/internal/pure/tariff"
 )
 
 // By hand. 10 MB a month are free; a megabyte costs 0.02 by version 1, 0.05 by version 2,

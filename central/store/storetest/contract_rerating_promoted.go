@@ -7,11 +7,11 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/rerating"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/replay"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/replay"
+	"meridian/internal/pure/tariff"
 )
 
 // By hand. 100 MB cost 0.10. Version 2 takes a fifth off, up to 0.20 for each customer. The region has

@@ -8,8 +8,8 @@ import (
 
 	"meridian/central/rerating"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // Two persons run the same correction at once: 3 GB at 1.00 cost 0.75 by version 2, and

@@ -7,11 +7,11 @@ import (
 
 	"meridian/central/rerating"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/rating"
-	"meridian/internal/replay"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/replay"
+	"meridian/internal/pure/tariff"
 )
 
 // By hand. An allowance of 600 s takes whole minutes by version 1, seconds by version 2,

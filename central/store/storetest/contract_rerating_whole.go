@@ -4,11 +4,11 @@ import (
 	"testing"
 
 	"meridian/central/rerating"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/replay"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/replay"
+	"meridian/internal/pure/tariff"
 )
 
 // By hand. A megabyte costs 0.10, and all of them 0.05 beyond 10 of a session, or of a

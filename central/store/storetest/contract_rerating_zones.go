@@ -8,11 +8,11 @@ import (
 	"meridian/central/catalog"
 	"meridian/central/rerating"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/replay"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/replay"
+	"meridian/internal/pure/tariff"
 )
 
 // By hand. A minute costs 0.06 home and 0.13 to a mobile. The first table has all of

@@ -9,7 +9,7 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/replication/seal"
 )
 

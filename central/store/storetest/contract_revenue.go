@@ -8,11 +8,11 @@ import (
 	"meridian/central/fault"
 	"meridian/central/revenue"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/verify"
 )
 
 // holds has checks of verify look at all that there is, by the catalog's prices.

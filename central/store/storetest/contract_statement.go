@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // closesAt checks that u1's statement closes at a balance, and that a later one opens with it.

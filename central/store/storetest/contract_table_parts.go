@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/catalog"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // testCatalogTableParts publishes a table that no row carries: regions get its parts, in

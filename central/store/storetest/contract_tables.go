@@ -8,8 +8,8 @@ import (
 	"meridian/central/catalog"
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // callsBy is voice by the zones of a shared table.

@@ -8,11 +8,11 @@ import (
 	"meridian/central/fault"
 	"meridian/central/revenue"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
-	"meridian/internal/why"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/why"
 )
 
 func (w *World) setTax(code, percent, from string) (revenue.TaxRate, error) {

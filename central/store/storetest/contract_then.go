@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // What the entries before an instant have done to each bucket is summed by kind: others' entries, and

@@ -9,10 +9,10 @@ import (
 	"meridian/central/payments"
 	"meridian/central/regions"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/why"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/why"
 )
 
 // testTransfer: what an account sends another is taken by its home, and credited by the centre

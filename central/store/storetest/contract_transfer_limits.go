@@ -8,9 +8,9 @@ import (
 	"meridian/central/fault"
 	"meridian/central/regions"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // An account sends others no more in any 24 hours than its limit (80), whenever the orders were

@@ -8,7 +8,7 @@ import (
 	"meridian/central/ledger"
 	"meridian/central/regions"
 	"meridian/central/usage"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Usage of a region and period comes page by page, each record once, with what it

@@ -6,11 +6,11 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/payments"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
-	"meridian/internal/why"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/why"
 )
 
 // Every line of a statement can be asked why: what was charged is computed again and

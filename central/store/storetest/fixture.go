@@ -15,30 +15,30 @@ import (
 	"time"
 
 	"meridian/central/accounts"
+	"meridian/central/core"
 	"meridian/central/feed"
 	"meridian/central/orders"
 	"meridian/central/payments"
-	"meridian/internal/centrecore"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/verify"
 	"meridian/replication/identity"
 	"meridian/replication/link"
 	"meridian/replication/seal"
 )
 
 // Opener gives an empty, migrated backend for one test, and how verify reads it.
-type Opener func(t *testing.T) (centrecore.Backend, func() verify.CentreReader)
+type Opener func(t *testing.T) (core.Backend, func() verify.CentreReader)
 
 // World is a centre with one region, north, and one offering.
 type World struct {
-	*centrecore.Services
+	*core.Services
 	T       *testing.T
 	Ctx     context.Context
-	Backend centrecore.Backend
+	Backend core.Backend
 	Reader  func() verify.CentreReader
-	Rings   centrecore.Rings
+	Rings   core.Rings
 	CA      *identity.CA
 	clock   atomic.Int64
 	ids     atomic.Int64
@@ -69,11 +69,11 @@ func bare(t *testing.T, open Opener) *World {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &World{T: t, Ctx: t.Context(), Backend: b, Reader: reader, Rings: centrecore.Rings{}, CA: ca}
+	w := &World{T: t, Ctx: t.Context(), Backend: b, Reader: reader, Rings: core.Rings{}, CA: ca}
 	w.clock.Store(start)
 	numbering := feed.DefaultConfig()
 	numbering.Lead = 1 << 40 // no region takes what is numbered: see testFeedBulk
-	w.Services = centrecore.NewServices(b, centrecore.Deps{
+	w.Services = core.NewServices(b, core.Deps{
 		// Every look at the clock is a millisecond later, so that instants order what happened.
 		Now:    func() time.Time { return time.UnixMicro(w.clock.Add(1000)).UTC() },
 		NewID:  func() string { return fmt.Sprintf("id-%06d", w.ids.Add(1)) },

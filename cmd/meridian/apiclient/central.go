@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // NAS is a device to register. Secret is in clear text here and sealed at once

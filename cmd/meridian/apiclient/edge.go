@@ -9,7 +9,7 @@ import (
 
 	"meridian/edge"
 	"meridian/edge/fsm"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // Status is a node's view of itself and its region.

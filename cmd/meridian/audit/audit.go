@@ -1,8 +1,8 @@
-// Package audit brings together what the checks of internal/verify compare: the
+// Package audit brings together what the checks of internal/pure/verify compare: the
 // nodes' reports at one point of the log, the centre's books, and a client's
 // witness.
 //
-// It owns the order in which they are read. The checks are internal/verify's,
+// It owns the order in which they are read. The checks are internal/pure/verify's,
 // the readers those of the owners of the data.
 package audit
 
@@ -18,9 +18,9 @@ import (
 	"meridian/central/cockroach"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/edge"
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/verify"
 	"meridian/replication/identity"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"meridian/edge"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // A report of an audit before this one is none, also when all nodes still give it.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"meridian/central/office/vouchers"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // CheckCards checks the books of hotspot cards against the cards.

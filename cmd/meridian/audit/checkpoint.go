@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/restored"
 	"meridian/central/store"
 	"meridian/cmd/meridian/internal/verified"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // RunAfter is Run without a witness and a tally. It continues from a checkpoint, or checks everything if from is nil.

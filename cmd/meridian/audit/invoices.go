@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/office/assurance"
 	"meridian/central/office/invoices"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // CheckInvoices checks invoices and notes against their charges, numbers, allocations, days and the general ledger.

@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/auditchain"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // LogCheck is the id of the audit log's finding. It is not V10, which a search for V1 would match.

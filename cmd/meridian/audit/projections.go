@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/office/projection"
 	"meridian/central/office/reports"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // ProjectionCheck is the id of the projections' finding.

@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/archive"
 	"meridian/central/datakey"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // SumsCheck is the id of the finding about the archive and the accounts' checkpoints.

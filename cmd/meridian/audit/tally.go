@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"meridian/internal/journal"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/verify"
 )
 
 // Tally compares, session by session, what the client saw acknowledged with what

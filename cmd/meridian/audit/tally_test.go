@@ -4,8 +4,8 @@ import (
 	"context"
 	"testing"
 
-	"meridian/internal/journal"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/verify"
 )
 
 // books is a centre with one region and nothing but entries.

@@ -22,7 +22,7 @@ import (
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"
 	"meridian/cmd/meridian/settings"
-	"meridian/internal/clockfile"
+	"meridian/internal/process/clockfile"
 	"meridian/replication/raftnode"
 )
 

@@ -17,7 +17,7 @@ import (
 	"meridian/cmd/meridian/internal/anonymise"
 	"meridian/cmd/meridian/internal/detach"
 	"meridian/cmd/meridian/settings"
-	"meridian/internal/clockfile"
+	"meridian/internal/process/clockfile"
 )
 
 // SandboxOptions say how a backup becomes a sandbox.

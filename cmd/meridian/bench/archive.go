@@ -13,9 +13,9 @@ import (
 	"meridian/central/feed"
 	"meridian/central/store"
 	"meridian/cmd/meridian/plant"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
 	"meridian/replication/link"
 )
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/replication/link"
 )
 

@@ -12,8 +12,8 @@ import (
 	"meridian/cmd/meridian/branchclient"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/plant"
-	"meridian/internal/branch/pack"
-	"meridian/internal/branch/sample"
+	"meridian/internal/takeover/pack"
+	"meridian/internal/takeover/sample"
 )
 
 // branchBench migrates an invented branch of each size once, into an empty centre.

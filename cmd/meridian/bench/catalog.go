@@ -6,8 +6,8 @@ import (
 	"runtime"
 	"strings"
 
-	"meridian/internal/rating"
-	"meridian/internal/sheet"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/rating"
 )
 
 // catalogOfferings is how many offerings the catalog's figures are of.

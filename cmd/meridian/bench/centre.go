@@ -13,8 +13,8 @@ import (
 	"meridian/central/feed"
 	"meridian/cmd/meridian/gcgoal"
 	"meridian/cmd/meridian/plant"
-	"meridian/internal/journal"
-	"meridian/internal/rating"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/rating"
 	"meridian/replication/link"
 )
 

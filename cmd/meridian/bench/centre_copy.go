@@ -5,7 +5,7 @@ import (
 	"time"
 
 	entries "meridian/central/ledger"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/replication/link"
 )
 

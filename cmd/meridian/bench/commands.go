@@ -13,9 +13,9 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/store"
-	"meridian/internal/feed"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // loadDimensions are the sizes of the region that is measured.

@@ -13,7 +13,7 @@ import (
 
 	"meridian/cmd/meridian/plant"
 	"meridian/internal/format/diameter"
-	"meridian/internal/format/diameter/peer"
+	"meridian/internal/setting/diameter/peer"
 )
 
 // diameterSubscribers is enough for a RADIUS session and a Diameter session of each worker.

@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"meridian/internal/setting/flowrule"
-	"meridian/internal/tests/flowtest"
+	"meridian/internal/testkit/flowtest"
 )
 
 const flowsInDatagram = 28 // fill an Ethernet frame

@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/reports/workload"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/plant"
-	"meridian/internal/clockfile"
+	"meridian/internal/process/clockfile"
 	"meridian/radius/radtest"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"meridian/central/office/reports"
 	"meridian/cmd/meridian/plant"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Kinds of requests. Each has a figure for its slowest one.

@@ -12,8 +12,8 @@ import (
 	"meridian/central/store"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/plant"
-	"meridian/internal/feed"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 )
 
 const (

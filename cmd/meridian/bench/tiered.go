@@ -7,9 +7,9 @@ import (
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/edge/store"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
-	"meridian/internal/zones"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 )
 
 // regionTiered is regionSpeed's throughput for an offering that the short path for linear prices cannot charge.

@@ -5,7 +5,7 @@ import (
 
 	"meridian/central/statement"
 	"meridian/cmd/meridian/apiclient"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // booked is an account as its statement has it.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"meridian/cmd/meridian/apiclient"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 func TestAPaymentArrivesExactlyOnce(t *testing.T) {

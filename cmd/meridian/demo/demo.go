@@ -2,7 +2,7 @@
 // centre dies, the leader dies, all come back, and the books are equal.
 //
 // It owns the story's order and its figures. The system is plant's, the load
-// traffic's, the judgement internal/verify's.
+// traffic's, the judgement internal/pure/verify's.
 package demo
 
 import (

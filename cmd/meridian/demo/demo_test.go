@@ -15,8 +15,8 @@ import (
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/plant"
 	"meridian/cmd/meridian/traffic"
-	"meridian/internal/money"
-	"meridian/internal/verify"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/verify"
 )
 
 // TestReportShape holds the names that programs rely on (design §11).

@@ -12,7 +12,7 @@ import (
 	"meridian/cmd/meridian/plant"
 	"meridian/cmd/meridian/traffic"
 	"meridian/edge/fsm"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 	"meridian/radius/attr"
 	"meridian/radius/radtest"
 	"meridian/radius/vendor"

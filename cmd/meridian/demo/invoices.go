@@ -9,7 +9,7 @@ import (
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/plant"
 	"meridian/cmd/meridian/showcase"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // billingRun is what the story reads of a run.

@@ -10,8 +10,8 @@ import (
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/plant"
 	"meridian/edge/fsm"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // What is paid while the link is cut, and by how many.

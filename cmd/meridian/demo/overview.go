@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // The stages of a run, besides the scenario's phases.

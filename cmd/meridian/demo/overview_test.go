@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // play prints a stage of ten seconds, with a detail and a live line.

@@ -10,7 +10,7 @@ import (
 	"meridian/cmd/meridian/plant"
 	"meridian/cmd/meridian/traffic"
 	"meridian/edge"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // How long the story waits for what must happen. The limits only end a run that is stuck, so they suit a busy machine.
@@ -26,7 +26,7 @@ func await(ctx context.Context, check func(context.Context) error) error {
 	return apiclient.Await(ctx, check)
 }
 
-// Phases besides those that internal/verify knows by name.
+// Phases besides those that internal/pure/verify knows by name.
 const (
 	phaseOnline  = "online"
 	phaseAlone   = "alone" // instead of the killed centre

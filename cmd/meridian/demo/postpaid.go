@@ -12,8 +12,8 @@ import (
 	"meridian/cmd/meridian/plant"
 	"meridian/cmd/meridian/traffic"
 	"meridian/edge/command"
-	"meridian/internal/money"
-	"meridian/internal/verify"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/verify"
 	"meridian/radius/attr"
 	"meridian/radius/radtest"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"meridian/cmd/meridian/traffic"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // Report is the demo's figures (design §11). Rates are per second of the phase.

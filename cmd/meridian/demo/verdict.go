@@ -9,8 +9,8 @@ import (
 	"meridian/cmd/meridian/audit"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/plant"
-	"meridian/internal/money"
-	"meridian/internal/verify"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/verify"
 )
 
 // audit closes the witness's books and runs the checks.

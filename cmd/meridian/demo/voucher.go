@@ -15,7 +15,7 @@ import (
 
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/plant"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/radius/attr"
 	"meridian/radius/radtest"
 )

@@ -1,5 +1,5 @@
 // Package importer runs an import of subscribers from the command line. It adds retries and exit statuses to
-// internal/format/importer, which reads the file.
+// central/imports/importer, which reads the file.
 package importer
 
 import (
@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"meridian/central/imports"
+	"meridian/central/imports/importer"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/format/importer"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
 )
 
 const (

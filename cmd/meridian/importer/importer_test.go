@@ -11,11 +11,11 @@ import (
 
 	"meridian/central/imports"
 	"meridian/cmd/meridian/apiclient"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
 )
 
 // recorder is a centre that takes every row except those of offering "gold". The real centre is
-// tested in central/imports and internal/acceptance.
+// tested in central/imports and internal/testkit/acceptance.
 type recorder struct {
 	rows     []imports.Row
 	keys     []string

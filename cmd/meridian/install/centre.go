@@ -19,7 +19,7 @@ import (
 	"meridian/central/store"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/settings"
-	"meridian/internal/clockfile"
+	"meridian/internal/process/clockfile"
 	"meridian/replication/identity"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"meridian/cmd/meridian/settings"
-	testnet "meridian/internal/loopback"
+	testnet "meridian/internal/testkit/loopback"
 )
 
 func TestOptions(t *testing.T) {

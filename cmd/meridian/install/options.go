@@ -14,7 +14,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/enrolment"
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // The default ports.

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/clockfile"
-	"meridian/internal/zones"
+	"meridian/internal/process/clockfile"
+	"meridian/internal/pure/zones"
 )
 
 // AsSandbox has Configure create a sandbox that begins at start, which is a time in the zone or empty for now. A

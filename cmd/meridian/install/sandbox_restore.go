@@ -15,7 +15,7 @@ import (
 	"meridian/central/enrolment"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/settings"
-	"meridian/internal/clockfile"
+	"meridian/internal/process/clockfile"
 	"meridian/replication/seal"
 )
 

@@ -16,8 +16,8 @@ import (
 	"fmt"
 	"io"
 
-	"meridian/internal/journal"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/verify"
 )
 
 // Format names the only version of the format.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 func ledger() Ledger {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"meridian/cmd/meridian/apiclient"
-	"meridian/internal/clockfile"
+	"meridian/internal/process/clockfile"
 )
 
 const (

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/contract"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // decimal is an amount that the API sends as text.

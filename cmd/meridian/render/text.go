@@ -8,8 +8,8 @@ import (
 	"time"
 	"unicode"
 
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // Text escapes every character that could move a terminal's cursor, change its state or reorder the

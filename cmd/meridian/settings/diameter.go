@@ -5,7 +5,7 @@ import (
 	"regexp"
 
 	"meridian/edge"
-	"meridian/internal/format/diameter/peer"
+	"meridian/internal/setting/diameter/peer"
 )
 
 // Diameter says how Diameter peers reach a node.

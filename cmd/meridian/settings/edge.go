@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"meridian/edge"
-	"meridian/internal/clockfile"
+	"meridian/internal/process/clockfile"
 	"meridian/ops/logging"
 	"meridian/replication/gossip"
 	"meridian/replication/identity"

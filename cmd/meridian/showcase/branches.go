@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/branches/nextstep"
 	"meridian/cmd/meridian/branchclient"
 	"meridian/cmd/meridian/plant"
-	"meridian/internal/branch/sample"
+	"meridian/internal/takeover/sample"
 )
 
 // addBranches leaves a branch waiting with findings, beside the one that is migrated.

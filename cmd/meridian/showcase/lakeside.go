@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"meridian/cmd/meridian/plant"
-	"meridian/internal/branch/pack"
-	"meridian/internal/branch/sample"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
+	"meridian/internal/takeover/pack"
+	"meridian/internal/takeover/sample"
 )
 
 // Lakeside's first 30 subscribers are all active at the takeover. Some have a part to play.

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"meridian/cmd/meridian/plant"
-	"meridian/internal/simtraffic"
+	"meridian/internal/setting/simtraffic"
 )
 
 // A history has two outages, each of one port of a router. The first is over, and the second is ongoing.

@@ -13,7 +13,7 @@ import (
 
 	"meridian/cmd/meridian/plant"
 	"meridian/cmd/meridian/traffic"
-	"meridian/internal/simtraffic"
+	"meridian/internal/setting/simtraffic"
 	"meridian/radius/radtest"
 )
 

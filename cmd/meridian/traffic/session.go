@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 	"meridian/radius/attr"
 	"meridian/radius/radtest"
 )

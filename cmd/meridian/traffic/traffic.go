@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"meridian/cmd/meridian/witness"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 	"meridian/radius/attr"
 	"meridian/radius/radtest"
 	"meridian/radius/vendor"

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"meridian/cmd/meridian/witness"
-	"meridian/internal/mschap"
-	"meridian/internal/verify"
+	"meridian/internal/pure/mschap"
+	"meridian/internal/pure/verify"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/vendor"

@@ -1,7 +1,7 @@
 // Package witness writes down what was acknowledged to a client, so that it can
 // be compared later with what the books say.
 //
-// It owns the file and its group fsync. The lines are internal/verify's.
+// It owns the file and its group fsync. The lines are internal/pure/verify's.
 package witness
 
 import (
@@ -11,7 +11,7 @@ import (
 	"os"
 	"sync"
 
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // ErrClosed: the witness is not open any more.

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"testing"
 
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 func acked(id string) verify.WitnessRecord {

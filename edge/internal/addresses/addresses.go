@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"meridian/edge/fsm"
-	"meridian/internal/setting/addrlist"
+	"meridian/internal/pure/region/addrlist"
 )
 
 // rereadEvery is how often all lines are read. It finds what only time has changed, such as a speed for the night.

@@ -11,11 +11,11 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/addrlist"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/setting"
-	"meridian/internal/setting/addrlist"
-	"meridian/internal/tariff"
 )
 
 // region is a replica whose lines pay for their traffic.

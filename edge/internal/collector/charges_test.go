@@ -10,10 +10,10 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/setting/flowrule"
-	"meridian/internal/tariff"
-	"meridian/internal/tests/flowtest"
+	"meridian/internal/testkit/flowtest"
 )
 
 func TestTheKnownFlowsCostTheSameInEveryVersion(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/internal/tests/flowtest"
+	"meridian/internal/testkit/flowtest"
 )
 
 func TestNATEventsOfAWrongClockAreCorrected(t *testing.T) {

@@ -1,7 +1,7 @@
 package collector
 
 import (
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/internal/setting/flowrule"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"meridian/edge/fsm"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Limits of what is kept of the devices.

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 
 	"meridian/edge/fsm"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/internal/setting/flowrule"
 )
 

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/internal/loopback"
 	"meridian/internal/setting/flowrule"
-	"meridian/internal/tests/flowtest"
+	"meridian/internal/testkit/flowtest"
+	"meridian/internal/testkit/loopback"
 )
 
 func await(t *testing.T, what string, done func() bool) {

@@ -5,7 +5,7 @@ import (
 	"net/netip"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Limits of one NAS in a round.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Values of natEvent, RFC 8158 section 4.1.

@@ -12,7 +12,7 @@ import (
 	"github.com/netsampler/goflow2/v2/decoders/netflow"
 
 	"meridian/internal/setting/flowrule"
-	"meridian/internal/tests/flowtest"
+	"meridian/internal/testkit/flowtest"
 )
 
 // unusual has a field of variable length, a vendor's field with the number of octetDeltaCount, a biflow's reverse

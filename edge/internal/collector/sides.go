@@ -6,7 +6,7 @@ import (
 	"net/netip"
 
 	"meridian/edge/fsm"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 const (

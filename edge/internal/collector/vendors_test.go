@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/internal/setting/flowrule"
-	"meridian/internal/tests/flowtest"
+	"meridian/internal/testkit/flowtest"
 )
 
 // network makes traffic, writes it as different vendors do, and knows what has to be charged and counted.

@@ -10,7 +10,7 @@ import (
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/format/diameter"
-	"meridian/internal/format/diameter/peer"
+	"meridian/internal/setting/diameter/peer"
 )
 
 // answer writes the answer to a request, and counts it.

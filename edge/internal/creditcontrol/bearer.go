@@ -8,7 +8,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/internal/format/diameter"
-	"meridian/internal/format/diameter/peer"
+	"meridian/internal/setting/diameter/peer"
 )
 
 // AVPs of TS 32.299 and TS 29.061.

@@ -12,7 +12,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/internal/format/diameter"
-	"meridian/internal/format/diameter/peer"
+	"meridian/internal/setting/diameter/peer"
 )
 
 func onAPN(name string) *diam.AVP {

@@ -16,7 +16,7 @@ import (
 	"meridian/edge/aaa"
 	"meridian/edge/command"
 	"meridian/internal/format/diameter"
-	"meridian/internal/format/diameter/peer"
+	"meridian/internal/setting/diameter/peer"
 )
 
 const (

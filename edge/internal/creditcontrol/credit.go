@@ -9,8 +9,8 @@ import (
 
 	"meridian/edge/command"
 	"meridian/internal/format/diameter"
-	"meridian/internal/format/diameter/peer"
-	"meridian/internal/numbers"
+	"meridian/internal/pure/numbers"
+	"meridian/internal/setting/diameter/peer"
 )
 
 const tgpp = diameter.TGPP

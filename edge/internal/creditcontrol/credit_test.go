@@ -13,11 +13,11 @@ import (
 	"meridian/edge/aaa"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
 	"meridian/internal/format/diameter"
-	"meridian/internal/format/diameter/peer"
-	"meridian/internal/loginrule"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/loginrule"
+	"meridian/internal/setting/diameter/peer"
 )
 
 const mb = int64(1_000_000)

@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // currencyNumbers has the letters and the number of each currency of ISO 4217.

@@ -21,13 +21,13 @@ import (
 	"meridian/edge/aaa"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
 	"meridian/internal/format/diameter"
-	"meridian/internal/format/diameter/peer"
-	"meridian/internal/loginrule"
-	"meridian/internal/money"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/setting"
-	"meridian/internal/sheet"
+	"meridian/internal/setting/diameter/peer"
 )
 
 const (

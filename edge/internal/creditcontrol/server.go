@@ -22,10 +22,10 @@ import (
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/edge/settings"
-	"meridian/internal/bounded"
-	"meridian/internal/feed"
+	"meridian/internal/format/bounded"
 	"meridian/internal/format/diameter"
-	"meridian/internal/format/diameter/peer"
+	"meridian/internal/pure/feed"
+	"meridian/internal/setting/diameter/peer"
 )
 
 // Limits of a node. A connection beyond them is closed at once.

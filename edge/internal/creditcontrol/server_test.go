@@ -15,7 +15,7 @@ import (
 	"github.com/fiorix/go-diameter/v4/diam/avp"
 
 	"meridian/internal/format/diameter"
-	"meridian/internal/format/diameter/peer"
+	"meridian/internal/setting/diameter/peer"
 	"meridian/internal/setting/realm"
 )
 

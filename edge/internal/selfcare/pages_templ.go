@@ -12,7 +12,7 @@ import templruntime "github.com/a-h/templ/runtime"
 import (
 	"time"
 
-	"meridian/internal/local"
+	"meridian/internal/pure/region/local"
 	"meridian/internal/web"
 )
 

@@ -13,9 +13,9 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/internal/feed"
-	"meridian/internal/local"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/local"
 	"meridian/internal/web"
 )
 

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/local"
+	"meridian/internal/pure/region/local"
 	"meridian/internal/web"
 )
 

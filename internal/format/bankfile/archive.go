@@ -14,7 +14,7 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/internal/bounded"
+	"meridian/internal/format/bounded"
 )
 
 const (

@@ -16,8 +16,8 @@ import (
 	"strings"
 	"unicode"
 
-	"meridian/internal/money"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
+	"meridian/internal/pure/money"
 )
 
 // Limits of a file. One past them is refused.

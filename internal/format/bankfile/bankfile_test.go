@@ -16,8 +16,8 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"meridian/internal/format/bankfile"
-	"meridian/internal/money"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
+	"meridian/internal/pure/money"
 )
 
 func sample(t testing.TB, name string) []byte {

@@ -11,9 +11,9 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"meridian/internal/bounded"
-	"meridian/internal/money"
-	"meridian/internal/tabular"
+	"meridian/internal/format/bounded"
+	"meridian/internal/format/tabular"
+	"meridian/internal/pure/money"
 )
 
 // These types cover versions .02 to .13 of camt.052, camt.053 and camt.054, and .01 of the intraday ones.

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/text/encoding/charmap"
 )
 
-// Banks in Central Europe use encodings that internal/tabular does not detect, and it has no name for code page 852.
+// Banks in Central Europe use encodings that internal/format/tabular does not detect, and it has no name for code page 852.
 
 const (
 	centralLetters = "áäąćčďéęěíłľńňóôöőřśšťúůüűýźżžăâîşţđß"

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/text/encoding/charmap"
 
 	"meridian/internal/format/bankfile"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
 )
 
 // pack makes a ZIP archive of names and contents.

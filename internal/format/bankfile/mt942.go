@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 var (

@@ -11,7 +11,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
 )
 
 // OFX 1 is SGML, in which a value has no end tag. OFX 2 is XML. Banks mix the two, so one scanner reads both.

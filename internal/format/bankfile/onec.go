@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // section is a block of key=value lines of a 1C file. Its keys are in lower case.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // finish fills in the currency and the period, and adds up the entries.

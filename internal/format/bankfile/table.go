@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/internal/money"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
+	"meridian/internal/pure/money"
 )
 
 // Mapping says how to read a bank's CSV or XLSX export. Its Encoding applies to the other formats too.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/internal/money"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
+	"meridian/internal/pure/money"
 )
 
 var (

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
 )
 
 // Limits in bytes. A longer line ends the reading, a longer value is a bad row, and the text of a row is cut.

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/numbers"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
+	"meridian/internal/pure/numbers"
 )
 
 // Limits of one record. More is taken for a wrong column or unit.

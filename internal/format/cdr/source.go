@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
+	"meridian/internal/format/tabular"
+	"meridian/internal/pure/zones"
 	"meridian/internal/setting"
-	"meridian/internal/tabular"
-	"meridian/internal/zones"
 )
 
 // Kind is the setting of a source. Its key is the NAS whose usage the files hold.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"meridian/internal/bounded/boundedtest"
+	"meridian/internal/format/bounded/boundedtest"
 	"meridian/internal/format/mailin"
 )
 

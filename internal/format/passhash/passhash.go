@@ -14,7 +14,7 @@ import (
 	"hash"
 	"strings"
 
-	"meridian/internal/mschap"
+	"meridian/internal/pure/mschap"
 )
 
 // Types of hashes. Only Crypt and the types in salted have a salt.

@@ -11,7 +11,7 @@ import (
 	subsetter "github.com/carlos7ags/folio/font"
 	"github.com/go-text/typesetting/font"
 
-	"meridian/internal/invariant"
+	"meridian/internal/pure/invariant"
 )
 
 var (

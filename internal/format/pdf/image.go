@@ -8,7 +8,7 @@ import (
 	"image/color"
 	"image/draw"
 
-	"meridian/internal/bounded"
+	"meridian/internal/format/bounded"
 )
 
 // MaxPixels is the size of the largest image.

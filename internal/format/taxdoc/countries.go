@@ -9,7 +9,7 @@ import (
 	"golang.org/x/text/language"
 	"golang.org/x/text/language/display"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // countries lists the countries that have rules of their own.

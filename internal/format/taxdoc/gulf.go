@@ -3,7 +3,7 @@ package taxdoc
 import (
 	"time"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // TaxInvoice is the Gulf's full or simplified tax invoice.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Roubles writes an amount in Russian words, without its sign: "Сто двадцать один рубль 05 копеек".

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Russia's forms. The plain invoice is the счёт на оплату, whose layout no rule prescribes.

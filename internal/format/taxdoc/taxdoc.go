@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Invoice is the id of the plain form, which every document has.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 func TestTaxNumbers(t *testing.T) {

@@ -19,7 +19,7 @@ import (
 	"time"
 	"unicode/utf16"
 
-	"meridian/internal/bounded"
+	"meridian/internal/format/bounded"
 	"meridian/internal/send"
 )
 

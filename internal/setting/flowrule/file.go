@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
 )
 
 // maxProblems bounds the problems that ReadFile reports.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
 )
 
 func TestTheLongestPrefixWins(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/internal/feed"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 )
 
 // Permission is the name of one of the centre's permissions.

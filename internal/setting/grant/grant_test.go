@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"meridian/internal/feed"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 )
 
 func TestGrantSurvivesTheFeed(t *testing.T) {

@@ -3,7 +3,7 @@ package reply
 import (
 	"time"
 
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
 	"meridian/radius/nasprofile"
 )
 

@@ -1,4 +1,4 @@
-// Package record writes down the SQL that the product sends while tests run, so that internal/archtest can check it.
+// Package record writes down the SQL that the product sends while tests run, so that internal/testkit/archtest can check it.
 // It does nothing unless the environment variable TEST_SQL_DIR names a directory.
 //
 // Each distinct statement becomes a file NAME.sql, and each large transaction a file NAME.tx. The first line of a file

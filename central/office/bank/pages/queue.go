@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/bank"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/customers/customers/payref"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -6,7 +6,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/bank"
 	"meridian/central/office/console"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
 	"meridian/internal/web"
 )
 

@@ -9,7 +9,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/branches"
 	"meridian/central/office/console"
-	"meridian/internal/branch/check"
+	"meridian/internal/takeover/check"
 	"meridian/internal/web"
 )
 

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"meridian/central/office/branches"
-	"meridian/internal/branch/pack"
+	"meridian/internal/takeover/pack"
 	"meridian/internal/web"
 )
 

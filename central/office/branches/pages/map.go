@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/branches/nextstep"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
-	"meridian/internal/branch/oldreply"
+	"meridian/internal/takeover/oldreply"
 	"meridian/internal/web"
 )
 

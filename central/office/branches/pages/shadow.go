@@ -3,7 +3,7 @@ package pages
 import (
 	"github.com/a-h/templ"
 
-	"meridian/internal/branch/shadow"
+	"meridian/internal/takeover/shadow"
 	"meridian/internal/web"
 )
 

@@ -7,8 +7,8 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/office/branches"
-	"meridian/internal/bounded"
-	"meridian/internal/branch/acquisition"
+	"meridian/internal/format/bounded"
+	"meridian/internal/takeover/acquisition"
 	"meridian/internal/web"
 )
 

@@ -10,7 +10,7 @@ import "github.com/a-h/templ"
 import templruntime "github.com/a-h/templ/runtime"
 
 import (
-	"meridian/internal/branch/acquisition"
+	"meridian/internal/takeover/acquisition"
 	"meridian/internal/web"
 )
 

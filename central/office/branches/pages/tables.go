@@ -13,8 +13,8 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/branches"
 	"meridian/central/office/internal/customers/ownfields"
-	"meridian/internal/branch/pack"
-	"meridian/internal/branch/survey"
+	"meridian/internal/takeover/pack"
+	"meridian/internal/takeover/survey"
 	"meridian/internal/web"
 )
 

@@ -11,8 +11,8 @@ import templruntime "github.com/a-h/templ/runtime"
 
 import (
 	"meridian/central/office/internal/customers/ownfields"
-	"meridian/internal/branch/pack"
-	"meridian/internal/branch/survey"
+	"meridian/internal/takeover/pack"
+	"meridian/internal/takeover/survey"
 	"meridian/internal/web"
 )
 

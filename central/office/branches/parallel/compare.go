@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Causes in a Line's Note.

@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/internal/branch/pack"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/takeover/pack"
 )
 
 const (

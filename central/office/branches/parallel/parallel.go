@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"meridian/central/fault"
-	"meridian/internal/branch/pack"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/takeover/pack"
 )
 
 // Classes of an account.

@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
-	"meridian/internal/branch/pack"
-	"meridian/internal/branch/sample"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/takeover/pack"
+	"meridian/internal/takeover/sample"
 )
 
 const cent = money.Micro / 100

@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"time"
 
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/trial"
 )
 

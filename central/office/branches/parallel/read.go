@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/branch/pack"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/takeover/pack"
 )
 
 // run is the state of one comparison. Times are Unix seconds, and 0 is none.

@@ -9,7 +9,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/internal/web"
 )
 

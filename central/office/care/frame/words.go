@@ -8,9 +8,9 @@ import (
 
 	"meridian/central/office/care/status"
 	"meridian/central/office/internal/customers/naming"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/money"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -20,7 +20,7 @@ import (
 	"meridian/central/office/events"
 	"meridian/central/office/internal/customers/discounts"
 	"meridian/central/orders"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/internal/web"
 )
 

@@ -17,7 +17,7 @@ import (
 	"meridian/central/office/internal/customers/bundles"
 	"meridian/central/office/internal/customers/naming"
 	"meridian/central/orders"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/internal/web"
 )
 

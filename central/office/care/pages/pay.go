@@ -12,8 +12,8 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
-	"meridian/internal/feed"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

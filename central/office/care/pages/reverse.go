@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

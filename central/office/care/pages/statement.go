@@ -17,8 +17,8 @@ import (
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
 	"meridian/central/statement"
+	"meridian/internal/pure/why"
 	"meridian/internal/web"
-	"meridian/internal/why"
 )
 
 // Layouts of the parameter period, beside sincePayment and time.DateOnly.

@@ -3,8 +3,8 @@ package status
 import (
 	"slices"
 
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // BundlePart is a part of a bundle, with what happens when it ends.

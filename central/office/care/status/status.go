@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"meridian/central/office/internal/customers/minterm"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Overview is the response of GET /v1/customers/{id}/overview.

@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/internal/customers/selection"
 	"meridian/central/office/internal/platform/branchfilter"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/internal/web"
 )
 

@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/internal/web"
 )
 

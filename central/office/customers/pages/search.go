@@ -20,7 +20,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/internal/customers/customers/idfile"
 	"meridian/central/office/internal/customers/ownfields"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/internal/web"
 )
 

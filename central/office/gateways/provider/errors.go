@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/internal/bounded"
+	"meridian/internal/format/bounded"
 )
 
 // TooSmall is the code for an amount below the gateway's minimum.

@@ -3,7 +3,7 @@ package provider
 import (
 	"regexp"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Gateways lists the supported gateways, in the order in which the console offers them.

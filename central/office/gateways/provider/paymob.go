@@ -15,8 +15,8 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/internal/bounded"
-	"meridian/internal/money"
+	"meridian/internal/format/bounded"
+	"meridian/internal/pure/money"
 )
 
 func paymobGateway() Gateway {

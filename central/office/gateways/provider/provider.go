@@ -15,8 +15,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/bounded"
-	"meridian/internal/money"
+	"meridian/internal/format/bounded"
+	"meridian/internal/pure/money"
 )
 
 // ErrRejected is wrapped by the error for a webhook that is malformed or does not come from the gateway.

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"meridian/central/office/gateways/provider"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 const (

@@ -1,7 +1,7 @@
 package provider
 
 import (
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Receipt is a fiscal receipt under Russia's law 54-FZ. Its items add up to the order's amount.

@@ -17,8 +17,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/bounded"
-	"meridian/internal/money"
+	"meridian/internal/format/bounded"
+	"meridian/internal/pure/money"
 )
 
 func stripeGateway() Gateway {

@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/bounded"
-	"meridian/internal/money"
+	"meridian/internal/format/bounded"
+	"meridian/internal/pure/money"
 )
 
 func yooKassaGateway() Gateway {

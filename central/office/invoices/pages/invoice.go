@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/invoices"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
 	"meridian/central/office/invoices"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

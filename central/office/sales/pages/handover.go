@@ -16,8 +16,8 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/sales"
 	"meridian/central/office/termination"
-	"meridian/internal/loginrule"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/web"
 )
 

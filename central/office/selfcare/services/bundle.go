@@ -8,7 +8,7 @@ import (
 	"meridian/central/office/internal/customers/bundles"
 	"meridian/central/office/portal"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

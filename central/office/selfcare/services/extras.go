@@ -10,10 +10,10 @@ import (
 	"meridian/central/office/portal"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

@@ -16,8 +16,8 @@ import (
 	"meridian/central/office/sales"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/portal"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // listed is how many orders, and how many past pauses, a service shows.

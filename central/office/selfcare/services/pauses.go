@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/portal"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/internal/web"
 )
 

@@ -18,8 +18,8 @@ import (
 	"meridian/central/office/portal"
 	"meridian/central/office/sales"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

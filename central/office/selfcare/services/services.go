@@ -20,7 +20,7 @@ import (
 	"meridian/central/office/portal"
 	"meridian/central/office/sales"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

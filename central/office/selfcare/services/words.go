@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/portal"
 	"meridian/central/orders"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/care"
 	"meridian/central/office/db"
 	"meridian/central/office/portal"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

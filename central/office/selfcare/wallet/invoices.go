@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/portal"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Bill is an issued invoice or note. The amounts of a credit note are negative.

@@ -11,7 +11,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/office/portal"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/invoices"
 	"meridian/central/office/portal"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strconv"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/portal"
 	"meridian/central/office/vouchers"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -8,7 +8,7 @@ import (
 	"meridian/central/office/portal"
 	"meridian/central/office/postpaid"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // PromiseTerms is an account's promised payment: credit for a few days.

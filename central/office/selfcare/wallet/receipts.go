@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/portal"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -13,9 +13,9 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/portal"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"meridian/central/office/care/status"
 	"meridian/central/office/selfcare/wallet"
-	"meridian/internal/feed"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 )
 
 func TestDaysLeft(t *testing.T) {

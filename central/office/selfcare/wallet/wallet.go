@@ -21,7 +21,7 @@ import (
 	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"
 	"meridian/central/office/portal"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -13,11 +13,11 @@ import (
 	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/portal"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/why"
 	"meridian/internal/web"
-	"meridian/internal/why"
 )
 
 type whyRequest struct {

@@ -10,7 +10,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Commands.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 const sample = "18446744073709551616\t01.02.2027\t23:59:50\t100234\t500.00\n18446744073709551617\t01.02.2027\t23:59:58\t0100235\t0.50\nTotal: 2\t500.50\n"

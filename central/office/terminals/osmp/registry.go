@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Limits of a registry.

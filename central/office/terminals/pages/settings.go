@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/office/console"
 	"meridian/central/office/terminals"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

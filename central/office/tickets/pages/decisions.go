@@ -8,7 +8,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/customers"
 	"meridian/central/office/tickets"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -8,9 +8,9 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/calendar"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
-	"meridian/internal/zones"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 )
 
 // DefaultID is the policy of accounts that have no other.

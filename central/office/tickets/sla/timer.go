@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"meridian/central/office/calendar"
-	"meridian/internal/money"
-	"meridian/internal/zones"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/zones"
 )
 
 // Names of the clocks.

@@ -17,7 +17,7 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/cmd/meridian/invented"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 const (

@@ -11,8 +11,8 @@ import (
 	"meridian/central/archive"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/local"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/region/local"
 )
 
 // ledgers replaces the called numbers and passwords in the regions' ledgers. That changes their hash chains, so it

@@ -8,8 +8,8 @@ import (
 	"meridian/central/enrolment"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/mschap"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/mschap"
 	"meridian/replication/seal"
 )
 

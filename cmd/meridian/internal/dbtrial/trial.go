@@ -18,7 +18,7 @@ import (
 	"meridian/central/cockroach"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/plant"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // Config says where a trial runs.

@@ -18,7 +18,7 @@ import (
 	"meridian/central/feed"
 	"meridian/central/regions"
 	"meridian/central/store"
-	feedrow "meridian/internal/feed"
+	feedrow "meridian/internal/pure/feed"
 )
 
 const (

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"meridian/central/office/branches"
-	"meridian/internal/branch/pack"
-	"meridian/internal/branch/shadow"
 	"meridian/internal/format/passhash"
+	"meridian/internal/takeover/pack"
+	"meridian/internal/takeover/shadow"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/dictionary"

@@ -18,9 +18,9 @@ import (
 	"unicode/utf8"
 
 	"meridian/central/office/branches"
-	"meridian/internal/branch/pack"
-	"meridian/internal/loginrule"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
+	"meridian/internal/pure/region/loginrule"
+	"meridian/internal/takeover/pack"
 )
 
 const (

@@ -1,6 +1,6 @@
 // Package verified reads and writes the file of meridian verify --checkpoint.
 //
-// The file has a title line, a line of JSON, the state of internal/verify, and the SHA-256 of all that. The sum finds
+// The file has a title line, a line of JSON, the state of internal/pure/verify, and the SHA-256 of all that. The sum finds
 // damage. It is no signature, so the file must be kept from those whom verify is meant to catch.
 package verified
 
@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"meridian/central/auditchain"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 const title = "meridian verify checkpoint\n"

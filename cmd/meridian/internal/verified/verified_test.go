@@ -9,7 +9,7 @@ import (
 	"slices"
 	"testing"
 
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 func TestFileIsPrivateAndEveryDamageIsFound(t *testing.T) {

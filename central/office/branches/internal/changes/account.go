@@ -17,8 +17,8 @@ import (
 	"meridian/central/office/sales"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/zones"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/zones"
 )
 
 // WaveReason begins the reason of the orders that a wave places. The branch's id follows.

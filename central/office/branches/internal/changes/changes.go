@@ -13,8 +13,8 @@ import (
 
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // Kinds of facts, with the text of their values.

@@ -18,10 +18,10 @@ import (
 	"meridian/central/office/notify"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 	"meridian/internal/web"
-	"meridian/internal/zones"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"meridian/internal/branch/oldreply"
+	"meridian/internal/takeover/oldreply"
 )
 
 // Common finds the attributes that belong on a plan: those that all its subscribers get, each with the value of the

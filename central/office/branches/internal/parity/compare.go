@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"meridian/central/office/internal/sales/moves/speeds"
-	"meridian/internal/branch/shadow"
 	"meridian/internal/format/passhash"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/region/loginrule"
+	"meridian/internal/takeover/shadow"
 )
 
 // Sources of an old answer.

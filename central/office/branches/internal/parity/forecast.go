@@ -9,10 +9,10 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // horizon is how far ahead fees are paid, in seconds.

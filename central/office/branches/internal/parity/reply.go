@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/internal/branch/oldreply"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/takeover/oldreply"
 	"meridian/radius/attr"
 	"meridian/radius/dictionary"
 	"meridian/radius/nasprofile"

@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // grace is how long after its end a period waits for the routers' last flows, unless an invoice needs it.

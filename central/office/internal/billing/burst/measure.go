@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"meridian/central/office/projection"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 const (

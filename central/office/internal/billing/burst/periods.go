@@ -15,10 +15,10 @@ import (
 	"meridian/central/orders"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
-	"meridian/internal/zones"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 )
 
 // line is a subscription with what divides its time into periods.

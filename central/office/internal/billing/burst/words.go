@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"meridian/central/office/internal/customers/naming"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 	"meridian/internal/web"
-	"meridian/internal/zones"
 )
 
 const textContext = web.Context("burst")

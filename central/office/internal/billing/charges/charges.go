@@ -6,8 +6,8 @@ import (
 
 	"meridian/central/office/invoices"
 	"meridian/central/office/projection"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/trial"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/noc/uptime"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/uptime"
 )
 
 // Credit is what one service gets for one outage. Amounts include tax.

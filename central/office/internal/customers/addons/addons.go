@@ -13,8 +13,8 @@ import (
 	"meridian/central/office/internal/customers/bundles"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/contract/addon"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract/addon"
+	"meridian/internal/pure/tariff"
 )
 
 // Account is the running subscriptions of one account. It is empty if none of them is an add-on.

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/naming"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

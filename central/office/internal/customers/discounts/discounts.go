@@ -7,10 +7,10 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/events"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // Events. The amount of the first is the most that the discount can take off.

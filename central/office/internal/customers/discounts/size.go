@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // ThreeMonths is the time, in seconds, beyond which a large discount is a concern.

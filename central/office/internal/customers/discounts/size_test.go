@@ -3,9 +3,9 @@ package discounts
 import (
 	"testing"
 
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 func TestWhichDiscountsAreLarge(t *testing.T) {

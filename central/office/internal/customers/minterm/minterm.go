@@ -5,7 +5,7 @@ import (
 	"context"
 	"sync"
 
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

@@ -12,10 +12,10 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"meridian/internal/contract"
-	"meridian/internal/lang"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
+	"meridian/internal/web/lang"
 )
 
 // usualNames is the context of the names that the catalog's form, the examples and migrations give.

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"unicode"
 
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

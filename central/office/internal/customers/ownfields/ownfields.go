@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/internal/platform/settings"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

@@ -3,7 +3,7 @@ package timeline
 import (
 	"slices"
 
-	"meridian/internal/contract/addon"
+	"meridian/internal/pure/contract/addon"
 )
 
 // AccountAt returns the services that the account will have at an instant, with their plans.

@@ -2,8 +2,8 @@ package timeline
 
 import (
 	"meridian/central/accounts"
-	"meridian/internal/contract"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/tariff"
 )
 
 // Arrival is a service that a takeover is about to store, with all that it will order for it.

@@ -9,9 +9,9 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/office/feature"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // endMargin is how long before the end of a period a region counts a change as made at that end.

@@ -11,10 +11,10 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/naming"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // Catalog keeps the versions of some offerings for one transaction, with their names in the reader's language.

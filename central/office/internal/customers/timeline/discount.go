@@ -3,8 +3,8 @@ package timeline
 import (
 	"slices"
 
-	"meridian/internal/contract"
-	"meridian/internal/money"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
 )
 
 // Saving is what one more personal discount will take off a service's fees.

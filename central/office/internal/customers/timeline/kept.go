@@ -8,8 +8,8 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/office/feature"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/tariff"
 )
 
 // KeptUntil returns the end of the last period that runs at an instant, and that is paid in advance by a fee without a

@@ -7,13 +7,13 @@ import (
 	"time"
 
 	"meridian/central/regions"
-	"meridian/internal/contract"
-	"meridian/internal/contract/addon"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/contract/addon"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // Line is a running service with its contract, as the centre knows it. It lacks recent usage, and what is left of

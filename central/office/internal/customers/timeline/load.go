@@ -13,10 +13,10 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
 )
 
 // Load reads services by id, in a number of statements that does not depend on how many there are. It leaves out

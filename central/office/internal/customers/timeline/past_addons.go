@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/noc/uptime"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/uptime"
 )
 
 // SpentRefunds returns the fees that an add-on's end has charged again, although their refund had paid for its plan.

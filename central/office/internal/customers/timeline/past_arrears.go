@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"meridian/internal/contract"
-	"meridian/internal/money"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
 )
 
 // keptInArrears is keptAt for a period in arrears that had begun. It may be more than was charged, if a later pause or

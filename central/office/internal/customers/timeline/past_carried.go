@@ -3,7 +3,7 @@ package timeline
 import (
 	"time"
 
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // creditable returns what is left of one of the period's invoiced lines after its credits and the money that was

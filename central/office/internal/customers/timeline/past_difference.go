@@ -10,10 +10,10 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/noc/uptime"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/uptime"
+	"meridian/internal/pure/tariff"
 )
 
 // Overcharge is an amount to credit of a period, at the ledger's prices.

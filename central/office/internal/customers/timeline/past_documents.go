@@ -7,9 +7,9 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/noc/uptime"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/uptime"
+	"meridian/internal/pure/tariff"
 )
 
 // pastLine is the line of a fee on an invoice, or the line of a credit note that reduces one.

@@ -3,9 +3,9 @@ package timeline
 import (
 	"slices"
 
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // Share returns how many days of how many the period was charged for. Both are 0 for the whole price.

@@ -8,8 +8,8 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/feature"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

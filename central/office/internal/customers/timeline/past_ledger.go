@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"meridian/central/office/db"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // periods gives the ledger's periods their plans, and puts the days that were paid elsewhere before them.

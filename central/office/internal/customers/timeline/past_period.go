@@ -3,11 +3,11 @@ package timeline
 import (
 	"time"
 
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/money"
-	"meridian/internal/noc/uptime"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/uptime"
+	"meridian/internal/pure/tariff"
 )
 
 // Origin says who has charged a period.

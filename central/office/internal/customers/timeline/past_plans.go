@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/tariff"
-	"meridian/internal/zones"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 )
 
 // pastPlans has the versions that have charged some services.

@@ -8,8 +8,8 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/money"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
 )
 
 // Reuse is the value that an order would carry over or refund, although credit notes have given it back already.

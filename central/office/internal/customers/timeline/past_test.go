@@ -5,11 +5,11 @@ import (
 	"testing"
 	"time"
 
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // ledgerPlayer drives a contract as a region does, and keeps its fee entries.

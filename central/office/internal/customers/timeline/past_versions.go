@@ -8,7 +8,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // DayCharge identifies what a plan has charged a service on one date. Daily charges do not record the version.

@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/office/internal/platform/regionlevel"
 	"meridian/central/payments"
-	"meridian/internal/contract"
+	"meridian/internal/pure/contract"
 )
 
 // earlierStart describes a backdated start whose first fees are on their way, or wait for money.

@@ -6,10 +6,10 @@ import (
 
 	"meridian/central/accounts"
 	coreorders "meridian/central/orders"
-	"meridian/internal/contract"
-	"meridian/internal/contract/addon"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/contract/addon"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // Order is a plan change, a termination, a bar or an unbar that is still to be carried out.

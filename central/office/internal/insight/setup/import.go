@@ -12,12 +12,12 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/imports"
+	"meridian/central/imports/importer"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/customers/ownfields"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/network"
-	"meridian/internal/format/importer"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
 	"meridian/internal/web"
 )
 

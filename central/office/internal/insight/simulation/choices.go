@@ -8,7 +8,7 @@ import (
 	"net/netip"
 	"time"
 
-	"meridian/internal/simtraffic"
+	"meridian/internal/setting/simtraffic"
 )
 
 // The habits of an account.

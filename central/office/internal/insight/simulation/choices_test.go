@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"meridian/central/accounts"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 func TestHabitsFollowTheSharesTheSeedAndTheLogin(t *testing.T) {

@@ -7,9 +7,9 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/office/internal/platform/sandbox"
-	"meridian/internal/journal"
-	"meridian/internal/simtraffic"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/setting/simtraffic"
 )
 
 // runSamples has a region record the samples of its burstable lines for a day.

@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/internal/platform/sandbox"
 	"meridian/central/office/internal/platform/settings"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 const (

@@ -19,7 +19,7 @@ import (
 	"meridian/central/office/internal/platform/settings"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // subscriptionsPerRead bounds one query.

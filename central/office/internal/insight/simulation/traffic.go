@@ -10,7 +10,7 @@ import (
 
 	"meridian/central/office/internal/platform/sandbox"
 	"meridian/central/store"
-	"meridian/internal/simtraffic"
+	"meridian/internal/setting/simtraffic"
 )
 
 // runTraffic runs the sessions of the day that has just ended, and of the days whose midnights the advance left out.

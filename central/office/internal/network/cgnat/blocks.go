@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Operations of an Event.

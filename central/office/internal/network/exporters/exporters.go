@@ -17,7 +17,7 @@ import (
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/internal/setting/flowrule"
 	"meridian/internal/web"
 )

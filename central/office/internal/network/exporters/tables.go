@@ -16,8 +16,8 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
+	"meridian/internal/format/tabular"
 	"meridian/internal/setting/flowrule"
-	"meridian/internal/tabular"
 )
 
 const (

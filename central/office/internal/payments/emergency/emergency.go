@@ -20,9 +20,9 @@ import (
 	"meridian/central/office/regionactions"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/local"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/local"
+	"meridian/internal/pure/tariff"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/console"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"meridian/central/office/db"
-	"meridian/internal/invariant"
+	"meridian/internal/pure/invariant"
 )
 
 // Where is conditions that must all hold. The zero value holds for every row.

@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Kind is a way to give.

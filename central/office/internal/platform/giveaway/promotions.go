@@ -8,7 +8,7 @@ import (
 	"meridian/central/internal/author"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // NamePromotions records the context's author for the promotions that a new version adds or changes.

@@ -10,8 +10,8 @@ import (
 	"meridian/central/internal/corerows"
 	"meridian/central/office/feature"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 )
 
 // The levels from which regions have a rule. They repeat edge/command, which the centre does not import.

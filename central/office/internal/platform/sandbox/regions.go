@@ -13,7 +13,7 @@ import (
 
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 const (

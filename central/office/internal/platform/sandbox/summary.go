@@ -10,8 +10,8 @@ import (
 	"meridian/central/office/events"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // ClockSummary is one kind of thing that happened during an advance.

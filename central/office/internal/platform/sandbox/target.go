@@ -9,7 +9,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/calendar"
-	"meridian/internal/clockfile"
+	"meridian/internal/process/clockfile"
 )
 
 // maxYears is the longest single advance. The clock never goes back, so a mistyped year must not be taken.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/internal/zones"
+	"meridian/internal/pure/zones"
 )
 
 func at(t testing.TB, zone, local string) time.Time {

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/internal/invariant"
-	"meridian/internal/zones"
+	"meridian/internal/pure/invariant"
+	"meridian/internal/pure/zones"
 )
 
 // Of returns the installation's zone, which the centre has validated at its start. Its String is the IANA name.

@@ -12,8 +12,8 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/sales/launch/form"
 	"meridian/central/office/offerings"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

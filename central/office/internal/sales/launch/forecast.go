@@ -16,11 +16,11 @@ import (
 	"meridian/central/office/offerings"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 	"meridian/internal/trial"
-	"meridian/internal/zones"
 )
 
 const forecastMonths = 12

@@ -10,8 +10,8 @@ import (
 	"meridian/central/office/console"
 	"meridian/central/office/offerings"
 	"meridian/deploy/catalog"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

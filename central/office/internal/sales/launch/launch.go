@@ -20,7 +20,7 @@ import (
 	"meridian/central/office/offerings"
 	"meridian/central/office/warnings"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"meridian/central/fault"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/trial"
 	"meridian/internal/web"
 )

@@ -6,8 +6,8 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // finding says that a service was found unpaid since some time, or without one that it no longer was.

@@ -5,8 +5,8 @@ import (
 	"math"
 	"slices"
 
-	"meridian/internal/contract/addon"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract/addon"
+	"meridian/internal/pure/tariff"
 )
 
 // Times are Unix microseconds.

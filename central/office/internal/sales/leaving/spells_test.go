@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // days makes spans of pairs of days. A last single day begins one without an end.

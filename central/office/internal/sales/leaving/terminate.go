@@ -19,7 +19,7 @@ import (
 	"meridian/central/office/jobs"
 	"meridian/central/regions"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 // endable selects the spells u whose services s may be terminated, as far as SQL can tell. endableArgs has its arguments.

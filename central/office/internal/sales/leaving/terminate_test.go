@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"meridian/central/buckets"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 func TestOnlyAServiceThatCannotPayIsEnded(t *testing.T) {

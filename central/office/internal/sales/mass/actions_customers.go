@@ -8,7 +8,7 @@ import (
 	"meridian/central/office/notify"
 	"meridian/central/revenue"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 type fields map[string]any

@@ -17,8 +17,8 @@ import (
 	"meridian/central/office/sales"
 	"meridian/central/office/termination"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 )
 
 // Plan changes and terminations go through the flows of package sales.

@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/internal/support/outages/impact"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Compensate credits the lines of an outage, which is also its selection.

@@ -11,8 +11,8 @@ import (
 	"meridian/central/office/pauses"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 )
 
 const discountsRoute = "/v1/subscriptions/{id}/discounts"

@@ -15,8 +15,8 @@ import (
 	"meridian/central/office/internal/sales/moves"
 	"meridian/central/office/notify"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/money"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
 )
 
 // RetirePlan is the action of a wave of package retire. No request can name it.

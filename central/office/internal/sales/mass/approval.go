@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // previewLife is how long after its preview a change can be started.

@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/zones"
+	"meridian/internal/pure/zones"
 )
 
 // selected is the checkpoint of a preview whose rows are all stored. Before that it is the list's cursor.

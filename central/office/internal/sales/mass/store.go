@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // change is a mass change as it is stored.

@@ -17,7 +17,7 @@ import (
 	"meridian/central/office/notify"
 	"meridian/central/office/termination"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // MassTerms is what a mass change does, and when. Each action takes only its own fields.

@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 func listChanges(ctx context.Context, tx store.Tx, call *api.Call, in api.Page) (out api.List[MassChange], _ error) {

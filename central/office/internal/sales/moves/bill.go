@@ -10,9 +10,9 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // lastingMonths is how long after a move its bill is compared again, when the new plan's first discounts have ended.

@@ -13,10 +13,10 @@ import (
 	"meridian/central/office/warnings"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // Subject is the service that moves.

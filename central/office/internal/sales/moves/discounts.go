@@ -8,8 +8,8 @@ import (
 	"meridian/central/internal/cause"
 	"meridian/central/office/calendar"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/tariff"
 )
 
 // Months returns the starts of the first n months after a move, and the end of the last, in Unix seconds.

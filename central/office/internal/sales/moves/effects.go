@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"meridian/central/office/internal/sales/moves/speeds"
-	"meridian/internal/contract/addon"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract/addon"
+	"meridian/internal/pure/tariff"
 )
 
 // Effects is what a move changes for the customer besides the price. The notice names each of them.

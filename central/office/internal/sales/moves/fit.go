@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/billing"
 	"meridian/central/office/replies"
 	"meridian/central/store"
-	"meridian/internal/contract/addon"
+	"meridian/internal/pure/contract/addon"
 )
 
 // AddOnsEnd is the refusal of a move that would end an add-on, and the warning where staff can accept that.

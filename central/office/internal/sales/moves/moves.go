@@ -9,8 +9,8 @@ import (
 	"meridian/central/office/care"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
-	"meridian/internal/contract"
-	"meridian/internal/money"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
 )
 
 // EventKept tells a customer that a move of which they had a notice will not happen.

@@ -8,10 +8,10 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/contract/addon"
-	"meridian/internal/tariff"
-	"meridian/internal/zones"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/contract/addon"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 )
 
 // Renewal returns the end of the period that a service has just before an instant. ok is false if none is running.

@@ -12,9 +12,9 @@ import (
 	"meridian/central/office/offerings"
 	"meridian/central/office/warnings"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // usageBills is what a service's own usage costs in an average month, on its plan and on the target of a move.

@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 func (w *billingWorld) documentChecks() invoicesWorld {

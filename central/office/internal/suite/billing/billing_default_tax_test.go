@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 	"meridian/central/office/reports"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 const (

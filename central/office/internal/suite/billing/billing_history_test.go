@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Two accounts have the same year, but only Ann keeps her checkpoints.

@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 const crowd = 700 // four parts

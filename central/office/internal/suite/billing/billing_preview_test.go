@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // previewed reads a preview's list in pages of two.

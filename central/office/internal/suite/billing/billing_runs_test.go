@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/officetest"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 func profileOf(s officetest.Subscriber) string {

@@ -17,9 +17,9 @@ import (
 	"meridian/central/office/officetest"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
 )
 
 // year is in the future, because the core opens accounts in real time.

@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/officetest"
 	"meridian/central/office/portal/portaltest"
 	"meridian/internal/format/pdf/pdftest"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 func burstManual(t *testing.T) string {

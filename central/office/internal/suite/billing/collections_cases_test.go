@@ -17,7 +17,7 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Kill Bill's issues 1997 and 687.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"meridian/central/office/internal/fixture"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 func TestARegionBelowLevelNine(t *testing.T) {

@@ -22,8 +22,8 @@ import (
 	"meridian/central/office/officetest"
 	"meridian/central/store"
 	"meridian/internal/format/pdf/pdftest"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 const (

@@ -12,8 +12,8 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 func (o invoicesWorld) expectTaxPayable(want string) {

@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // invoicesWorld is a centre whose clock starts at noon on 1 March 2027.

@@ -9,7 +9,7 @@ import (
 
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 func TestMain(m *testing.M) { fixture.Main(m, fixture.Victims{"run": killedRun}) }

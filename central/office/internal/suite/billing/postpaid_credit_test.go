@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/officetest"
 	"meridian/central/office/postpaid"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 type postpaidWorld struct{ *fixture.World }

@@ -7,7 +7,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/customers"
 	"meridian/central/office/internal/fixture"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // A credit limit is no balance, and the pages go on past zero, where the index ends.

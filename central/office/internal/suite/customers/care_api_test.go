@@ -62,7 +62,7 @@ func (c careWorld) pay(account, amount string) {
 	c.Post("/v1/deposits", map[string]string{"account": account, "amount": amount, "method": "cash", "reference": "receipt 7"}, nil)
 }
 
-// TestCare runs on a centre whose regions have never connected. internal/acceptance covers a live region.
+// TestCare runs on a centre whose regions have never connected. internal/testkit/acceptance covers a live region.
 func TestCare(t *testing.T) {
 	t.Parallel()
 	c := careWorld{fixture.Start(t)}

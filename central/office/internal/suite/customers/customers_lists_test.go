@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 func TestLists(t *testing.T) {

@@ -21,10 +21,10 @@ import (
 	"meridian/central/office/officetest"
 	"meridian/central/store"
 	examples "meridian/deploy/catalog"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/sheet"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
 )
 
 // metered subscribes one person for each volume to the plan metered, at 1.00 per GB, and books that usage now.

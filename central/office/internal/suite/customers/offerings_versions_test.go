@@ -16,7 +16,7 @@ import (
 	"meridian/central/catalog"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/offerings"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 const evening = `id: evening/50

@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/pauses"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 type pauseWorld struct{ *fixture.World }

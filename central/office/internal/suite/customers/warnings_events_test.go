@@ -16,8 +16,8 @@ import (
 	"meridian/central/office/officetest"
 	"meridian/central/office/warnings"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // fibrePlan has places for its id, its price, its speed and a further line.

@@ -17,7 +17,7 @@ const manualDir = "../../../../../docs/"
 
 var update = flag.Bool("update", false, "rewrite docs/reference/views.md")
 
-// TestTwentyQuestions in internal/tests/moneytest checks the answers after a year.
+// TestTwentyQuestions in internal/testkit/moneytest checks the answers after a year.
 func TestTheManualsQueriesRun(t *testing.T) {
 	t.Parallel()
 	c := fixture.Start(t)

@@ -23,8 +23,8 @@ import (
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/jobs"
 	"meridian/central/office/officetest"
-	"meridian/internal/journal"
-	"meridian/internal/rating"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/rating"
 )
 
 // query returns rows as the server prints them, with | between cells and a semicolon after each row.

@@ -7,8 +7,8 @@ import (
 
 	"meridian/central/office/assurance"
 	"meridian/central/office/internal/fixture"
-	"meridian/internal/lang"
-	"meridian/internal/noc/uptime"
+	"meridian/internal/pure/region/uptime"
+	"meridian/internal/web/lang"
 )
 
 // wantDays checks that a finding of VerifyDays fails with a text, or passes if that is empty.

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"meridian/central/office/internal/fixture"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // feePlans returns the first and second versions of the plans. A second one takes effect on 1 March 2025.

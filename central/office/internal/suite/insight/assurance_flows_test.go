@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/projection"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 const captured = 1_330_000

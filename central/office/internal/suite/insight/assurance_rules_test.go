@@ -12,9 +12,9 @@ import (
 	"meridian/central/office/care"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 func TestAssurance(t *testing.T) {

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // The product no longer makes this mistake, so the test writes the records as 0.4.0 did. A gigabyte costs 1.00.

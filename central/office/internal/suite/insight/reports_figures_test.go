@@ -14,8 +14,8 @@ import (
 	"meridian/central/office/network"
 	"meridian/central/office/officetest"
 	"meridian/central/office/reports"
-	"meridian/internal/journal"
-	"meridian/internal/noc/uptime"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/region/uptime"
 	"meridian/internal/send/mail/mailtest"
 )
 

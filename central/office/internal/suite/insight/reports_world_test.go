@@ -18,9 +18,9 @@ import (
 	"meridian/central/office/reports"
 	"meridian/central/store"
 	"meridian/central/store/storetest"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
 )
 
 var dubai = time.FixedZone("+04", 4*3600)

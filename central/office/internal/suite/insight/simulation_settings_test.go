@@ -9,7 +9,7 @@ import (
 	"meridian/central"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/internal/insight/simulation"
-	"meridian/internal/clockfile"
+	"meridian/internal/process/clockfile"
 )
 
 const simulationPath = "/v1/clock/simulation"

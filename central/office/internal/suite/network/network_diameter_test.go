@@ -9,7 +9,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/network"
-	"meridian/internal/format/diameter/peer"
+	"meridian/internal/setting/diameter/peer"
 )
 
 func TestDiameterPeers(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/officetest"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 func TestTheAddressesOfEndedLinesStayBlocked(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 	"meridian/central/regions"
 	"meridian/central/settlement"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/replication/identity"
 	"meridian/replication/link"
 )

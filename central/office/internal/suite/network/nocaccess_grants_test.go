@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/nocaccess"
 	"meridian/central/office/officetest"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/internal/setting/grant"
 )
 

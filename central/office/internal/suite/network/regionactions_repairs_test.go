@@ -16,9 +16,9 @@ import (
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/regionactions"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/local"
-	"meridian/internal/money"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/local"
 	"meridian/replication/seal"
 )
 

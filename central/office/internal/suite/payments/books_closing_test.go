@@ -26,7 +26,7 @@ import (
 	"meridian/central/office/officetest"
 	"meridian/central/store"
 	"meridian/central/store/storetest"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // importStatement imports one with a bank's fee of 1.00 on its last day. The days are YYMMDD.

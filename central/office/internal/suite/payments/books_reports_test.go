@@ -19,7 +19,7 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 //meridian:deep

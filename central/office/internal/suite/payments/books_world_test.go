@@ -15,9 +15,9 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/central/store/storetest"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // The books are kept four hours east of UTC. The office's clock and the regions' entries are in 2025, and payments

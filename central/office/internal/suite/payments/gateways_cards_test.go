@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/officetest"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 const succeeded = "payment_intent.succeeded"

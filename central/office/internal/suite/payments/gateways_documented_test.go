@@ -14,7 +14,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/gateways"
 	"meridian/central/office/invoices"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Each step is a way in which the real gateways are stricter or less reliable than a simple stand-in.

@@ -7,7 +7,7 @@ import (
 	"meridian/central/office/gateways"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 func (f cardsWorld) topUps() {

@@ -23,7 +23,7 @@ import (
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/intake"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 func TestPaymentIsBookedOnceHoweverOftenItIsReported(t *testing.T) {

@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/officetest"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 func TestMain(m *testing.M) {

@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/terminals"
 	"meridian/central/office/terminals/osmp"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/ops/metrics"
 )
 

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/books"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/vouchers"
-	"meridian/internal/local"
+	"meridian/internal/pure/region/local"
 )
 
 type hotspotWorld struct {

@@ -14,9 +14,9 @@ import (
 	"meridian/central/office/regionsettings"
 	"meridian/central/office/vouchers"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/local"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/local"
 	"meridian/internal/setting"
 	"meridian/replication/link"
 )

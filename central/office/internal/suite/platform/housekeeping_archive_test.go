@@ -23,8 +23,8 @@ import (
 	"meridian/central/office/officetest"
 	"meridian/central/statement"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // history settles usage every six hours from 27 February to 4 March, with a fee and two overruns on the first day.

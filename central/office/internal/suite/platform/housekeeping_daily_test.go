@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"meridian/central/office/internal/fixture"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // dailyVerify is what verify --checkpoint keeps between its runs.

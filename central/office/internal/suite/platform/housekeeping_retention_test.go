@@ -12,8 +12,8 @@ import (
 	"meridian/central/office/officetest"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/verify"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/verify"
 )
 
 //meridian:deep

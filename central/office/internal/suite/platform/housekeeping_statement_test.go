@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/internal/fixture"
 	"meridian/central/statement"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // cost returns a statement, and how many rows and index entries PostgreSQL read for it.

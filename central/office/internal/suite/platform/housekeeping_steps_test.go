@@ -16,10 +16,10 @@ import (
 	"meridian/central/office/projection"
 	"meridian/central/store"
 	"meridian/central/store/storetest"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/verify"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/verify"
 )
 
 // in2025 reads a time of 2025 in UTC, such as "03-10 22:00".

@@ -17,7 +17,7 @@ import (
 	"meridian/central/office/jobs"
 	"meridian/central/office/officetest"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 func TestAFullLaneDelaysNoOther(t *testing.T) {

@@ -22,7 +22,7 @@ import (
 	"meridian/central/office/officetest"
 	"meridian/central/office/platform"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // history pages through a customer's events, oldest first.

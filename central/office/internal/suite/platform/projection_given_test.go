@@ -7,7 +7,7 @@ import (
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/internal/network/cgnat"
 	"meridian/central/office/officetest"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 func TestLookupCorrectsClocksAndFindsGivenNetworks(t *testing.T) {

@@ -19,7 +19,7 @@ import (
 	"meridian/central/office/jobs"
 	"meridian/central/office/officetest"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 const jobSteps = 40

@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 	"meridian/central/office/projection"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // natEvent is an event of the ports 2048 to 2559 on 10 March.

@@ -11,9 +11,9 @@ import (
 	"meridian/central/office/officetest"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
 )
 
 // march reads a time of March 2026 in UTC, written as "10 22:00".

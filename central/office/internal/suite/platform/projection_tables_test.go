@@ -23,9 +23,9 @@ import (
 	"meridian/central/revenue"
 	"meridian/central/store"
 	"meridian/central/store/storetest"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
 )
 
 func TestSessionsTrafficAndCharges(t *testing.T) {

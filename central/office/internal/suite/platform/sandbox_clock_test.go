@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/internal/platform/sandbox"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/clockfile"
+	"meridian/internal/process/clockfile"
 )
 
 func newClockFile(t *testing.T) *clockfile.Clock {

@@ -9,7 +9,7 @@ import (
 	"meridian/central"
 	"meridian/central/access"
 	"meridian/central/office/internal/fixture"
-	"meridian/internal/clockfile"
+	"meridian/internal/process/clockfile"
 	"meridian/internal/web/webtest"
 )
 

@@ -17,7 +17,7 @@ import (
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 	"meridian/central/store"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 type advisorWorld struct {

@@ -13,8 +13,8 @@ import (
 	"meridian/central/office/officetest"
 	"meridian/central/office/portal/portaltest"
 	"meridian/central/office/sales"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // The plan duo is on sale to nobody, apart from the subscribers of trio.

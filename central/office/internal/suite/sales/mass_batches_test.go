@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/internal/sales/mass"
 	"meridian/central/office/internal/sales/mass/retire"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // jobGate keeps a centre from starting jobs while it is closed.

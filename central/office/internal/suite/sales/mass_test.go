@@ -18,7 +18,7 @@ import (
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/internal/sales/mass"
 	"meridian/central/office/officetest"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/internal/send/mail/mailtest"
 )
 

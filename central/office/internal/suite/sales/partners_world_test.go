@@ -14,8 +14,8 @@ import (
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/internal/support/partners"
 	"meridian/central/office/officetest"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 	"meridian/internal/send/webhook"
 )
 

@@ -28,7 +28,7 @@ import (
 	"meridian/central/office/termination"
 	"meridian/central/store"
 	"meridian/internal/format/pdf/pdftest"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/send/webhook"
 )
 

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/portal/portaltest"
 	"meridian/central/office/selfcare/help"
 	"meridian/central/office/tickets"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/send/mail/mailtest"
 )
 

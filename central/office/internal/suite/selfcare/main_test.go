@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/officetest"
 	"meridian/central/office/portal/portaltest"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 func TestMain(m *testing.M) { fixture.Main(m, nil) }

@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/officetest"
 	"meridian/central/office/portal"
 	"meridian/central/office/portal/portaltest"
-	"meridian/internal/requests"
+	"meridian/internal/process/requests"
 )
 
 // walk is a customer who tries the ids of another, the owner.

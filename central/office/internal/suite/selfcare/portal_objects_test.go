@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/office/officetest"
 	"meridian/central/office/portal/portaltest"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // This file holds what TestIsolation knows about the features. Extend it when a new route makes that test fail.

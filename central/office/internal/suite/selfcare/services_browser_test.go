@@ -3,7 +3,7 @@ package selfcare_test
 import (
 	"testing"
 
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 //meridian:deep

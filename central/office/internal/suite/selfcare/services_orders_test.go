@@ -17,7 +17,7 @@ import (
 	"meridian/central/office/selfcare/services"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 const plusPlan = `

@@ -9,7 +9,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/care"
 	"meridian/central/office/internal/fixture"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // Three fees have fractions of a minor unit, as a region of an older feature level charges them.

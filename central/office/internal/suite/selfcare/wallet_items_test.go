@@ -11,8 +11,8 @@ import (
 	"meridian/central/imports"
 	"meridian/central/office/reports"
 	"meridian/central/office/selfcare/wallet"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -16,8 +16,8 @@ import (
 	"meridian/central/office/selfcare/wallet"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 

@@ -16,10 +16,10 @@ import (
 	"meridian/central/office/portal/portaltest"
 	"meridian/central/office/postpaid"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 const staffText = "only for our staff"

@@ -9,8 +9,8 @@ import (
 	"meridian/central/office/officetest"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/loginrule"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/region/loginrule"
 )
 
 // The nodes refuse certificates that are older than the setting. edge/aaa tests that.

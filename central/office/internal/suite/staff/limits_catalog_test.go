@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/internal/platform/giveaway"
 	"meridian/central/office/officetest"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // publish returns the id of the proposal that a catalog file has become, or "" if it was published.

@@ -19,7 +19,7 @@ import (
 	"meridian/central/office/vouchers"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 type object = map[string]any

@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 	"meridian/central/office/roles"
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 )
 
 func TestUserLifeCycle(t *testing.T) {

@@ -15,8 +15,8 @@ import (
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 	"meridian/central/store/storetest"
-	"meridian/internal/feed"
-	"meridian/internal/journal"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 	"meridian/replication/link"
 )
 

@@ -18,7 +18,7 @@ import (
 	"meridian/central/office/notify"
 	"meridian/central/office/officetest"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/send/mail/mailtest"
 	"meridian/internal/send/smpp/smpptest"
 	"meridian/internal/send/telegram/telegramtest"

@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/notify"
 	"meridian/central/office/officetest"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // issueMany issues documents in one transaction, as a billing run does.

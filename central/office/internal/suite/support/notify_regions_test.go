@@ -8,7 +8,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 func TestAnAgentReadsOnlyTheMessagesOfTheirRegion(t *testing.T) {

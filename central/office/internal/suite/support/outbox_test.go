@@ -17,7 +17,7 @@ import (
 	"meridian/central/office/internal/platform/outbox"
 	"meridian/central/office/notify"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 func TestASandboxDeliversToItsOutbox(t *testing.T) {

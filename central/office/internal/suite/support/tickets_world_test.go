@@ -18,7 +18,7 @@ import (
 	"meridian/central/office/tickets"
 	"meridian/central/office/tickets/sla"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // ticketWorld is a centre with an agent and a user from finance.

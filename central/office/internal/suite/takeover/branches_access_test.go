@@ -15,9 +15,9 @@ import (
 	"meridian/central/office/branches/nextstep"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/realms"
-	"meridian/internal/branch/pack"
-	"meridian/internal/branch/shadow"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
+	"meridian/internal/takeover/pack"
+	"meridian/internal/takeover/shadow"
 	"meridian/replication/link"
 )
 

@@ -8,9 +8,9 @@ import (
 
 	"meridian/central/office/branches"
 	"meridian/central/office/internal/fixture"
-	"meridian/internal/branch/pack"
-	"meridian/internal/journal"
-	"meridian/internal/money"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/takeover/pack"
 )
 
 func nextYear(month time.Month, day int) time.Time {

@@ -13,9 +13,9 @@ import (
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/internal/sales/mass"
 	"meridian/central/office/officetest"
-	"meridian/internal/branch/pack"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 	"meridian/internal/send/mail/mailtest"
+	"meridian/internal/takeover/pack"
 )
 
 func TestAfterTheCutOver(t *testing.T) {

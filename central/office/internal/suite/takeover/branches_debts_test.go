@@ -15,8 +15,8 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/portal/portaltest"
 	"meridian/central/office/selfcare/wallet"
-	"meridian/internal/branch/pack"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
+	"meridian/internal/takeover/pack"
 )
 
 func TestMigratedDebtKeepsItsDueDates(t *testing.T) {

@@ -15,9 +15,9 @@ import (
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
-	"meridian/internal/branch/pack"
-	"meridian/internal/money"
-	"meridian/internal/verify"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/verify"
+	"meridian/internal/takeover/pack"
 )
 
 const eur = money.Micro

@@ -11,9 +11,9 @@ import (
 	"meridian/central/imports"
 	"meridian/central/office/branches"
 	"meridian/central/office/internal/fixture"
-	"meridian/internal/branch/pack"
-	"meridian/internal/branch/sample"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
+	"meridian/internal/takeover/pack"
+	"meridian/internal/takeover/sample"
 )
 
 func TestHistoryForTheReports(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/branches"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
-	"meridian/internal/branch/pack"
+	"meridian/internal/takeover/pack"
 )
 
 const keysEnv = "BRANCHES_TEST_KEYS"

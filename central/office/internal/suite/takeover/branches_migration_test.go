@@ -12,9 +12,9 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/branches"
 	"meridian/central/office/internal/fixture"
-	"meridian/internal/branch/pack"
-	"meridian/internal/branch/sample"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
+	"meridian/internal/takeover/pack"
+	"meridian/internal/takeover/sample"
 )
 
 func TestMigration(t *testing.T) {

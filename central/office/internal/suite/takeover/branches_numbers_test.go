@@ -15,8 +15,8 @@ import (
 	"meridian/central/office/branches"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/branch/pack"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
+	"meridian/internal/takeover/pack"
 )
 
 // owing is a subscriber who owes 60.00 on each of the old invoices. The first is the oldest.

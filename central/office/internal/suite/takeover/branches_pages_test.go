@@ -8,8 +8,8 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/internal/fixture"
-	"meridian/internal/branch/pack"
-	"meridian/internal/branch/sample"
+	"meridian/internal/takeover/pack"
+	"meridian/internal/takeover/sample"
 	"meridian/internal/web/webtest"
 )
 

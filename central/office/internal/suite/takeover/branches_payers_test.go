@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/branches"
 	"meridian/central/office/customers"
 	"meridian/central/office/officetest"
-	"meridian/internal/branch/pack"
+	"meridian/internal/takeover/pack"
 )
 
 // transfer imports a bank statement with one credit of today, and checks what becomes of it.

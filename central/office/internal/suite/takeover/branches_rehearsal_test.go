@@ -8,7 +8,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/branches"
 	"meridian/central/office/internal/fixture"
-	"meridian/internal/branch/pack"
+	"meridian/internal/takeover/pack"
 )
 
 // The centre has no region here, so nothing is charged but late fees. The acceptance test has one.

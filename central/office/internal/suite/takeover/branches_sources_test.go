@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"meridian/central/office/branches"
-	"meridian/internal/branch/pack"
+	"meridian/internal/takeover/pack"
 )
 
 func columnsOfTheImport(f *branch) {

@@ -15,8 +15,8 @@ import (
 	"meridian/central/office/branches"
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/internal/fixture"
-	"meridian/internal/branch/pack"
-	"meridian/internal/branch/shadow"
+	"meridian/internal/takeover/pack"
+	"meridian/internal/takeover/shadow"
 )
 
 func withService(id string, change func(*pack.Subscription)) []any {

@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/office/branches"
 	"meridian/central/office/internal/fixture"
-	"meridian/internal/branch/pack"
+	"meridian/internal/takeover/pack"
 )
 
 //meridian:deep

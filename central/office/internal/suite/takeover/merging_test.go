@@ -20,7 +20,7 @@ import (
 	"meridian/central/office/officetest"
 	"meridian/central/office/portal/portaltest"
 	"meridian/central/store"
-	"meridian/internal/branch/pack"
+	"meridian/internal/takeover/pack"
 )
 
 //meridian:deep

@@ -7,7 +7,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/branches"
 	"meridian/central/office/internal/fixture"
-	"meridian/internal/branch/survey"
+	"meridian/internal/takeover/survey"
 )
 
 //meridian:deep

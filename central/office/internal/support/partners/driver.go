@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/bounded"
+	"meridian/internal/format/bounded"
 	"meridian/internal/send/webhook"
 )
 

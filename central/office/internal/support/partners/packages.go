@@ -12,8 +12,8 @@ import (
 	"meridian/central/office/jobs"
 	"meridian/central/office/offerings"
 	"meridian/central/store"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/setting/entitlement"
-	"meridian/internal/tariff"
 )
 
 const applyJob = "partners.apply"

@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/jobs/long"
 	"meridian/central/store"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/internal/customers/bundles"
 	"meridian/central/office/loginrules"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 // SIMState is the part of a wanted state that only a mobile core gets.

@@ -3,7 +3,7 @@ package bookregion
 
 import (
 	"meridian/central/internal/corerows"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Journal is a journal of a customer's account, with the region in which it belongs.

@@ -1,6 +1,6 @@
 package charged
 
-import "meridian/internal/money"
+import "meridian/internal/pure/money"
 
 // Extra is a charge that came with a sale or a change of plan, and is no fee. Its amounts are at the ledger's prices.
 type Extra struct {

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"meridian/central/office/internal/billing/valuedate"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 )
 
 // At is the end of a day in SQL: the date, the instant, and that instant in Unix microseconds.

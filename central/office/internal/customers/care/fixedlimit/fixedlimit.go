@@ -14,8 +14,8 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // UnpaidDays is how long a fee stays unpaid at most, with a monthly invoice that is due after two weeks.

@@ -3,8 +3,8 @@ package fixedlimit
 import (
 	"testing"
 
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 func TestNeeded(t *testing.T) {

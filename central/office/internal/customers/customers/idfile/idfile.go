@@ -12,7 +12,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/internal/corerows"
-	"meridian/internal/tabular"
+	"meridian/internal/format/tabular"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Kinds of old numbers.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/contract"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // VersionEffects is what a version does to those who have the version before.

@@ -16,8 +16,8 @@ import (
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/offerings"
 	"meridian/central/store"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // Limits of measuring.

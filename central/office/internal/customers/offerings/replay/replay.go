@@ -11,7 +11,7 @@ import (
 
 	"meridian/central/ledger"
 	"meridian/central/usage"
-	"meridian/internal/journal"
+	"meridian/internal/pure/journal"
 	"meridian/internal/trial"
 )
 

@@ -16,9 +16,9 @@ import (
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/orders"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 const (

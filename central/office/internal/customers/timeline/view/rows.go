@@ -9,7 +9,7 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/internal/feed"
+	"meridian/internal/pure/feed"
 	"meridian/internal/web"
 )
 

@@ -12,7 +12,7 @@ import (
 	"meridian/central/cockroach"
 	"meridian/central/office/internal/platform/rollup"
 	"meridian/central/store"
-	"meridian/internal/verify"
+	"meridian/internal/pure/verify"
 )
 
 // maxNamed is how many cases a finding names.

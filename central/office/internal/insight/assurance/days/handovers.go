@@ -8,8 +8,8 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/office/internal/billing/invoices/charged"
-	"meridian/internal/money"
-	"meridian/internal/verify"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/verify"
 )
 
 // handover is two successive services of one line.

@@ -11,12 +11,12 @@ import (
 	"meridian/central/office/internal/billing/invoices/charged"
 	"meridian/central/office/internal/billing/losttime"
 	"meridian/central/office/internal/sales/termination/ends"
-	"meridian/internal/contract"
-	"meridian/internal/lang"
-	"meridian/internal/money"
-	"meridian/internal/noc/uptime"
-	"meridian/internal/tariff"
-	"meridian/internal/verify"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/uptime"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/verify"
+	"meridian/internal/web/lang"
 )
 
 // backdatedEnd is a service that was compensated for an outage, and ended in the past.

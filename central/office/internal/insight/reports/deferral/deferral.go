@@ -18,7 +18,7 @@ import (
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/internal/payments/books/closes"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // batch is how many services' periods are held at a time.

@@ -6,9 +6,9 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/timeline"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // part is some of the money that was charged for one period, the payer. It may pay for the days of a later period.

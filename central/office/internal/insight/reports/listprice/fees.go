@@ -8,10 +8,10 @@ import (
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/internal/insight/reports/deferral"
 	"meridian/central/office/internal/platform/giveaway"
-	"meridian/internal/contract"
-	"meridian/internal/feed"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 const oneDay = 24 * time.Hour

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"meridian/central/office/internal/customers/timeline"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // gap is what the books lack of the fees that fell due on one day. It is negative if they have too much.

@@ -10,7 +10,7 @@ import (
 
 	"meridian/central/office/feature"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // Bar is a reason for a difference. Its value is the report's column.

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"meridian/central/office/internal/customers/timeline"
-	"meridian/internal/feed"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
 )
 
 // lateBy is how long after its time a fee may be charged, or a service found unpaid, in seconds.

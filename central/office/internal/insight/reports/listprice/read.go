@@ -10,8 +10,8 @@ import (
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/internal/platform/giveaway"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/money"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
 )
 
 const batchSize = 500

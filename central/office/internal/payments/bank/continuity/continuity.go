@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/internal/billing/monthend"
 	"meridian/central/store"
 	"meridian/internal/format/bankfile"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // quietDays is how long before a month's end an account's newest statement may end. Banks issue none on closed days.

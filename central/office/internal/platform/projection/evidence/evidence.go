@@ -8,8 +8,8 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/journal"
-	"meridian/internal/noc/uptime"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/region/uptime"
 )
 
 // Sighting is a session of a line.

@@ -1,7 +1,7 @@
 package form
 
 import (
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

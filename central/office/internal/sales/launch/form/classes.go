@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

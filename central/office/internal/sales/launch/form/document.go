@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
 )
 
 // Document is a catalog file with one offering, which may have errors.

@@ -9,8 +9,8 @@ import (
 	"sync"
 
 	"meridian/central/office/internal/customers/naming"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

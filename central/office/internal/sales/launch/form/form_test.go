@@ -9,8 +9,8 @@ import (
 
 	"meridian/central/office/offerings"
 	"meridian/deploy/catalog"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

@@ -5,7 +5,7 @@ import (
 	"crypto/rand"
 	"strings"
 
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"meridian/central/office/offerings"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

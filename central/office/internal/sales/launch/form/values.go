@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

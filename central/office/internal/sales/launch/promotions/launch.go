@@ -14,8 +14,8 @@ import (
 	"meridian/central/office/internal/customers/minterm"
 	"meridian/central/office/offerings"
 	"meridian/central/store"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

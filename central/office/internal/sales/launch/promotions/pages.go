@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/internal/customers/minterm"
 	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/offerings"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 

@@ -23,7 +23,7 @@ import (
 	"meridian/central/office/offerings"
 	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 const route = "/v1/promotions"

@@ -11,11 +11,11 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/internal/customers/timeline"
-	"meridian/internal/money"
-	"meridian/internal/sheet"
-	"meridian/internal/tariff"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 	"meridian/internal/web"
-	"meridian/internal/zones"
 )
 
 // The charges that a promotion reduces.

@@ -7,8 +7,8 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/money"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
 )
 
 // Scheduled is a subquery with the sales orders of the plan changes that wait for their date.

@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/contract/addon"
+	"meridian/internal/pure/contract/addon"
 )
 
 // A plan can move only with or after the add-ons that require it. So add-ons are forecast first, and come first in a wave.

@@ -10,9 +10,9 @@ import (
 	"meridian/central/office/internal/sales/moves"
 	"meridian/central/office/internal/sales/moves/sample"
 	"meridian/central/office/projection"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // bill is a service's average month under one plan.

@@ -12,8 +12,8 @@ import (
 	"meridian/central/office/offerings"
 	"meridian/central/office/replies"
 	"meridian/central/store"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
 )
 
 // engine forecasts services by some terms, with the catalog as it was at its start.

@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // rules is a set of the rules that staff can relax. Its values are stored.

@@ -10,7 +10,7 @@ import (
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // ForecastReport is a forecast with its sums. It has none until it is ready.

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/tariff"
 )
 
 const (

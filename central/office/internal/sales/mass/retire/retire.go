@@ -1,7 +1,7 @@
 // Package retire forecasts what all subscribers of some plans would pay under other plans or prices, and moves them in
 // waves. See docs/office/retiring-plans.md.
 //
-// It prices nothing itself: internal/contract gives the fees, internal/trial rates the usage, and billing adds the tax.
+// It prices nothing itself: internal/pure/contract gives the fees, internal/trial rates the usage, and billing adds the tax.
 // A wave is a mass change whose rows come from the forecast.
 package retire
 

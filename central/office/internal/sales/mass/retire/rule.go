@@ -9,9 +9,9 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/internal/sales/moves/sample"
 	"meridian/central/office/internal/sales/moves/speeds"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // decide answers a what-if. In a retirement it prices the candidates of a service, which stays until choose picks one.

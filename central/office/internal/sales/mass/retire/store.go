@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/sales/mass"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 const selectForecasts = `SELECT id, number, kind, terms::JSONB AS terms, currency, run, ready, job, waves, created_by,

@@ -21,10 +21,10 @@ import (
 	"meridian/central/office/internal/sales/moves/sample"
 	"meridian/central/office/sales"
 	"meridian/central/store"
-	"meridian/internal/contract"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
-	"meridian/internal/zones"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 )
 
 // subject is a service with all that its forecast needs from the database.

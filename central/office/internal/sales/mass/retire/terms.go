@@ -10,8 +10,8 @@ import (
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/internal/sales/moves/sample"
 	"meridian/central/office/offerings"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // ForecastTerms has the old plans and one of three things: the plans that may replace them, a percentage, or a draft.

@@ -4,11 +4,11 @@ import (
 	"slices"
 	"time"
 
-	"meridian/internal/contract"
-	"meridian/internal/rating"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 	"meridian/internal/trial"
-	"meridian/internal/zones"
 )
 
 // Plan is one version, ready for rating.

@@ -19,10 +19,10 @@ import (
 	"meridian/central/office/projection"
 	"meridian/central/store"
 	"meridian/central/usage"
-	"meridian/internal/contract"
-	"meridian/internal/journal"
-	"meridian/internal/money"
-	"meridian/internal/tariff"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/trial"
 )
 

@@ -17,7 +17,7 @@ import (
 	"meridian/central/office/internal/customers/addons"
 	"meridian/central/office/tickets"
 	"meridian/central/store"
-	"meridian/internal/noc/uptime"
+	"meridian/internal/pure/region/uptime"
 )
 
 // Uncredited lists the services to which a mass change can apply an outage's compensation, the longest down first.

@@ -11,8 +11,8 @@ import (
 	"meridian/central/office/internal/platform/projection/evidence"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
+	"meridian/internal/pure/region/addrlist"
 	"meridian/internal/setting"
-	"meridian/internal/setting/addrlist"
 )
 
 // services selects the services after the checkpoint that the outage can affect, wherever they are attached.

@@ -11,8 +11,8 @@ import (
 	"meridian/central/office/events"
 	"meridian/central/office/internal/platform/projection/evidence"
 	"meridian/central/store"
-	"meridian/internal/feed"
-	"meridian/internal/noc/uptime"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/uptime"
 )
 
 // measureBatch is how many lines' usage records are read at once.

@@ -11,7 +11,7 @@ import (
 	"meridian/central/office/internal/platform/projection/evidence"
 	"meridian/central/office/network"
 	"meridian/central/store"
-	"meridian/internal/noc/uptime"
+	"meridian/internal/pure/region/uptime"
 )
 
 // catchUp is how long a survey waits for a region's ledger, in real time.

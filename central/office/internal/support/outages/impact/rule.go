@@ -9,7 +9,7 @@ import (
 	"meridian/central/office/internal/platform/settings"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 // CompensationRule says what a line gets for the time that it has lost.

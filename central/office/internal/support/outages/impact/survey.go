@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/internal/platform/clause"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/noc/uptime"
+	"meridian/internal/pure/region/uptime"
 )
 
 const (

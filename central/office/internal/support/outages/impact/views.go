@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/internal/platform/projection/evidence"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/money"
+	"meridian/internal/pure/money"
 )
 
 const (

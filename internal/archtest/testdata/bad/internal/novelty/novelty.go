@@ -1,4 +1,0 @@
-// Package novelty has no line in the table.
-package novelty
-
-import "meridian/internal/money"

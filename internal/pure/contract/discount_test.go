@@ -1,0 +1,48 @@
+package contract
+
+import (
+	"cmp"
+	"fmt"
+	"testing"
+
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
+)
+
+func TestPersonalDiscounts(t *testing.T) {
+	fees := func(list ...tariff.Recurring) *Plan { return plan(t, tariff.Offering{Recurring: list}) }
+	arrears := with(fee("31.00"), func(r *tariff.Recurring) { r.Due = tariff.Arrears })
+	router := with(fee("3.10"), func(r *tariff.Recurring) { r.Name = "router" })
+	tenth, amount := Discount{Percent: 100_000}, Discount{Amount: 6_200_000}
+	for _, c := range []struct {
+		name     string
+		plan     *Plan
+		discount Discount
+		want     string // off 4 days of December, January and February
+	}{
+		{"a percentage", fees(fee("31.00")), tenth, "6.60 off 3"},
+		{"in arrears", fees(arrears), tenth, "6.60 off 3"},
+		{"after a promotion", halfPrice(t, fee("31.00"), ""), tenth, "3.30 off 3"},
+		{"a percentage of each fee", fees(router, fee("31.00")), tenth, "7.26 off 6"},
+		{"an amount off the highest fee, by days", fees(router, fee("31.00")), amount, "13.20 off 3"},
+		{"never more than the fee", fees(router), amount, "6.60 off 3"},
+		{"another plan", fees(fee("31.00")), Discount{Offering: "other", Percent: 100_000}, "0.00 off 0"},
+	} {
+		d := c.discount
+		d.Offering = cmp.Or(d.Offering, c.plan.ID)
+		d.From, d.Until = instant(t, "2026-12-28T10:00Z"), instant(t, "2027-03-01T00:00Z")
+		sum, n, err := Position{Plan: c.plan, State: &State{}, Now: d.From}.Saving(d)
+		if got := fmt.Sprint(sum, " off ", n); err != nil || got != c.want {
+			t.Errorf("%s: %s, %v; want %s", c.name, got, err, c.want)
+		}
+	}
+}
+
+func TestALedgerEntryStatesItsDiscount(t *testing.T) {
+	for _, d := range []Discount{{Percent: 1}, {Percent: 125_000}, {Percent: tariff.Hundred}, {Amount: 5_500_000}} {
+		rule := DiscountRule(rating.Reduction{Promotion: DiscountID, Name: d.name()})
+		if rule == nil || rule.Percent != d.Percent || rule.Amount != d.Amount {
+			t.Errorf("%q is read as %+v", d.name(), rule)
+		}
+	}
+}

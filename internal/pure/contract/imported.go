@@ -1,0 +1,34 @@
+package contract
+
+import (
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+)
+
+// TakeOverPaused begins the contract of a service that another billing system has stopped, and whose paid days are over.
+// It is suspended since their end, so it keeps its anniversaries when it resumes.
+func (p *Plan) TakeOverPaused(s *State, paidUntil, now int64) {
+	p.Activate(s, paidUntil-1)
+	p.TakeOver(s, paidUntil)
+	s.Interrupt(paidUntil - 1)
+	s.Bought = now
+}
+
+// ImportedValue returns what another billing system has charged for some days of a fee's period, which has of days.
+func (p *Plan) ImportedValue(f *Facts, fee *tariff.Recurring, days, of int64) (money.Amount, error) {
+	price, err := p.Prorate(fee.Price, days, of)
+	if err != nil {
+		return 0, err
+	}
+	if f == nil || p.BeforeLevel9 {
+		return price, nil
+	}
+	for _, d := range f.Discounts {
+		if d.Imported {
+			c := Charge{Kind: Fee, Component: fee.Name, From: d.From, Days: days, Of: of, Amount: price}
+			err := p.discount(&Facts{Discounts: []Discount{d}}, &c)
+			return c.Amount, err
+		}
+	}
+	return price, nil
+}

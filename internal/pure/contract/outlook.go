@@ -1,0 +1,71 @@
+package contract
+
+import (
+	"slices"
+
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+)
+
+// Charges returns what falls due from now until an instant, if the service runs on its plan and is paid.
+func (x Position) Charges(until int64) (all []Charge, _ error) {
+	x, first, err := x.Running()
+	if err != nil {
+		return nil, err
+	}
+	_, later, err := x.Walk(until)
+	for _, step := range slices.Concat(first, later) {
+		all = append(all, step.Charge)
+	}
+	return all, err
+}
+
+// Changed returns the position just after a change to another plan.
+func (x Position) Changed(to *Plan) (Position, error) {
+	w := walker{x: x}
+	w.execute(Event{Kind: Changes, To: to, Sold: x.Sold})
+	return w.x, w.err
+}
+
+// PerMonth returns what a price for a period comes to in an average month, which is a twelfth of 365 days.
+func PerMonth(price money.Amount, every tariff.Period) money.Amount {
+	return (yearly(&tariff.Recurring{Price: price, Every: every}) + monthsPerYear/2) / monthsPerYear
+}
+
+// At returns the version that will be in force at an instant.
+func (p *Plan) At(at int64) *Plan {
+	for p.Coming != nil && p.Coming.Since <= at {
+		p = p.Coming
+	}
+	return p
+}
+
+// periodsPerYear is in millionths.
+func periodsPerYear(r *tariff.Recurring) int64 {
+	return max(int64(yearly(&tariff.Recurring{Price: money.Micro, Every: r.Every})), 1)
+}
+
+// LongestMonths returns the longest period of an offering's fees in whole months, and at least 1.
+func LongestMonths(o *tariff.Offering) int64 {
+	months := int64(1)
+	for i := range o.Recurring {
+		periods := periodsPerYear(&o.Recurring[i])
+		months = max(months, (monthsPerYear*money.Micro+periods/2)/periods)
+	}
+	return months
+}
+
+// Monthly returns what each fee costs in an average month after its discounts. It goes by the fee's first whole period
+// that begins at or after an instant.
+func (x Position) Monthly(from int64) (fees []Charge, _ error) {
+	p := x.Plan.At(from)
+	charges, err := x.Charges(from + 3*31*secondsPerDay*LongestMonths(p.Offering))
+	for _, r := range p.Recurring {
+		whole := func(c Charge) bool { return c.Kind == Fee && c.Component == r.Name && c.From >= from && !c.Part() }
+		if i := slices.IndexFunc(charges, whole); i >= 0 {
+			r.Price = charges[i].Amount + charges[i].Counted
+		}
+		fees = append(fees, Charge{Kind: Fee, Component: r.Name, Amount: PerMonth(r.Price, r.Every)})
+	}
+	return fees, err
+}

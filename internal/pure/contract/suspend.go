@@ -1,0 +1,159 @@
+package contract
+
+import (
+	"slices"
+
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
+)
+
+// AfterPause is what the entry of a Resumed charge says.
+const AfterPause = "after a pause"
+
+// Interruption is what a suspension leaves of a component's period, until the rest of the period is charged.
+type Interruption struct {
+	ByDays   bool         // the rest is prorated, also where the component does not prorate
+	Refunded money.Amount // of a fee in advance, for the days from Part.To to Until
+	Until    int64
+}
+
+// Suspend pauses a contract so that only its active days are charged. It returns the fees in arrears for the days
+// before, and the refunds of the days that were paid in advance. After Resume the rest of the period is charged at the
+// rate of that refund, so a discount is kept and is not used twice. The day of the suspension is free, and the day of
+// Resume is charged.
+func (p *Plan) Suspend(s *State, f *Facts, at int64) ([]Charge, error) {
+	earlier, err := p.Finish(s, f)
+	if err != nil {
+		return nil, err
+	}
+	terms := p.terms(s)
+	before := make([]Part, len(terms))
+	for i, x := range terms {
+		before[i] = *x.Part
+		x.Interrupted.ByDays = x.Interrupted.ByDays || s.Paused == 0 || x.To > at
+	}
+	charges, err := p.close(s, f, at, bySuspension)
+	if err != nil {
+		return nil, err
+	}
+	for i, x := range terms {
+		if x.fee.Due == tariff.Arrears && s.Paused == 0 {
+			x.Next = max(x.Next, at)
+		}
+		if back := before[i].Paid - x.Paid; back != 0 {
+			x.Next, x.Interrupted.Refunded, x.Interrupted.Until = at, back, before[i].To
+		}
+	}
+	for i := range s.Parts {
+		if x := &s.Parts[i]; p.recurring(x.Component) == nil { // of a version that has not been looked at
+			x.Interrupted.ByDays = x.Interrupted.ByDays || s.Paused == 0 || x.To > at
+		}
+	}
+	s.Pause(at)
+	return append(earlier, charges...), nil
+}
+
+// Interrupt marks a recovered contract as suspended since an instant.
+func (s *State) Interrupt(since int64) {
+	if s.Activated == 0 {
+		return
+	}
+	if s.Paused == 0 || since < s.Paused {
+		s.Paused = since
+	}
+	for i := range s.Parts {
+		s.Parts[i].Interrupted.ByDays = true
+	}
+}
+
+// suspended reports whether the contract is stopped, and will be charged by days when it resumes.
+func (s *State) suspended() bool {
+	return s.Paused != 0 && slices.ContainsFunc(s.Parts, func(x Part) bool { return x.Interrupted.ByDays })
+}
+
+// rule returns the component as it applies to the part's next charge.
+func (x *Part) rule(r *tariff.Recurring) *tariff.Recurring {
+	if x == nil || !x.Interrupted.ByDays {
+		return r
+	}
+	return byDays(r)
+}
+
+// byDays returns the component with a proration.
+func byDays(r *tariff.Recurring) *tariff.Recurring {
+	if prorates(r) {
+		return r
+	}
+	prorated := *r
+	prorated.Proration = tariff.ActualDays
+	return &prorated
+}
+
+// refunded reports whether a suspension has refunded days at or after an instant that are not charged again yet.
+func (x *Part) refunded(at int64) bool {
+	return x.Interrupted.Refunded != 0 && at < x.Interrupted.Until
+}
+
+// rest is the charge for the part of a refunded stretch that begins at an instant. It is not ok if the stretch is over.
+func (p *Plan) rest(r *tariff.Recurring, x *Part, from int64) (c Charge, ok bool, err error) {
+	if !x.refunded(from) {
+		return c, false, nil
+	}
+	r = x.rule(r)
+	k := p.clock(r, x.Anchor)
+	var w span
+	w.begin, w.next = rating.Billing(r, k.start, k.day(x.From))
+	end := k.begun(x.Interrupted.Until)
+	refunded := max(w.days(r, k.day(x.To), end), 1)
+	left := max(min(w.days(r, k.day(from), end), refunded), 0)
+	amount, err := p.share(x.Interrupted.Refunded, left, refunded)
+	c = Charge{Kind: Fee, Component: r.Name, From: from, To: x.Interrupted.Until, Due: from, Days: left, Of: w.days(r, w.begin, w.next),
+		Price: amount, Amount: amount, Resumed: true}
+	return c, err == nil, err
+}
+
+// forfeit returns the charges of a contract that ends while it is suspended, for the refunded days after the end.
+// Without them a pause would get a refund of a fee that cancelling does not refund.
+func (p *Plan) forfeit(s *State, at int64) (charges []Charge, err error) {
+	terms := p.terms(s)
+	position := func(l term) int {
+		return slices.IndexFunc(s.Parts, func(x Part) bool { return x.Component == l.Component })
+	}
+	slices.SortStableFunc(terms, func(a, b term) int { return position(a) - position(b) })
+	for _, l := range terms {
+		if refundable(l.fee) || at <= l.From {
+			continue
+		}
+		c, ok, err := p.rest(l.fee, l.Part, at)
+		if err != nil {
+			return nil, err
+		}
+		if ok {
+			l.name(&c)
+			s.count(&c)
+			s.use(&c)
+			charges = append(charges, c)
+		}
+	}
+	return charges, nil
+}
+
+// Moving returns the state for the account's next home. It leaves out the version, which that region can work out, so
+// that an ordinary contract needs no feature level 8 there.
+func (s *State) Moving() *State {
+	out := s.Clone()
+	if out.Version = 0; out.Extended() {
+		out.Version = s.Version
+	}
+	return out
+}
+
+// Portable returns the state without its interruptions, as regions below feature level 8 hand it over.
+func (s *State) Portable() *State {
+	out := s.Clone()
+	for i := range out.Parts {
+		out.Parts[i].Interrupted = Interruption{}
+	}
+	return out
+}

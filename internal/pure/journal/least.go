@@ -1,0 +1,38 @@
+package journal
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"meridian/internal/pure/money"
+)
+
+// Least is the detail of a fee that brings what a component's period has cost up to what
+// it costs at least. The fee's Ref names the component and the period.
+type Least struct {
+	Offering string
+	Version  uint32
+	Minimum  money.Amount
+	Usage    money.Amount // charged in the period
+}
+
+// String writes "minimum 2.00 of basic@3; usage 0.70".
+func (l Least) String() string {
+	return fmt.Sprintf("minimum %s of %s@%d; usage %s", l.Minimum, l.Offering, l.Version, l.Usage)
+}
+
+// ReadLeast reads what String wrote; false for any other detail.
+func ReadLeast(detail string) (l Least, ok bool) {
+	rest, ok := strings.CutPrefix(detail, "minimum ")
+	i, j, k := strings.Index(rest, " of "), strings.LastIndexByte(rest, '@'), strings.LastIndex(rest, "; usage ")
+	if !ok || i < 0 || j < i+4 || k < j {
+		return l, false
+	}
+	var err [3]error
+	l.Minimum, err[0] = money.Parse(rest[:i])
+	l.Usage, err[1] = money.Parse(rest[k+len("; usage "):])
+	version, err2 := strconv.ParseUint(rest[j+1:k], 10, 32)
+	l.Offering, l.Version, err[2] = rest[i+4:j], uint32(version), err2
+	return l, err == [3]error{}
+}

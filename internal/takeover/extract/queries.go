@@ -1,0 +1,158 @@
+package extract
+
+import (
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"meridian/internal/takeover/pack"
+)
+
+// queriesSystem is the System of a package that the operator's own queries have made.
+const queriesSystem = "queries"
+
+// queryReader runs a file of queries. A value that cannot be read stops it, since the operator can correct the query.
+type queryReader struct {
+	*extraction
+	branch      pack.Branch
+	sessionZone *time.Location
+}
+
+func readQueries(x *extraction) {
+	r := &queryReader{extraction: x}
+	r.setZone()
+	runQuery(r, func(b pack.Branch) { r.branch = b })
+	x.begin(r.branch)
+	copyQuery[pack.Customer](r)
+	runQuery(r, x.addAccount)
+	copyQuery[pack.Plan](r)
+	copyQuery[pack.Subscription](r)
+	copyQuery[pack.Access](r)
+	copyQuery[pack.NAS](r)
+	copyQuery[pack.Invoice](r)
+	runQuery(r, x.payment)
+	runQuery(r, x.charge)
+	runQuery(r, func(s pack.Session) {
+		if s.Stop.IsZero() || !s.Stop.Before(x.from) {
+			write(x, s)
+		}
+	})
+	copyQuery[pack.BankAccount](r)
+	runQuery(r, x.problem)
+	x.explainUnclear()
+	for name, t := range x.db.tables {
+		if x.queriesName(name) {
+			x.noteEngine(t)
+		}
+	}
+}
+
+// queriesName reports whether any query has a word, which is in lower case.
+func (x *extraction) queriesName(word string) bool {
+	for _, q := range x.queries {
+		if slices.Contains(strings.FieldsFunc(strings.ToLower(q.sql), notOfName), word) {
+			return true
+		}
+	}
+	return false
+}
+
+// setZone makes SQL's date functions work in the branch's zone. MySQL knows zones only if they were loaded into it.
+func (r *queryReader) setZone() {
+	statement := "SET LOCAL TIME ZONE '" + r.Zone + "'" // prepare has found it among the known zones
+	if r.db.mysql {
+		statement = "SET time_zone = '" + r.Zone + "'"
+	}
+	r.sessionZone = r.zone
+	switch err := r.db.scan(statement, 0, nil); {
+	case err == nil, r.Zone == "UTC":
+	case !r.db.mysql:
+		r.fail(fmt.Errorf("set the time zone: %w", err))
+	case r.queriesName("from_unixtime"):
+		r.fail(fmt.Errorf("the server does not know the zone %s, so FROM_UNIXTIME would shift times: select the seconds as they are", r.Zone))
+	default:
+		r.sessionZone = time.UTC
+		r.note("The server does not know the zone %s, so NOW(), UNIX_TIMESTAMP() and functions of TIMESTAMP columns worked in UTC.", r.Zone)
+	}
+}
+
+func copyQuery[T pack.Row](r *queryReader) {
+	runQuery(r, func(row T) { write(r.extraction, row) })
+}
+
+func runQuery[T pack.Row](r *queryReader, visit func(T)) {
+	table := strings.TrimSuffix(pack.FileOf[T](), ".csv")
+	q, has := r.queries[table]
+	if !has || r.err != nil {
+		return
+	}
+	statement := strings.ReplaceAll(q.sql, "{as_of}", strconv.FormatInt(r.At.Unix(), 10))
+	if err := scanQuery(r, table, statement, visit); err != nil {
+		r.fail(fmt.Errorf("the query for %s in line %d: %w", table, q.line, err))
+	}
+}
+
+func scanQuery[T pack.Row](r *queryReader, table, statement string, visit func(T)) error {
+	rows, err := r.db.query(statement)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = rows.Close() }() // Err has its error
+	types, err := rows.ColumnTypes()
+	if err != nil {
+		return err
+	}
+	names := make([]string, len(types))
+	for i, t := range types {
+		names[i] = strings.ToLower(t.Name())
+	}
+	var row, zero T
+	fields, err := pack.Bind(&row, names)
+	if err != nil {
+		return err
+	}
+	if err := r.checkColumns(table, names); err != nil {
+		return err
+	}
+	var bad error
+	number, id := 0, slices.Index(names, "id")
+	err = scanRows(rows, len(names), func(cells []sql.NullString) bool {
+		number++
+		place := func() pack.Origin {
+			if id < 0 {
+				return pack.Origin{Source: fmt.Sprintf("row %d of %s", number, table)}
+			}
+			return pack.Origin{Source: fmt.Sprintf("row %d of %s (id %.40q)", number, table, cells[id].String)}
+		}
+		row = zero
+		for i, cell := range cells {
+			c := resultCell{column: names[i], kind: types[i].DatabaseTypeName(), text: cell.String, place: place}
+			if err := r.fill(fields[i], c); err != nil {
+				bad = fmt.Errorf("%s: %s: %.40q %w: convert it in the query", place().Source, c.column, c.text, err)
+				return false
+			}
+		}
+		visit(row)
+		return r.err == nil
+	})
+	return errors.Join(bad, err)
+}
+
+// checkColumns refuses a result that would lose money, or that the command's flags would overrule.
+func (r *queryReader) checkColumns(table string, names []string) error {
+	settings := []string{"no_money", "logins_ignore_case", "whole_replies"}
+	for _, name := range names {
+		if table == "branch" && !slices.Contains(settings, name) {
+			return fmt.Errorf("the column %q cannot come from a query: select only %s", name, strings.Join(settings, ", "))
+		}
+	}
+	needed := map[string]string{"accounts": "balance", "plans": "price"}[table]
+	if needed != "" && !r.branch.NoMoney && !slices.Contains(names, needed) {
+		return fmt.Errorf("the column %q is missing: add it, or select no_money in the query for branch", needed)
+	}
+	return nil
+}

@@ -1,0 +1,112 @@
+package archtest
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// crossReadsAllowed only goes down: lower it when a read leaves central/office/crossreads.txt.
+const crossReadsAllowed = 133
+
+func TestCrossReadsOnlyShrink(t *testing.T) {
+	list, err := readAccesses(filepath.Join("..", "..", ".."), crossReadsFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(list) != crossReadsAllowed {
+		t.Errorf("%s lists %d reads and crossReadsAllowed is %d: add none, and lower the constant when one goes",
+			crossReadsFile, len(list), crossReadsAllowed)
+	}
+}
+
+func TestAreasAreDocumented(t *testing.T) {
+	page, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "development", "architecture.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	rest := string(page)
+	for _, area := range Areas() {
+		var found bool
+		if _, rest, found = strings.Cut(rest, "\n| "+area.Name+" |"); !found {
+			t.Fatalf("docs/development/architecture.md lacks the area %s, or has it out of order", area.Name)
+		}
+		row, _, _ := strings.Cut(rest, "\n")
+		for _, feature := range area.Released {
+			if !slices.Contains(strings.Fields(row), feature) {
+				t.Errorf("docs/development/architecture.md lacks %s in the area %s", feature, area.Name)
+			}
+		}
+	}
+}
+
+func TestOfficeWalls(t *testing.T) {
+	base := map[string]string{
+		ownersFile:                           "# owners\ninvoices: invoices open_invoices\ntickets: tickets\n",
+		crossReadsFile:                       "",
+		"central/cockroach/migrations/1.sql": "CREATE TABLE IF NOT EXISTS invoices (id TEXT)",
+		"central/cockroach/migrations/2.sql": "CREATE TABLE IF NOT EXISTS tickets (id TEXT)",
+		"central/cockroach/migrations/3.sql": "CREATE OR REPLACE VIEW open_invoices AS SELECT id FROM invoices",
+	}
+	const tickets = "central/office/tickets/a.go"
+	for name, c := range map[string]struct {
+		file, text, crossReads string
+		want                   string // a part of the one violation; empty for none
+	}{
+		"an earlier area": {file: tickets, text: `import "meridian/central/office/invoices"`},
+		"the same area":   {file: tickets, text: `import "meridian/central/office/notify/pages"`},
+		"a later area":    {file: tickets, text: `import "meridian/central/office/portal"`, want: "must not import central/office/portal (selfcare)"},
+		"from internal": {file: "central/office/internal/platform/loop/a.go", text: `import "meridian/central/office/roles"`,
+			want: "(platform) must not import"},
+		"the released one": {file: "central/office/leads/form.go", text: `import "meridian/central/office/portal"`},
+		"a second one":     {file: "central/office/leads/a.go", text: `import "meridian/central/office/portal"`, want: "must not import"},
+		"in no area":       {file: "central/office/internal/loyalty/a.go", want: "loyalty is in no area"},
+		"a lone binary":    {file: "central/office/bank/a_test.go", text: `import "meridian/central/office/officetest"`, want: "belongs in"},
+		"a suite":          {file: "central/office/internal/suite/payments/a_test.go", text: `import "meridian/central"`},
+
+		"an own table":  {file: tickets, text: `const q = "UPDATE tickets SET a = 1"`},
+		"a view":        {file: tickets, text: `const q = "SELECT id FROM open_invoices"`},
+		"a read":        {file: tickets, text: `const q = "SELECT t.id FROM tickets t JOIN " + "invoices i ON true"`, want: "tickets reads invoices"},
+		"a listed read": {file: tickets, text: `const q = "SELECT id FROM invoices"`, crossReads: "tickets: invoices"},
+		"against the order": {file: "central/office/invoices/a.go", text: `const q = "SELECT id FROM tickets"`,
+			crossReads: "invoices: tickets", want: "of a later area"},
+		"a stale entry": {file: tickets, crossReads: "tickets: invoices", want: "no longer reads invoices"},
+		"a write": {file: tickets, text: `const q = "DELETE FROM invoices WHERE id IN (SELECT id FROM invoices)"`,
+			crossReads: "tickets: invoices", want: "tickets writes invoices"},
+		"a write by name": {file: tickets, text: `var q, _ = "DELETE FROM " + name + " WHERE true", purge(ctx, "invoices")`, want: "tickets writes invoices"},
+		"a settings row":  {file: tickets, text: `var r = settings.Row{Table: "invoices"}`, want: "tickets writes invoices"},
+		"by the core":     {file: "central/cockroach/a.go", text: `const q = "INSERT INTO tickets (id) VALUES ('')"`, want: "core writes tickets"},
+		"no owner":        {file: "central/cockroach/migrations/4.sql", text: "CREATE TABLE IF NOT EXISTS points (id TEXT)", want: "points has no owner"},
+		"a foreign view": {file: "central/cockroach/migrations/3.sql", text: "CREATE OR REPLACE VIEW open_invoices AS SELECT id FROM tickets",
+			want: "invoices reads tickets"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			root := t.TempDir()
+			write := func(name, text string) {
+				if filepath.Ext(name) == ".go" {
+					text = "// Package a is an example.\npackage a\n" + text
+				}
+				if err := os.MkdirAll(filepath.Dir(filepath.Join(root, name)), 0o755); err != nil {
+					t.Fatal(err)
+				}
+				if err := os.WriteFile(filepath.Join(root, name), []byte(text), 0o600); err != nil {
+					t.Fatal(err)
+				}
+			}
+			for name, text := range base {
+				write(name, text)
+			}
+			write(c.file, c.text)
+			write(crossReadsFile, c.crossReads)
+			found, err := Check(root)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if c.want == "" && len(found) > 0 || c.want != "" && (len(found) != 1 || !strings.Contains(found[0].Text, c.want)) {
+				t.Errorf("found %v, want %q", found, c.want)
+			}
+		})
+	}
+}
