@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/cockroach"
-	"meridian/central/internal/dbwatch"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/dbwatch"
 	"meridian/ops/alarm"
 )
 

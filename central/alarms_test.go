@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/feed"
-	"meridian/central/regions"
+	"meridian/central/core/feed"
+	"meridian/central/core/regions"
 	"meridian/internal/process/expiry"
 	"meridian/replication/link"
 )

@@ -3,7 +3,7 @@ package central
 import (
 	"context"
 
-	"meridian/central/datakey"
+	"meridian/central/base/datakey"
 )
 
 // openDataKey loads the data key, if one is configured, and checks it against the database. A wrong

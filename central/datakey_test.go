@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/cockroach"
-	"meridian/central/cockroach/testdb"
-	"meridian/central/datakey"
+	"meridian/central/base/datakey"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/testdb"
 )
 
 func TestAnotherDataKeyIsReportedAndNotUsed(t *testing.T) {

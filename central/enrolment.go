@@ -13,8 +13,8 @@ import (
 	"net/http"
 	"time"
 
-	"meridian/central/accounts"
-	"meridian/central/enrolment"
+	"meridian/central/core/accounts"
+	"meridian/central/core/regions/enrolment"
 	"meridian/central/office/network"
 	"meridian/internal/process/requests"
 	"meridian/internal/pure/feed"

@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/cockroach"
-	"meridian/central/cockroach/testdb"
-	"meridian/central/store/storetest"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/storetest"
+	"meridian/central/database/testdb"
 	"meridian/internal/pure/journal"
 	"meridian/ops/metrics"
 	"meridian/replication/identity"

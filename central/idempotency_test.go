@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/access"
-	"meridian/central/cockroach/testdb"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/testdb"
 	"meridian/replication/identity"
 )
 

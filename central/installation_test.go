@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/accounts"
 	"meridian/central/api"
-	"meridian/central/catalog"
-	"meridian/central/cockroach/testdb"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/core/catalog"
+	"meridian/central/database/testdb"
 	"meridian/replication/identity"
 )
 

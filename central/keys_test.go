@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/accounts"
-	"meridian/central/cockroach/testdb"
+	"meridian/central/core/accounts"
+	"meridian/central/database/testdb"
 	"meridian/replication/identity"
 	"meridian/replication/seal"
 )

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"sync"
 
-	"meridian/central/enrolment"
+	"meridian/central/core/regions/enrolment"
 	"meridian/replication/identity"
 	"meridian/replication/seal"
 )

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"meridian/central/api"
+	"meridian/central/core/regions"
 	"meridian/central/office"
-	"meridian/central/regions"
 	"meridian/ops/metrics"
 	"meridian/replication/link"
 )

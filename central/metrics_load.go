@@ -1,7 +1,7 @@
 package central
 
 import (
-	"meridian/central/cockroach"
+	"meridian/central/database/cockroach"
 	"meridian/internal/process/requests"
 	"meridian/ops/metrics"
 )

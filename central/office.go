@@ -5,8 +5,8 @@ import (
 	"encoding/hex"
 	"time"
 
-	"meridian/central/cockroach"
-	"meridian/central/feed"
+	"meridian/central/core/feed"
+	"meridian/central/database/cockroach"
 	"meridian/central/office"
 	"meridian/central/office/console"
 	"meridian/central/office/feature"

@@ -6,8 +6,8 @@ import (
 	"os"
 	"strings"
 
-	"meridian/central/enrolment"
-	"meridian/central/internal/peers"
+	"meridian/central/core/regions/enrolment"
+	"meridian/central/peers"
 	"meridian/internal/setting/fleet"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"syscall"
 
-	"meridian/central/store"
+	"meridian/central/base/store"
 )
 
 // leastStoreSpace is the free space that a database needs to go on: two files of PostgreSQL's write-ahead log.

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"sync/atomic"
 
+	"meridian/central/base/store"
 	"meridian/central/office/network"
-	"meridian/central/store"
 	"meridian/replication/identity"
 	"meridian/replication/link"
 )

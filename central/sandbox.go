@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/internal/pure/zones"
 	"meridian/internal/web"
 )

@@ -3,9 +3,9 @@ package central
 import (
 	"context"
 
-	"meridian/central/enrolment"
-	"meridian/central/fault"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/regions/enrolment"
 )
 
 // enrolmentStore is the database's, except that a sandbox takes no new invitation. The supervisor of a sandbox writes

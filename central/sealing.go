@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/auditchain"
-	"meridian/central/cockroach"
+	"meridian/central/core/access/auditchain"
+	"meridian/central/database/cockroach"
 )
 
 // startSealing seals the audit log until Close, if the server has the audit key. It must run

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/cockroach/testdb"
-	"meridian/central/store/storetest"
+	"meridian/central/database/storetest"
+	"meridian/central/database/testdb"
 	"meridian/replication/identity"
 	"meridian/replication/link"
 )

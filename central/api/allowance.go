@@ -6,8 +6,8 @@ import (
 	"maps"
 	"math"
 
-	"meridian/central/access"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/internal/pure/money"
 )
 

@@ -1,7 +1,7 @@
 package api
 
 import (
-	"meridian/central/buckets"
+	"meridian/central/core/buckets"
 	"meridian/internal/pure/journal"
 )
 

@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"strings"
 
-	"meridian/central/access"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/access"
 )
 
 // authenticate returns a request's user, and the secret that keys its idempotency record.

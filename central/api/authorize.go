@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/access"
-	"meridian/central/fault"
-	"meridian/central/internal/author"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/access/author"
 	"meridian/internal/format/bounded"
 	"meridian/internal/pure/feed"
 )

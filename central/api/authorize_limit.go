@@ -11,11 +11,11 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/access"
-	"meridian/central/approvals"
-	"meridian/central/fault"
-	"meridian/central/internal/author"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/access/approvals"
+	"meridian/central/core/access/author"
 	"meridian/internal/pure/money"
 )
 

@@ -3,10 +3,10 @@ package api
 import (
 	"context"
 
-	"meridian/central/access"
-	"meridian/central/approvals"
-	"meridian/central/fault"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/access/approvals"
 	"meridian/internal/pure/money"
 )
 

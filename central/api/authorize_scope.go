@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/access"
-	"meridian/central/accounts"
-	"meridian/central/fault"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts"
 )
 
 // loginRef is a subscription's login.

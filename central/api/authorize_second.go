@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"net/http"
 
-	"meridian/central/access"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 )
 
 // DualApproval is the action of a proposal that holds a request to a route with Op.DualApproval. Its body is a HeldRequest.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"net/http"
 
-	"meridian/central/budgets"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/catalog/budgets"
 	"meridian/internal/pure/money"
 )
 

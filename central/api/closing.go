@@ -6,11 +6,11 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"meridian/central/approvals"
-	"meridian/central/fault"
-	"meridian/central/ledger"
-	"meridian/central/regions"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access/approvals"
+	"meridian/central/core/ledger"
+	"meridian/central/core/regions"
 )
 
 type closingBody struct {

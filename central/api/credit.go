@@ -3,8 +3,8 @@ package api
 import (
 	"context"
 
-	"meridian/central/payments"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/payments"
 )
 
 // creditBody is an account's credit, beside its balance.

@@ -5,8 +5,8 @@ import (
 	"reflect"
 	"strings"
 
-	"meridian/central/enrolment"
-	"meridian/central/imports"
+	"meridian/central/core/accounts/imports"
+	"meridian/central/core/regions/enrolment"
 	"meridian/internal/pure/invariant"
 	"meridian/internal/pure/why"
 )

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/catalog"
-	"meridian/central/fault"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/catalog"
 	"meridian/internal/pure/tariff"
 )
 

@@ -4,9 +4,9 @@ import (
 	"context"
 	"net/http"
 
-	"meridian/central/enrolment"
-	"meridian/central/fault"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/regions/enrolment"
 	"meridian/replication/identity"
 )
 

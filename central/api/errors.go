@@ -5,8 +5,8 @@ import (
 	"log/slog"
 	"net/http"
 
-	"meridian/central/fault"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/internal/process/requests"
 )
 

@@ -12,8 +12,8 @@ import (
 	"reflect"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/access"
 )
 
 // A file route is exempt from the request timeout, and has these limits instead.

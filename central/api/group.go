@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/internal/isolation"
-	"meridian/central/store"
+	"meridian/central/base/isolation"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/internal/pure/invariant"
 )
 

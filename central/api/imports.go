@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"net/http"
 
-	"meridian/central/access"
-	"meridian/central/accounts"
-	"meridian/central/fault"
-	"meridian/central/imports"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts"
+	"meridian/central/core/accounts/imports"
 	"meridian/internal/pure/money"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/internal/format/bounded"
 	"meridian/internal/pure/invariant"
 )

@@ -7,10 +7,10 @@ import (
 	"net/http"
 	"strconv"
 
-	"meridian/central/approvals"
-	"meridian/central/fault"
-	"meridian/central/regions"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access/approvals"
+	"meridian/central/core/regions"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/store/storetest"
+	"meridian/central/database/storetest"
 	"meridian/internal/pure/journal"
 )
 

@@ -7,10 +7,10 @@ import (
 	"net/http"
 	"slices"
 
-	"meridian/central/access"
-	"meridian/central/accounts"
-	"meridian/central/fault"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts"
 )
 
 // maxSearch bounds the text of a search, in bytes.

@@ -8,8 +8,8 @@ import (
 	"net"
 	"net/http"
 
-	"meridian/central/access"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/access"
 )
 
 // Local is a request that is made inside the process.

@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"slices"
 
-	"meridian/central/access"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 )
 
 // WriteTx runs the handler of a POST route in the caller's transaction, with a user's permissions and regions. path is

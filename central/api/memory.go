@@ -3,7 +3,7 @@ package api
 import (
 	"context"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/internal/format/bounded"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 	"net/http"
 
-	"meridian/central/accounts"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
 )
 
 func (a *API) registerNAS(ctx context.Context, tx store.Tx, r request) (outcome, error) {

@@ -4,9 +4,9 @@ import (
 	"context"
 	"strconv"
 
-	"meridian/central/approvals"
-	"meridian/central/regions"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access/approvals"
+	"meridian/central/core/regions"
 )
 
 // openingBody answers what became of a new epoch.

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/central/access"
-	"meridian/central/approvals"
-	"meridian/central/catalog"
-	"meridian/central/fault"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/access/approvals"
+	"meridian/central/core/catalog"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 )

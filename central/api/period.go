@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 )
 
 type awaitedBody struct {

@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"strings"
 
-	"meridian/central/access"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/access"
 	"meridian/internal/process/requests"
 )
 

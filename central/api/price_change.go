@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/access"
-	"meridian/central/accounts"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts"
 	"meridian/internal/pure/tariff"
 )
 

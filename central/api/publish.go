@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/approvals"
-	"meridian/central/catalog"
-	"meridian/central/fault"
-	"meridian/central/internal/author"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access/approvals"
+	"meridian/central/core/access/author"
+	"meridian/central/core/catalog"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/pure/zones"
 )

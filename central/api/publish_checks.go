@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/fault"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/internal/pure/tariff"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/catalog"
+	"meridian/central/core/catalog"
 	"meridian/internal/testkit/sim/memstore"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"meridian/central/store"
+	"meridian/central/base/store"
 	"meridian/internal/pure/tariff"
 )
 

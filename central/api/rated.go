@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/central/accounts"
+	"meridian/central/core/accounts"
 	"meridian/internal/pure/tariff"
 )
 

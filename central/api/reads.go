@@ -5,9 +5,9 @@ import (
 	"net/http"
 	"slices"
 
-	"meridian/central/ledger"
-	"meridian/central/orders"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/ledger"
+	"meridian/central/core/orders"
 )
 
 type accountView struct {

@@ -1,8 +1,8 @@
 package api
 
 import (
-	"meridian/central/access"
-	"meridian/central/approvals"
+	"meridian/central/core/access"
+	"meridian/central/core/access/approvals"
 	"meridian/internal/pure/money"
 )
 

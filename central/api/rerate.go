@@ -5,10 +5,10 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"meridian/central/approvals"
-	"meridian/central/fault"
-	"meridian/central/rerating"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access/approvals"
+	"meridian/central/core/rerating"
 )
 
 // rerateBody is a request to price usage records again. Without a run it is a dry

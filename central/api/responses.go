@@ -3,9 +3,9 @@ package api
 import (
 	"encoding/json"
 
-	"meridian/central/access"
-	"meridian/central/enrolment"
-	"meridian/central/usage"
+	"meridian/central/core/access"
+	"meridian/central/core/regions/enrolment"
+	"meridian/central/core/statements/usage"
 )
 
 // The responses of the core's routes whose handlers build a map or a local type. They describe the

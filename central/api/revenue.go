@@ -4,8 +4,8 @@ import (
 	"context"
 	"net/http"
 
-	"meridian/central/revenue"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/statements/revenue"
 )
 
 // partnerBody is what a partner gets of what a component charged in a span of days.

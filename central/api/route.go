@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"slices"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/internal/pure/invariant"
 )
 

@@ -3,8 +3,8 @@ package api
 import (
 	"net/http"
 
-	"meridian/central/access"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/access"
 )
 
 // routes registers the settlement core's routes. Their types and summaries are in described.go.

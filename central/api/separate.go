@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"sync"
 
-	"meridian/central/access"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/access"
 )
 
 // Gate authenticates and admits a request, before its body is read. The request's Pattern names the route.

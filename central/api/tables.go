@@ -5,8 +5,8 @@ import (
 	"encoding/hex"
 	"net/http"
 
-	"meridian/central/catalog"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/catalog"
 )
 
 type tableBody struct {

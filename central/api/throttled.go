@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 )
 
 // refuseToken reports a token that is not known to BadToken, whose refusal replaces err.

@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"reflect"
 
-	"meridian/central/access"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/internal/pure/money"
 )
 

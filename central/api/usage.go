@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/central/fault"
-	"meridian/central/ledger"
-	"meridian/central/usage"
+	"meridian/central/base/fault"
+	"meridian/central/core/ledger"
+	"meridian/central/core/statements/usage"
 	"meridian/internal/pure/tariff"
 )
 

@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/access"
-	"meridian/central/observe"
-	"meridian/central/payments"
-	"meridian/central/store"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/payments"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
 )

@@ -4,8 +4,8 @@ import (
 	"context"
 	"strings"
 
-	"meridian/central/fault"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/radius/nasprofile"
 )
 

@@ -4,9 +4,9 @@ import (
 	"context"
 	"encoding/json"
 
-	"meridian/central/access"
-	"meridian/central/approvals"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/access/approvals"
 )
 
 // waiverAction is the action of the audit line that records a waiver.

@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"net/http"
 
-	"meridian/central/access"
-	"meridian/central/accounts"
-	"meridian/central/fault"
-	"meridian/central/orders"
-	"meridian/central/payments"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts"
+	"meridian/central/core/orders"
+	"meridian/central/core/payments"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
 )

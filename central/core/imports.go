@@ -1,9 +1,9 @@
 package core
 
 import (
-	"meridian/central/imports"
-	"meridian/central/payments"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts/imports"
+	"meridian/central/core/payments"
 )
 
 // ImportBackend is a Backend that can import subscribers.

@@ -1,10 +1,10 @@
 package core
 
 import (
-	"meridian/central/feed"
-	"meridian/central/ledger"
-	"meridian/central/recovery"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/feed"
+	"meridian/central/core/ledger"
+	"meridian/central/core/regions/recovery"
 )
 
 // RecoveryBackend is a Backend that can recover after it was restored from a backup.

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 
-	"meridian/central/accounts"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/accounts"
 	"meridian/replication/seal"
 )
 

@@ -9,32 +9,32 @@ import (
 	"log/slog"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/accounts"
-	"meridian/central/approvals"
-	"meridian/central/buckets"
-	"meridian/central/budgets"
-	"meridian/central/catalog"
-	"meridian/central/explain"
-	"meridian/central/feed"
-	"meridian/central/imports"
-	"meridian/central/ledger"
-	"meridian/central/observe"
-	"meridian/central/orders"
-	"meridian/central/payments"
-	"meridian/central/recovery"
-	"meridian/central/regions"
-	"meridian/central/rerating"
-	"meridian/central/revenue"
-	"meridian/central/statement"
-	"meridian/central/store"
-	"meridian/central/usage"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/access/approvals"
+	"meridian/central/core/accounts"
+	"meridian/central/core/accounts/imports"
+	"meridian/central/core/buckets"
+	"meridian/central/core/catalog"
+	"meridian/central/core/catalog/budgets"
+	"meridian/central/core/feed"
+	"meridian/central/core/ledger"
+	"meridian/central/core/orders"
+	"meridian/central/core/payments"
+	"meridian/central/core/regions"
+	"meridian/central/core/regions/recovery"
+	"meridian/central/core/rerating"
+	"meridian/central/core/statements/explain"
+	"meridian/central/core/statements/revenue"
+	"meridian/central/core/statements/statement"
+	"meridian/central/core/statements/usage"
 	feedrow "meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 )
 
 // Backend is a database: transactions, and each domain's Store within one.
-// central/cockroach is the real one, internal/testkit/sim/memstore keeps all in memory.
+// central/database/cockroach is the real one, internal/testkit/sim/memstore keeps all in memory.
 type Backend interface {
 	store.Runner
 	Access(store.Tx) access.Store

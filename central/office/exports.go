@@ -4,10 +4,10 @@ import (
 	"context"
 	"encoding/json"
 
-	"meridian/central/access"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 )
 
 // auditExports records each list that the console hands over as a file, and counts customers' data

@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/advisor"
 	"meridian/central/office/alerts"
 	"meridian/central/office/analytics"
@@ -100,7 +101,6 @@ import (
 	"meridian/central/office/warnings"
 	"meridian/central/office/webhooks"
 	webhookpages "meridian/central/office/webhooks/pages"
-	"meridian/central/store"
 )
 
 // Office is the registered features.

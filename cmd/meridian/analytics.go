@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/cockroach"
+	"meridian/central/database/cockroach"
 	"meridian/central/office/analytics"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/datakey"
+	"meridian/central/base/datakey"
 	"meridian/central/office/jobs"
 	"meridian/cmd/meridian/backup"
 	"meridian/cmd/meridian/exitcode"

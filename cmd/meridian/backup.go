@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/cmd/meridian/audit"
 	"meridian/cmd/meridian/backup"
 	"meridian/cmd/meridian/exitcode"

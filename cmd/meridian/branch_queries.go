@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/embedded"
+	"meridian/central/database/embedded"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/internal/takeover/extract"
 )

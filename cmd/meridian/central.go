@@ -15,7 +15,7 @@ import (
 
 	"meridian"
 	"meridian/central"
-	"meridian/central/store"
+	"meridian/central/base/store"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/gcgoal"
 	"meridian/cmd/meridian/settings"

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/store"
+	"meridian/central/base/store"
 )
 
 // A centre that was told to stop while it started has not failed; one that could not

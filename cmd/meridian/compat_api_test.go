@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/datakey"
-	"meridian/central/embedded"
+	"meridian/central/base/datakey"
+	"meridian/central/database/embedded"
 	"meridian/internal/testkit/compat"
 	"meridian/replication/identity"
 )

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/orders"
+	"meridian/central/core/orders"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/render"

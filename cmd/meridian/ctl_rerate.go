@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/rerating"
+	"meridian/central/core/rerating"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/internal/pure/money"
 )

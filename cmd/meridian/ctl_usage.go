@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/usage"
+	"meridian/central/core/statements/usage"
 	"meridian/cmd/meridian/exitcode"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/cockroach"
+	"meridian/central/database/cockroach"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"
 	"meridian/cmd/meridian/internal/doctor"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/cockroach/testdb"
+	"meridian/central/database/testdb"
 )
 
 // TestMain is the program itself for the commands of documents.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/enrolment"
+	"meridian/central/core/regions/enrolment"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"
 )

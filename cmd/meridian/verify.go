@@ -13,9 +13,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/auditchain"
-	"meridian/central/datakey"
-	"meridian/central/embedded"
+	"meridian/central/base/datakey"
+	"meridian/central/core/access/auditchain"
+	"meridian/central/database/embedded"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/audit"
 	"meridian/cmd/meridian/exitcode"

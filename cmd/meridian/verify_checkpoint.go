@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/auditchain"
+	"meridian/central/core/access/auditchain"
 	"meridian/cmd/meridian/audit"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/internal/verified"

@@ -6,7 +6,7 @@ import (
 	"io/fs"
 	"os"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"
 )

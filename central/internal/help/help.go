@@ -12,7 +12,7 @@ import (
 	"strings"
 	"sync"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/internal/web"
 	"meridian/internal/web/lang"

@@ -5,12 +5,12 @@ package advisor
 import (
 	"context"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/billing"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

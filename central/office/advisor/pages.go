@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/internal/web"

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/database/db"
 	"meridian/central/office/calendar"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/offerings"
 	"meridian/internal/pure/contract"

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"time"
 
+	"meridian/central/core/statements/usage"
 	"meridian/central/office/calendar"
-	"meridian/central/usage"
 	"meridian/internal/format/sheet"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/trial"

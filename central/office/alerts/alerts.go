@@ -8,11 +8,11 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/feature"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/setting/alerting"
 )
 

@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/imports"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts/imports"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/setting/alerting"
 	"meridian/internal/setting/alerting/notifier"
 	"meridian/ops/alarm"

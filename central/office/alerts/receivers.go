@@ -10,9 +10,9 @@ import (
 	"regexp"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/send"
 	"meridian/internal/send/mail"
 	"meridian/internal/send/telegram"

@@ -6,15 +6,15 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 const (

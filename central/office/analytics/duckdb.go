@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/office/db"
+	"meridian/central/database/db"
 	"meridian/internal/format/parquetfile"
 )
 

@@ -12,10 +12,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/jobs"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 )
 
 const (

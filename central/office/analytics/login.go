@@ -8,11 +8,11 @@ import (
 	"regexp"
 	"time"
 
-	"meridian/central/cockroach"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/rollup"
-	"meridian/central/store"
 )
 
 // loginPrefix begins each login's user name, so that no name can reach the centre's own user.

@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/internal/format/parquetfile"
 )

@@ -8,11 +8,11 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/settings"
 	"meridian/central/office/internal/platform/tz"
-	"meridian/central/store"
 )
 
 // prepareTimeout limits an attempt to prepare the schema, and is the pause before the next.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/internal/format/parquetfile"
 )
 

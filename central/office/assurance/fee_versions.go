@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/catalog"
+	"meridian/central/core/catalog"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/books"
-	"meridian/central/store"
 )
 
 // wrongEntity lists the journal entries in the wrong legal entity's books. Each is a finding of its own, so that an

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"meridian/central/base/store"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strconv"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/regionactions"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/region/local"
 )

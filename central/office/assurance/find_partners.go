@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"context"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/support/partners"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

@@ -3,9 +3,9 @@ package assurance
 import (
 	"context"
 
+	"meridian/central/base/store"
 	"meridian/central/office/internal/sales/mass"
 	"meridian/central/office/termination"
-	"meridian/central/store"
 	"meridian/internal/web/lang"
 )
 

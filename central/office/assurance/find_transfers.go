@@ -4,11 +4,11 @@ import (
 	"context"
 	"time"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/bank"
-	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/intake"
-	"meridian/central/store"
 )
 
 // pageReader returns what it found after a key, and the key from which to continue, or "".

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/platform/branchfilter"
 	"meridian/central/office/regionactions"

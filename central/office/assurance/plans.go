@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"meridian/central/office/db"
+	"meridian/central/database/db"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"

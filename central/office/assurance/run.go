@@ -9,12 +9,12 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
 	"meridian/central/office/jobs/long"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )

@@ -3,7 +3,7 @@ package assurance
 import (
 	"context"
 
-	"meridian/central/cockroach"
+	"meridian/central/database/cockroach"
 	"meridian/central/office/internal/insight/assurance/days"
 	"meridian/internal/pure/verify"
 )

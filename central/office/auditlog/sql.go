@@ -11,10 +11,10 @@ import (
 	"golang.org/x/text/cases"
 	"golang.org/x/text/language"
 
-	"meridian/central/access"
-	"meridian/central/office/db"
-	"meridian/central/office/internal/platform/clause"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/clause"
+	"meridian/central/database/db"
 )
 
 const (

@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 	"meridian/ops/alarm"
 )
 

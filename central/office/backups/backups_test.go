@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/datakey"
+	"meridian/central/base/datakey"
 	"meridian/central/office/feature"
 )
 

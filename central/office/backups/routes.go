@@ -4,12 +4,12 @@ import (
 	"context"
 	"fmt"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/internal/platform/settings"
-	"meridian/central/store"
 )
 
 const route = "/v1/backups"

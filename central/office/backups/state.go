@@ -9,8 +9,8 @@ import (
 	"syscall"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/internal/platform/settings"
-	"meridian/central/store"
 )
 
 // maxListed is how many backups a response names.

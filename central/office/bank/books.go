@@ -1,7 +1,7 @@
 package bank
 
 import (
-	"meridian/central/internal/corerows"
+	"meridian/central/database/corerows"
 	"meridian/central/office/intake"
 )
 

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/intake"
 	"meridian/central/office/internal/customers/customers/payref"
-	"meridian/central/store"
 )
 
 // Assignment is the request of POST /v1/bank/transactions/{id}/assign.

@@ -5,10 +5,10 @@ import (
 	"regexp"
 	"slices"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/customers/customers/payref"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 // Releases up to 0.5.0 let every payer decide, and did not store which of them staff had confirmed.

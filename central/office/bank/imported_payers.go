@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/customers/payref"
-	"meridian/central/store"
 	"meridian/internal/format/bankfile"
 )
 

@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/customers/customers/payref"
-	"meridian/central/store"
 )
 
 // LikelyMatch is a waiting transfer with the one account that fits it best.

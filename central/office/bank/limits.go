@@ -3,9 +3,9 @@ package bank
 import (
 	"context"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/office/db"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 )
 
 // values lists what booking the line would count against its user's limits.

@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers/normal"
-	"meridian/central/office/db"
 	"meridian/central/office/intake"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers/normal"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/customers/payref"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 	"meridian/internal/format/bankfile"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/database/db"
 	"meridian/internal/format/bankfile"
 )
 

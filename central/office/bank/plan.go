@@ -7,13 +7,13 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/intake"
 	"meridian/central/office/internal/customers/customers/payref"
-	"meridian/central/store"
 )
 
 // planner decides what becomes of a file's lines. It only reads. It remembers its own decisions, so that a

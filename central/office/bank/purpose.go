@@ -8,12 +8,12 @@ import (
 	"strings"
 	"unicode"
 
-	"meridian/central/access"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/intake"
 	"meridian/central/office/internal/customers/customers/payref"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/core/payments"
+	"meridian/central/database/db"
 	"meridian/central/office/intake"
-	"meridian/central/payments"
 	"meridian/internal/format/bankfile"
 )
 

@@ -1,8 +1,8 @@
 package bank
 
 import (
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/internal/format/bankfile"
 )

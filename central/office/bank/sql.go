@@ -8,12 +8,12 @@ import (
 	"fmt"
 	"strings"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/payments"
+	"meridian/central/database/db"
 	"meridian/central/office/intake"
 	"meridian/central/office/internal/billing/valuedate"
-	"meridian/central/payments"
-	"meridian/central/store"
 	"meridian/internal/format/bankfile"
 	"meridian/internal/pure/money"
 )

@@ -8,13 +8,13 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/customers/normal"
-	"meridian/central/office/db"
 	"meridian/central/office/intake"
 	"meridian/central/office/internal/customers/customers/payref"
-	"meridian/central/store"
 	"meridian/internal/format/tabular"
 	"meridian/internal/pure/money"
 )

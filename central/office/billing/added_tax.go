@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 	"meridian/internal/pure/tariff"
 )
 

@@ -7,11 +7,11 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/invoices"
 	"meridian/central/office/postpaid"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 )
 
 // Invoice numbers have no gaps, so batches are issued one at a time. The workers plan theirs while they wait.

@@ -7,13 +7,13 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/entities"
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
 	"meridian/central/office/postpaid"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/region/uptime"
 )

@@ -9,13 +9,13 @@ import (
 	"strings"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/statements/revenue"
+	"meridian/central/database/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/internal/platform/settings"
 	"meridian/central/office/invoices"
-	"meridian/central/revenue"
-	"meridian/central/store"
 	"meridian/internal/format/sheet"
 	"meridian/internal/pure/tariff"
 )

@@ -3,8 +3,8 @@ package billing
 import (
 	"context"
 
+	"meridian/central/base/store"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 )
 

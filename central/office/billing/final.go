@@ -5,10 +5,10 @@ import (
 	"errors"
 	"slices"
 
-	"meridian/central/access"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/entities"
-	"meridian/central/store"
 )
 
 // Standing says whether an account can have a final invoice.

@@ -5,11 +5,11 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/internal/readahead"
+	"meridian/central/base/readahead"
+	"meridian/central/base/store"
 	"meridian/central/office/entities"
 	"meridian/central/office/invoices"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 )

@@ -4,11 +4,11 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/fault"
-	"meridian/central/observe"
-	"meridian/central/office/db"
-	"meridian/central/payments"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/core/payments"
+	"meridian/central/database/db"
 )
 
 // checkCreditChanges refuses changes to an account that could not be invoiced afterwards.

@@ -3,7 +3,7 @@ package billing
 import (
 	"context"
 
-	"meridian/central/store"
+	"meridian/central/base/store"
 )
 
 // Profile returns how an account is billed, with the defaults filled in.

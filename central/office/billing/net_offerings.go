@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strconv"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/internal/platform/settings"
-	"meridian/central/store"
 )
 
 // NetOfferings lists the offerings to whose prices the invoice adds tax. Only postpaid accounts can have them.

@@ -8,10 +8,10 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
-	"meridian/central/office/db"
 	"meridian/central/office/invoices"
 	"meridian/internal/web"
 )

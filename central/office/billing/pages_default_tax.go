@@ -5,7 +5,7 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/central/office/entities"
 	"meridian/internal/format/taxdoc"

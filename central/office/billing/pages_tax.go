@@ -7,10 +7,10 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/console"
-	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/internal/web"
 )

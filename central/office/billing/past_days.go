@@ -7,7 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/accounts"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
 	"meridian/central/office/internal/billing/invoices/charged"
 	"meridian/central/office/internal/billing/valuedate"
 	"meridian/central/office/internal/customers/timeline"
@@ -15,7 +16,6 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/care"
 	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/invoices"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"

@@ -8,10 +8,10 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/regions"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/loop"
-	"meridian/central/regions"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 )
 

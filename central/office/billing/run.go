@@ -7,12 +7,12 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

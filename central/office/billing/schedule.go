@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/observe"
-	"meridian/central/office/db"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/settings"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 	"meridian/internal/web"
 )

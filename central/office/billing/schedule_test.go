@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 )
 
 func TestAFailedScheduleIsRepeatedWhileTheClockStands(t *testing.T) {

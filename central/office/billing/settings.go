@@ -3,13 +3,13 @@ package billing
 import (
 	"context"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/internal/platform/settings"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
 )

@@ -4,10 +4,10 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/accounts"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/customers/timeline"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 // KeptProfile is the part of a billing profile that an account brings from another billing system.

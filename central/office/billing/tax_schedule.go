@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/entities"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 	"meridian/internal/pure/tariff"
 )
 

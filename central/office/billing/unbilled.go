@@ -4,12 +4,12 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/billing/monthend"
 	"meridian/central/office/invoices"
 	"meridian/central/office/postpaid"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -10,10 +10,10 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/ledger"
+	"meridian/central/base/fault"
+	"meridian/central/core/access"
+	"meridian/central/core/ledger"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/billing/monthend"
 	"meridian/central/office/internal/platform/loop"

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/cashdesk"
-	"meridian/central/office/db"
 	"meridian/central/office/intake"
 	"meridian/central/office/internal/billing/valuedate"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 )
 

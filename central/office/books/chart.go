@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/buckets"
+	"meridian/central/core/buckets"
 	"meridian/central/office/vouchers"
 	"meridian/internal/pure/journal"
 	"meridian/internal/web"

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/database/db"
 	"meridian/central/office/bank"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/billing/monthend"
 	"meridian/central/office/internal/payments/bank/continuity"
 	"meridian/internal/pure/journal"

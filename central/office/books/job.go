@@ -5,13 +5,13 @@ import (
 	"sync/atomic"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/internal/billing/invoices/dayend"
 	"meridian/central/office/internal/billing/monthend"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/jobs"
 	"meridian/central/office/jobs/long"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 )
 
 const (

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 type journalQuery struct {

@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/internal/billing/invoices/bookregion"
-	"meridian/central/store"
 )
 
 // Misbooked lists the journals that went to the default entity for lack of a region, although another entity had served

@@ -8,7 +8,7 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/billing/monthend"
 	"meridian/internal/pure/journal"

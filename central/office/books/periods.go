@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/internal/billing/invoices/dayend"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

@@ -11,12 +11,12 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/cockroach"
-	"meridian/central/fault"
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/billing/invoices/bookregion"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"meridian/central/api"
-	"meridian/central/office/db"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/billing/monthend"
 	"meridian/internal/pure/journal"
 )

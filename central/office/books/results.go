@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/internal/billing/invoices/dayend"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 )
 
 const (

@@ -4,11 +4,11 @@ import (
 	"context"
 	"time"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/billing"
-	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/internal/billing/invoices/bookregion"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 )
 

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/internal/billing/monthend"
-	"meridian/central/store"
 )
 
 // Journals are booked by region. A month-end entry moves their amounts to the legal entity that sold the service, where

@@ -7,12 +7,12 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/base/store"
+	"meridian/central/core/statements/revenue"
+	"meridian/central/database/db"
 	"meridian/central/office/billing"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/billing/invoices/bookregion"
 	"meridian/central/office/internal/customers/timeline"
-	"meridian/central/revenue"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/tariff"
 )

@@ -11,9 +11,9 @@ import (
 	"unicode"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // BookAccount is one of Meridian's accounts, and the account of the accounting program that it is exported to.

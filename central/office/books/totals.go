@@ -5,9 +5,9 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/entities"
-	"meridian/central/store"
 )
 
 // total is what one kind of journal posted to an account in a region and month.

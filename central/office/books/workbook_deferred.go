@@ -6,9 +6,9 @@ import (
 	"maps"
 	"slices"
 
+	"meridian/central/base/store"
 	"meridian/central/office/entities"
 	"meridian/central/office/internal/billing/monthend"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

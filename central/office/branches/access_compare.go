@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"meridian/central/base/store"
 	"meridian/central/office/branches/internal/parity"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/takeover/pack"

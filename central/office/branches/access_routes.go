@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/database/db"
 	"meridian/central/office/branches/internal/parity"
-	"meridian/central/office/db"
 )
 
 func (s *service) getAccess(ctx context.Context, c *call, in Ref) (out Access, err error) {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/imports"
+	"meridian/central/core/accounts/imports"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/takeover/pack"
 )

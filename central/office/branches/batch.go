@@ -4,13 +4,13 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/accounts"
-	"meridian/central/imports"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/core/accounts/imports"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/loginrules"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/setting/reply"
 )
 

@@ -6,11 +6,11 @@ import (
 	"strconv"
 	"time"
 
-	"meridian/central/imports"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts/imports"
 	"meridian/central/office/billing"
 	"meridian/central/office/internal/platform/regionlevel"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/takeover/pack"

@@ -8,11 +8,11 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/base/store"
+	"meridian/central/core/payments"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/intake"
-	"meridian/central/payments"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/takeover/pack"
 )

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/branches/internal/changes"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
-	"meridian/central/store"
 	"meridian/internal/format/sheet"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/takeover/pack"

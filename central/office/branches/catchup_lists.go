@@ -5,18 +5,18 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/billing"
 	"meridian/central/office/branches/internal/changes"
 	"meridian/central/office/branches/internal/letter"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/internal/sales/mass"
 	"meridian/central/office/notify"
-	"meridian/central/store"
 )
 
 // pauseBecameBar is the warning that waves up to release 0.4.0 stored for each paused subscription.

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers/normal"
-	"meridian/central/office/db"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/takeover/pack"
 )

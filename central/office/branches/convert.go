@@ -9,9 +9,9 @@ import (
 	"time"
 	"unicode"
 
-	"meridian/central/accounts"
-	"meridian/central/buckets"
-	"meridian/central/imports"
+	"meridian/central/core/accounts"
+	"meridian/central/core/accounts/imports"
+	"meridian/central/core/buckets"
 	"meridian/central/office/billing"
 	"meridian/central/office/branches/internal/parity"
 	"meridian/central/office/customers"

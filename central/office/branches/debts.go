@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/imports"
+	"meridian/central/core/accounts/imports"
 	"meridian/internal/pure/money"
 )
 

@@ -6,12 +6,12 @@ import (
 	"hash/maphash"
 	"strings"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
 	"meridian/central/office/customers/normal"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/customers/taxnumber"
 	"meridian/central/office/internal/takeover/merging"
-	"meridian/central/store"
 )
 
 // maxNamesakes is how many earlier customers with the same name and number an address is compared with.

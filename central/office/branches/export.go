@@ -7,13 +7,13 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/payments"
+	"meridian/central/core/statements/statement"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/readtx"
-	"meridian/central/payments"
-	"meridian/central/statement"
-	"meridian/central/store"
 	"meridian/internal/format/tabular"
 )
 

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/internal/platform/readtx"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/takeover/check"
 )

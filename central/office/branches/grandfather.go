@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/database/db"
 	"meridian/central/office/billing"
 	"meridian/central/office/branches/parallel"
-	"meridian/central/office/db"
 	"meridian/internal/format/sheet"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"

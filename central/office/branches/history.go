@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/internal/corerows"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/branches/internal/changes"
-	"meridian/central/office/db"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/takeover/pack"
 )

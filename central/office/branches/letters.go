@@ -4,7 +4,7 @@ import (
 	"context"
 	"strings"
 
-	"meridian/central/store"
+	"meridian/central/base/store"
 	"meridian/internal/web"
 )
 

@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"meridian/central/api"
-	"meridian/central/office/db"
-	"meridian/central/office/internal/platform/clause"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/clause"
+	"meridian/central/database/db"
 )
 
 // The lists that runs make.

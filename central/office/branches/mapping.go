@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/branches/internal/parity"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
-	"meridian/central/store"
 	"meridian/internal/takeover/oldreply"
 	"meridian/internal/takeover/pack"
 )

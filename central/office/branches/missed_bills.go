@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/billing"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/fault"
-	"meridian/central/imports"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts/imports"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/customers/ownfields"
-	"meridian/central/store"
 	"meridian/internal/format/tabular"
 	"meridian/internal/takeover/pack"
 )

@@ -4,9 +4,9 @@ import (
 	"context"
 	"strings"
 
+	"meridian/central/base/store"
 	"meridian/central/office/bank"
 	"meridian/central/office/internal/customers/customers/payref"
-	"meridian/central/store"
 )
 
 // payerAccounts splits the column payer_accounts. ok is false if it left out a value that is no bank account.

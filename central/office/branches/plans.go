@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/takeover/pack"
 )

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/imports"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts/imports"
+	"meridian/central/database/db"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 )

@@ -5,9 +5,10 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/billing"
 	"meridian/central/office/collections"
 	"meridian/central/office/feature"
@@ -16,7 +17,6 @@ import (
 	"meridian/central/office/internal/platform/settings"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 // A rehearsal is an ordinary wave of all accounts and an ordinary advance of a sandbox's clock. A job starts the advance

@@ -7,13 +7,13 @@ import (
 	"time"
 
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/collections"
-	"meridian/central/office/db"
 	"meridian/central/office/events"
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -3,9 +3,9 @@ package branches
 import (
 	"context"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // What one transaction deletes of a deleted branch. A chunk has half a megabyte.

@@ -7,12 +7,12 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/accounts"
-	"meridian/central/observe"
-	"meridian/central/office/db"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/core/orders"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
-	"meridian/central/orders"
-	"meridian/central/store"
 	"meridian/internal/format/passhash"
 	"meridian/internal/pure/feed"
 )

@@ -12,11 +12,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/internal/takeover/acquisition"
 	"meridian/internal/takeover/pack"
 )

@@ -3,7 +3,7 @@ package branches
 import (
 	"time"
 
-	"meridian/central/imports"
+	"meridian/central/core/accounts/imports"
 	"meridian/central/office/branches/internal/changes"
 	"meridian/central/office/internal/customers/minterm"
 	"meridian/internal/pure/contract"

@@ -6,15 +6,15 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/accounts"
-	"meridian/central/observe"
-	"meridian/central/office/db"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/core/orders"
+	"meridian/central/core/payments"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/invoices"
 	"meridian/central/office/postpaid"
-	"meridian/central/orders"
-	"meridian/central/payments"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/internal/pure/invariant"
 	"meridian/internal/pure/money"
 	"meridian/internal/takeover/acquisition"

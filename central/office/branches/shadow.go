@@ -7,11 +7,11 @@ import (
 	"slices"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/regions"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/realms"
 	"meridian/central/office/regionsettings"
-	"meridian/central/regions"
 	"meridian/internal/setting/realm"
 	"meridian/internal/takeover/shadow"
 )

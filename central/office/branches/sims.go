@@ -3,8 +3,8 @@ package branches
 import (
 	"context"
 
-	"meridian/central/fault"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 )
 
 // checkSIMs blocks the accounts with a bad IMSI or MSISDN, since their devices could not attach.

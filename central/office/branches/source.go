@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/central/office/branches/internal/parity"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/region/loginrule"

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"os"
 
-	"meridian/central/datakey"
+	"meridian/central/base/datakey"
 )
 
 // The files of a package are in any order. To join them by account in little memory, their rows are sorted into

@@ -7,8 +7,8 @@ import (
 	"io"
 	"slices"
 
-	"meridian/central/fault"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/internal/pure/zones"
 	"meridian/internal/takeover/acquisition"
 )

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/internal/platform/settings"
-	"meridian/central/store"
 )
 
 // MaxHolidays is the most holidays in one calendar.

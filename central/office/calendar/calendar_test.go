@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/central/office/calendar"
 )
 

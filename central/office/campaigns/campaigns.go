@@ -11,15 +11,15 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"meridian/central/access"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/jobs"
 	"meridian/central/office/notify"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

@@ -8,11 +8,11 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/churn"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

@@ -4,11 +4,11 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/access"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/customers/customers/idfile"
-	"meridian/central/store"
 )
 
 const (

@@ -6,18 +6,18 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/clause"
+	"meridian/central/database/db"
 	"meridian/central/office/churn"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/customers/idfile"
-	"meridian/central/office/internal/platform/clause"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/jobs"
 	"meridian/central/office/notify"
-	"meridian/central/store"
 )
 
 const route = "/v1/campaigns"

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/customers"
 	"meridian/central/office/jobs"
 	"meridian/central/office/notify"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

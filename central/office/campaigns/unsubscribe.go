@@ -8,9 +8,9 @@ import (
 	"net/http"
 	"net/url"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/regions"
+	"meridian/central/core/regions"
 	"meridian/internal/pure/feed"
 )
 

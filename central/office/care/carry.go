@@ -3,10 +3,10 @@ package care
 import (
 	"context"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/events"
-	"meridian/central/store"
 )
 
 // CarryNote adds a note that was written earlier to a customer's history, with its own time and author.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/buckets"
+	"meridian/central/core/buckets"
 	"meridian/central/office/care/status"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/feed"

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/timeline"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/tariff"
 )

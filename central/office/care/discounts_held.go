@@ -4,11 +4,11 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/giveaway"
 	"meridian/central/office/internal/platform/loop"
-	"meridian/central/store"
 )
 
 // dueHeld lists the services whose held discount begins by $2.

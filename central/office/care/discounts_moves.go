@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/accounts"
-	"meridian/central/internal/author"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access/author"
+	"meridian/central/core/accounts"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/feed"
 )

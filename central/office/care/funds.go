@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"meridian/central/buckets"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/buckets"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 )

@@ -7,13 +7,13 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/observe"
-	"meridian/central/office/db"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/orders"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
-	"meridian/central/orders"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/why"
 )

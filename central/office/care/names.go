@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/orders"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/customers/naming"
-	"meridian/central/orders"
-	"meridian/central/store"
 	"meridian/internal/pure/tariff"
 )
 

@@ -4,11 +4,11 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/accounts"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
 	"meridian/central/office/care/status"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/timeline"
-	"meridian/central/store"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
-	"meridian/central/store"
 )
 
 // NoteAdded is the event of a note. It has the note's id.

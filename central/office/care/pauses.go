@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/core/orders"
 	"meridian/central/office/care/status"
-	"meridian/central/orders"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/zones"
 )

@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 
-	"meridian/central/buckets"
+	"meridian/central/base/store"
+	"meridian/central/core/buckets"
 	"meridian/central/office/internal/customers/care/fixedlimit"
-	"meridian/central/store"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"

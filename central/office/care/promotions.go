@@ -4,12 +4,12 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/accounts"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
 	"meridian/central/office/care/status"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/minterm"
 	"meridian/central/office/internal/customers/timeline"
-	"meridian/central/store"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/tariff"
 )

@@ -10,13 +10,13 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/payments"
+	"meridian/central/core/statements/statement"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/internal/platform/tz"
-	"meridian/central/payments"
-	"meridian/central/statement"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/db"
-	"meridian/central/statement"
+	"meridian/central/core/statements/statement"
+	"meridian/central/database/db"
 	"meridian/internal/pure/money"
 )
 

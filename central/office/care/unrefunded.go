@@ -4,10 +4,10 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/accounts"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/timeline"
-	"meridian/central/store"
 )
 
 // NotRefundedUntil returns the end of the last paid period that runs at an instant and is not refunded: its fee has no

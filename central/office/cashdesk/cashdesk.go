@@ -8,8 +8,8 @@ package cashdesk
 import (
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/feature"
 	"meridian/central/office/intake"
 	"meridian/central/office/internal/platform/readtx"

@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 type payoutRequest struct {

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/internal/format/pdf"
 	"meridian/internal/web"
 )

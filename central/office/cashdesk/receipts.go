@@ -8,14 +8,14 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/observe"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/intake"
 	"meridian/central/office/internal/billing/invoices/bookregion"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"io"
 
-	"meridian/central/store"
+	"meridian/central/base/store"
 	"meridian/internal/web"
 )
 

@@ -6,14 +6,14 @@ import (
 	"path/filepath"
 	"slices"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/alerts"
-	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/format/cdr"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // horizon is how many months ahead the model looks.

@@ -6,10 +6,10 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/churn/logit"
 	"meridian/central/office/console"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/customers/idfile"
 	"meridian/internal/web"
 )

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"math"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/office/db"
-	"meridian/central/office/internal/platform/clause"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/clause"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/jobs/long"
-	"meridian/central/store"
 )
 
 const route = "/v1/churn"

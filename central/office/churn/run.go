@@ -6,12 +6,12 @@ import (
 	"errors"
 	"slices"
 
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/jobs"
 	"meridian/central/office/jobs/long"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 )
 
 const (

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/orders"
+	"meridian/central/database/db"
 	"meridian/central/office/invoices"
-	"meridian/central/orders"
-	"meridian/central/store"
 )
 
 // AccountCollections is all that collections know of a paying account.

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 )
 
 // importedStep, followed by a subscription, is the key of a suspension that another billing system made for a debt.

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/buckets"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/buckets"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
 	"meridian/central/office/internal/platform/regionlevel"
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

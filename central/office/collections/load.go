@@ -8,11 +8,11 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/calendar"
-	"meridian/central/office/db"
 	"meridian/central/office/invoices"
 	"meridian/central/office/postpaid"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -13,7 +13,7 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/central/office/events"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"

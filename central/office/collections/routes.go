@@ -6,14 +6,14 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/calendar"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/postpaid"
-	"meridian/central/store"
 )
 
 func (s *Service) routes() {

@@ -8,9 +8,11 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/observe"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/core/payments"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/agenda"
@@ -18,8 +20,6 @@ import (
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
-	"meridian/central/payments"
-	"meridian/central/store"
 )
 
 // RunJob is the kind of the job that takes the steps which are due. It runs every hour.

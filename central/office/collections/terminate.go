@@ -3,9 +3,9 @@ package collections
 import (
 	"context"
 
-	"meridian/central/internal/cause"
-	"meridian/central/orders"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/orders"
+	"meridian/central/core/orders/cause"
 	"meridian/internal/pure/feed"
 )
 

@@ -34,9 +34,9 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/access"
 	"meridian/internal/process/requests"
 	"meridian/internal/pure/invariant"
 	"meridian/internal/pure/zones"

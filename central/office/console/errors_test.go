@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/central/office/console"
 	"meridian/internal/web"
 )

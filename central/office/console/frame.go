@@ -8,7 +8,7 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/internal/web"
 )
 

@@ -1,7 +1,7 @@
 package console
 
 import (
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )

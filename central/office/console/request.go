@@ -12,9 +12,9 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/access"
 	"meridian/internal/web"
 )
 

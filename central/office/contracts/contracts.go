@@ -6,8 +6,8 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/customers"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"

@@ -10,10 +10,10 @@ import (
 	"strconv"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
-	"meridian/central/store"
 	"meridian/internal/web"
 	"meridian/internal/web/lang"
 )

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"meridian/central/api"
-	"meridian/central/office/db"
-	"meridian/central/office/internal/platform/clause"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/clause"
+	"meridian/central/database/db"
 )
 
 func read(ctx context.Context, tx store.Tx, where string, args ...any) ([]Contract, error) {

@@ -7,15 +7,15 @@ import (
 	"slices"
 	"strings"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/billing"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/internal/customers/bundles"
 	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/offerings"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

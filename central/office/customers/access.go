@@ -6,10 +6,10 @@ import (
 	"encoding/json"
 	"slices"
 
-	"meridian/central/access"
-	"meridian/central/fault"
-	"meridian/central/internal/corerows"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/corerows"
 )
 
 // AccessAction is the action of the audit row that every AccessChange leaves.

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/fault"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 )
 
 // Audience selects the recipients of a mailing by the customer list's filters, except those on personal data.

@@ -6,12 +6,12 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/internal/corerows"
-	"meridian/central/internal/isolation"
-	"meridian/central/office/db"
+	"meridian/central/base/isolation"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 // balancesJob compares balance_order with the general ledger. Earlier releases do not write that table, so each server

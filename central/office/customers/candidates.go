@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // A list walks the index of its sort order until its page is full. That is fast if many rows pass its filters. For the

@@ -5,15 +5,15 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/access"
-	"meridian/central/accounts"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
 	"meridian/central/office/internal/platform/readtx"
-	"meridian/central/store"
 )
 
 // Limits of one company.

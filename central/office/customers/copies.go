@@ -6,11 +6,11 @@ import (
 	"encoding/json"
 	"slices"
 
-	"meridian/central/accounts"
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 // responsesJob scrubs stored responses. They have no index by subscription, so the erasure does not wait for the scan.

@@ -10,12 +10,12 @@ import (
 	"sync/atomic"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/basesettings"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 // ErasedName replaces the name of a customer whose personal data was erased.

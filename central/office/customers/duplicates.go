@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/customers/normal"
-	"meridian/central/store"
 )
 
 // Duplicate is a record that is not linked to a customer, but may be about the same person.

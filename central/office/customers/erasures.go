@@ -10,11 +10,11 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/revocation"
-	"meridian/central/store"
 )
 
 const (

@@ -4,11 +4,11 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/customers/normal"
-	"meridian/central/store"
 )
 
 // Create does what POST /v1/customers does, within another route's call. It checks no permission, and leaves

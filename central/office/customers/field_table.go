@@ -7,7 +7,7 @@ import (
 	"reflect"
 	"slices"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/internal/customers/customers/taxnumber"
 	"meridian/central/office/internal/customers/ownfields"

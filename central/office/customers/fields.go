@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/text/language"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/central/office/customers/normal"
 	"meridian/internal/format/taxdoc"
 )

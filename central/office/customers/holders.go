@@ -4,10 +4,10 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/access"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/customers/normal"
-	"meridian/central/office/db"
-	"meridian/central/store"
 )
 
 // Identify returns the customer with an account number, phone number, e-mail address or service login, in that order.

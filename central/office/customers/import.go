@@ -7,14 +7,14 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/accounts"
-	"meridian/central/fault"
-	"meridian/central/imports"
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/core/accounts/imports"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/ownfields"
-	"meridian/central/store"
 )
 
 // importBase is the customer base as the subscriber import uses it.

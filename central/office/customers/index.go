@@ -10,13 +10,13 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/internal/corerows"
-	"meridian/central/observe"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/customers/normal"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/customers/taxnumber"
-	"meridian/central/store"
 )
 
 // The first character of a term that is no word of a name.

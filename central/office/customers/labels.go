@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/customers/basesettings"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 // labels is a row of customer_labels.

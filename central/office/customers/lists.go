@@ -8,13 +8,13 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/cockroach"
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/readtx"
-	"meridian/central/store"
 )
 
 const (

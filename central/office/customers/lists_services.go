@@ -10,12 +10,12 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/internal/platform/readtx"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 )
 

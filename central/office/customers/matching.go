@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers/normal"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/customers/taxnumber"
-	"meridian/central/store"
 )
 
 // ByNameAndAddress is the weakest reason for which two records are likely duplicates. The others are kinds of Mark.

@@ -8,13 +8,13 @@ import (
 	"maps"
 	"slices"
 
-	"meridian/central/access"
-	"meridian/central/accounts"
-	"meridian/central/fault"
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
-	"meridian/central/store"
 )
 
 // A merge leaves the duplicate as an empty record that names the survivor, so its id stays valid in messages, jobs and

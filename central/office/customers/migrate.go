@@ -5,9 +5,9 @@ import (
 	"context"
 	"strings"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // ReadPersonal reads another system's cells. It leaves out what is invalid, and returns the faults, which quote no value.

@@ -3,11 +3,11 @@ package customers
 import (
 	"context"
 
-	"meridian/central/access"
-	"meridian/central/fault"
-	"meridian/central/observe"
+	"meridian/central/base/fault"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/events"
-	"meridian/central/store"
 )
 
 // AccountByID reads an account with its balance, in whatever region, or returns store.ErrNotFound.

@@ -8,12 +8,12 @@ import (
 	"reflect"
 	"slices"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/customers/ownfields"
-	"meridian/central/store"
 )
 
 const servicePurpose = "service fields"

@@ -4,10 +4,10 @@ import (
 	"context"
 	"strings"
 
-	"meridian/central/access"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/customers/ownfields"
-	"meridian/central/store"
 )
 
 // The term of an own field has its value, or the keyed hash of a personal one, as the word. other is the key and a

@@ -3,8 +3,8 @@ package customers
 import (
 	"context"
 
+	"meridian/central/base/store"
 	"meridian/central/office/customers/normal"
-	"meridian/central/store"
 )
 
 // ByPhone returns up to two customers who have a phone number. A text that is not a whole phone number finds none.

@@ -6,16 +6,16 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/accounts"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/readtx"
-	"meridian/central/store"
 )
 
 // Holder is another feature that keeps data about customers. Any function may be nil.

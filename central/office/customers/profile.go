@@ -9,9 +9,9 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 const (

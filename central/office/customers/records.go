@@ -6,15 +6,15 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/access"
-	"meridian/central/accounts"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/observe"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
 	"meridian/central/office/internal/platform/readtx"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

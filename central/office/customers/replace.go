@@ -3,10 +3,10 @@ package customers
 import (
 	"context"
 
-	"meridian/central/datakey"
-	"meridian/central/internal/corerows"
+	"meridian/central/base/datakey"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 )
 
 // ReplacePersonal lets replace change the name and the personal fields of customers, in a database that no centre

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"meridian/central/store"
+	"meridian/central/base/store"
 )
 
 // Masked returns a customer's record as staff see it.

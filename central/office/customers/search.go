@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/customers/normal"
-	"meridian/central/office/db"
-	"meridian/central/store"
 )
 
 // Limits of one search. They keep its cost independent of the number of customers.

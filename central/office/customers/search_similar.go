@@ -8,8 +8,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"meridian/central/database/db"
 	"meridian/central/office/customers/normal"
-	"meridian/central/office/db"
 )
 
 // SimilarName is the Summary.MatchedBy of a name that sounds like the text, or differs from it by a typing error.

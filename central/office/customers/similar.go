@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"meridian/central/base/store"
 	"meridian/central/office/customers/normal"
-	"meridian/central/store"
 )
 
 // maxSimilar is how many customers one value of Similar finds.

@@ -3,7 +3,7 @@ package customers
 import (
 	"context"
 
-	"meridian/central/store"
+	"meridian/central/base/store"
 )
 
 // Unmasked returns the records of those customers that exist, with their personal data in full. It is for documents

@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 )

@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/offerings"
-	"meridian/central/store"
 	"meridian/internal/pure/tariff"
 )
 

@@ -11,10 +11,10 @@ import (
 	"strings"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 	"meridian/internal/format/sheet"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"

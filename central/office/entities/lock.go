@@ -5,9 +5,9 @@ import (
 	"errors"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // ErrClosed is wrapped by the error for a date in a closed period.

@@ -5,15 +5,15 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/internal/corerows"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/corerows"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/internal/pure/numbers"
 	"meridian/ops/alarm"
 )

@@ -6,11 +6,11 @@ import (
 	"strings"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/hold"
-	"meridian/central/store"
 )
 
 // history identifies this copy of the database. It changes when the database is loaded from a dump, because the

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/hold"
-	"meridian/central/store"
 )
 
 // The kinds of documents. An entity has one active series of each for any date.

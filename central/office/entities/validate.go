@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/text/language"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/internal/format/taxdoc"
 )
 

@@ -9,10 +9,10 @@ import (
 	"fmt"
 	"strings"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 // serves reports whether the series numbers the documents of a year.

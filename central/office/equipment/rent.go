@@ -5,15 +5,15 @@ import (
 	"context"
 	"fmt"
 
-	"meridian/central/access"
-	"meridian/central/accounts"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts"
+	"meridian/central/core/payments"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
 	"meridian/central/office/postpaid"
-	"meridian/central/payments"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

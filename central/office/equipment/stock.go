@@ -10,12 +10,12 @@ import (
 	"unicode/utf8"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/clause"
+	"meridian/central/database/db"
 	"meridian/central/office/customers/normal"
-	"meridian/central/office/db"
-	"meridian/central/office/internal/platform/clause"
 	"meridian/central/office/postpaid"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

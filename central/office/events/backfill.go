@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"strings"
 
-	"meridian/central/observe"
-	"meridian/central/office/db"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/core/orders"
+	"meridian/central/database/db"
 	"meridian/central/office/jobs"
-	"meridian/central/orders"
-	"meridian/central/store"
 )
 
 // Backfill is the step of a job that derives events from what an earlier version stored: customers,

@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/internal/isolation"
-	"meridian/central/office/db"
+	"meridian/central/base/isolation"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 const (

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"time"
 
-	"meridian/central/observe"
-	"meridian/central/store"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
 )
 
 // Observe writes the events of the core's changes. It is an observe.Observer.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // Move gives all events of one customer to another.

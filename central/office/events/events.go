@@ -13,12 +13,12 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/internal/corerows"
-	"meridian/central/observe"
-	"meridian/central/office/db"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

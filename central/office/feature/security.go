@@ -6,8 +6,8 @@ import (
 	"net/netip"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 )
 
 // Security holds the settings of sign-in and throttling. A zero duration or limit means its default.

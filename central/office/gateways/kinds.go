@@ -5,8 +5,8 @@ import (
 	"strings"
 	"sync"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/database/db"
 	"meridian/central/office/gateways/provider"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"

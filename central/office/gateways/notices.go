@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
 	"meridian/central/office/gateways/provider"
 	"meridian/central/office/intake"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

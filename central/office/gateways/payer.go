@@ -7,12 +7,12 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/gateways/provider"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/gateways/provider"
 	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 const (

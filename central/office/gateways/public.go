@@ -10,11 +10,11 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/gateways/provider"
-	"meridian/central/store"
 	"meridian/internal/web"
 	"meridian/internal/web/lang"
 )

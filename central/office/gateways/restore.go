@@ -8,14 +8,14 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/gateways/provider"
 	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/internal/platform/revocation"
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 const (

@@ -6,10 +6,10 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/gateways/provider"
 	"meridian/central/office/intake"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -6,12 +6,12 @@ import (
 	"slices"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/gateways/provider"
 	"meridian/central/office/intake"
 	"meridian/central/office/internal/platform/outbox"
-	"meridian/central/store"
 )
 
 // Outcomes of a payment at the test gateway.

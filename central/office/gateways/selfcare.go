@@ -6,12 +6,12 @@ import (
 	"slices"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/outbox"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -4,10 +4,10 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/gateways/provider"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 const (

@@ -3,8 +3,8 @@ package gateways
 import (
 	"context"
 
+	"meridian/central/base/store"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 )
 
 // EndAutomaticPayment removes an account's saved card, if it has one. Payments that are still open no longer save theirs.

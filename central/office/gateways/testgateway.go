@@ -8,9 +8,9 @@ import (
 	"path"
 	"strings"
 
+	"meridian/central/base/store"
 	"meridian/central/office/feature"
 	"meridian/central/office/gateways/provider"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )

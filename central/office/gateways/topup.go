@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // topUpGap is the least time between two top-ups. A daily run may start a little earlier than the last.

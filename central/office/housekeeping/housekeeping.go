@@ -9,15 +9,15 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/archive"
-	"meridian/central/cockroach"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/ledger/archive"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/agenda"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 // Kinds of jobs.

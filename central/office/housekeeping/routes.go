@@ -6,14 +6,14 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/archive"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/ledger/archive"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 // ArchivedDay is what the archive holds of one day in one region.

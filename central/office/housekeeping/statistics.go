@@ -5,10 +5,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/central/observe"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/loop"
-	"meridian/central/store"
 )
 
 // PostgreSQL looks at its tables about once a minute, and at one after the other. Until then it plans the queries that

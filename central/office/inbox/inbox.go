@@ -8,14 +8,14 @@ import (
 	"math"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/approvals"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/access/approvals"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/readtx"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

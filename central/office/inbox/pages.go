@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"context"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/approvals"
+	"meridian/central/core/access"
+	"meridian/central/core/access/approvals"
 	"meridian/central/office/console"
 	"meridian/central/office/feature"
 	"meridian/internal/web"

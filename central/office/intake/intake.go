@@ -19,15 +19,15 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"meridian/central/accounts"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/core/payments"
+	"meridian/central/database/db"
 	"meridian/central/office/collections"
-	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/billing/valuedate"
 	"meridian/central/office/invoices"
-	"meridian/central/payments"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

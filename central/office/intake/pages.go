@@ -3,7 +3,7 @@ package intake
 import (
 	"cmp"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"

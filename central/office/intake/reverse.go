@@ -5,11 +5,11 @@ import (
 	"context"
 	"errors"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/payments"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/billing/valuedate"
-	"meridian/central/payments"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -6,14 +6,14 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/payments"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/billing/valuedate"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/invoices"
-	"meridian/central/payments"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

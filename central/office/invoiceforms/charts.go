@@ -8,10 +8,10 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/billing/burst"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 	"meridian/internal/format/pdf"
 	"meridian/internal/web"
 )

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"context"
 
+	"meridian/central/base/store"
 	"meridian/central/office/invoiceforms/layout"
 	"meridian/central/office/invoices"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 	"meridian/internal/format/pdf"
 	"meridian/internal/format/taxdoc"
 	"meridian/internal/pure/money"

@@ -10,14 +10,14 @@ import (
 	"time"
 	"unicode"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/entities"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 	"meridian/internal/format/taxdoc"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/central/office/invoices"
 	"meridian/internal/format/taxdoc"
 	"meridian/internal/pure/money"

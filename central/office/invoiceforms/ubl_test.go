@@ -14,7 +14,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/central/office/entities"
 	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"

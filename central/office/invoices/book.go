@@ -3,11 +3,11 @@ package invoices
 import (
 	"context"
 
-	"meridian/central/buckets"
-	"meridian/central/ledger"
+	"meridian/central/base/store"
+	"meridian/central/core/buckets"
+	"meridian/central/core/ledger"
+	"meridian/central/core/payments"
 	"meridian/central/office/internal/platform/giveaway"
-	"meridian/central/payments"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 )

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/internal/isolation"
-	"meridian/central/office/db"
+	"meridian/central/base/isolation"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 // A checkpoint sums an account's payments, allocations and shares before an instant. Those rows are only ever added, with

@@ -4,11 +4,11 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/accounts"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/billing/invoices/charged"
 	"meridian/central/office/internal/customers/timeline"
-	"meridian/central/store"
 )
 
 // ExtrasAfter lists a service's set-up charges after an instant, and its debit notes for days that were carried over

@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"meridian/central/imports"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts/imports"
 	"meridian/internal/pure/money"
 )
 

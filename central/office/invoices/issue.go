@@ -6,12 +6,12 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/events"
-	"meridian/central/store"
 )
 
 // SaveDrafts stores documents as drafts. A document whose State is Draft replaces the stored one.

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/entities"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

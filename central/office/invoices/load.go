@@ -5,9 +5,9 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/internal/pure/money"
 )
 

@@ -5,8 +5,8 @@ import (
 	"regexp"
 	"strings"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/internal/pure/tariff"
 )
 

@@ -3,10 +3,10 @@ package invoices
 import (
 	"context"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/payments"
+	"meridian/central/database/db"
 	"meridian/central/office/projection"
-	"meridian/central/payments"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/verify"
 )

@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/central/fault"
-	"meridian/central/internal/corerows"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/entities"
-	"meridian/central/store"
 	"meridian/internal/format/taxdoc"
 	"meridian/internal/pure/money"
 )

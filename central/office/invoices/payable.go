@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/observe"
-	"meridian/central/office/db"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/core/orders"
+	"meridian/central/core/payments"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/customers/timeline"
-	"meridian/central/orders"
-	"meridian/central/payments"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
 )

@@ -3,9 +3,9 @@ package invoices
 import (
 	"context"
 
-	"meridian/central/datakey"
+	"meridian/central/base/datakey"
+	"meridian/central/base/store"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 )
 
 // Reader loads documents outside a running centre.

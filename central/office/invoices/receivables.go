@@ -4,10 +4,10 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/billing/invoices/dayend"
 	"meridian/central/office/internal/billing/valuedate"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"meridian/central/office/db"
+	"meridian/central/database/db"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 )

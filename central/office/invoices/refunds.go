@@ -7,11 +7,11 @@ import (
 	"strconv"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/payments"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/billing/invoices/dayend"
 	"meridian/central/office/projection"
-	"meridian/central/payments"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 )

@@ -3,11 +3,11 @@ package invoices
 import (
 	"context"
 
-	"meridian/central/datakey"
+	"meridian/central/base/datakey"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 )
 
 // ReplaceBuyers writes these records into all documents of their customers, issued ones included. It is for a copy of

@@ -7,12 +7,12 @@ import (
 	"strconv"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/readtx"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )

@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
-	"meridian/central/store"
 )
 
 // EventOverdue is written by package collections, once for each invoice under a policy. Its data also has due, and

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/internal/pure/money"
 )
 

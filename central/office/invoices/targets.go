@@ -5,9 +5,9 @@ import (
 	"errors"
 	"slices"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // Target says that a payment is for an invoice.

@@ -8,12 +8,12 @@ import (
 	"strings"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
 	"meridian/central/office/customers/normal"
-	"meridian/central/office/db"
 	"meridian/central/office/entities"
-	"meridian/central/store"
 	"meridian/internal/format/taxdoc"
 )
 

@@ -6,7 +6,7 @@ import (
 	"math/big"
 	"slices"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/internal/format/taxdoc"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"

@@ -6,7 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 )

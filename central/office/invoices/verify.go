@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/central/cockroach"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/db"
 	"meridian/central/office/entities"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/verify"

@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 
-	"meridian/central/cockroach"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/payments"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/db"
 	"meridian/central/office/projection"
-	"meridian/central/payments"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/verify"
 )

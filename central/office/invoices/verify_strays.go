@@ -3,8 +3,8 @@ package invoices
 import (
 	"context"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // strayRefunds finds the refunds that name another plan than the fee that they reduce, and gives them the fee's plan.

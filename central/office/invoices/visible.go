@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 
-	"meridian/central/access"
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 )
 
 // LoadFor is Load for a request: it also takes a printed number, and refuses a document outside the user's regions.

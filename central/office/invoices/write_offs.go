@@ -3,7 +3,7 @@ package invoices
 import (
 	"strconv"
 
-	"meridian/central/payments"
+	"meridian/central/core/payments"
 	"meridian/internal/pure/money"
 )
 

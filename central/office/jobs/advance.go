@@ -6,9 +6,9 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/agenda"
-	"meridian/central/store"
 )
 
 // The methods of this file serve a sandbox while its clock advances. Serve is paused then.

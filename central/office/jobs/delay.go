@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // Delays returns for each kind how long its oldest due job has waited for a worker. Held jobs wait too.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // due returns the jobs of these kinds that have been due longest, and are not held.

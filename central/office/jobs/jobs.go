@@ -16,11 +16,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/central/cockroach"
-	"meridian/central/internal/author"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/access/author"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/agenda"
-	"meridian/central/store"
 	"meridian/internal/pure/invariant"
 )
 

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // Get returns a job, or a not-found fault.

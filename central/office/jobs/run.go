@@ -10,10 +10,10 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/internal/isolation"
-	"meridian/central/office/db"
+	"meridian/central/base/isolation"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/hold"
-	"meridian/central/store"
 )
 
 // ErrLost is returned by Commit when the job was cancelled or another server has taken it over.

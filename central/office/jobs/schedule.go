@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/agenda"
-	"meridian/central/store"
 )
 
 // Period returns the period of a schedule that contains an instant.

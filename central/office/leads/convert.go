@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"context"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/care"
-	"meridian/central/office/db"
 	"meridian/central/office/events"
-	"meridian/central/store"
 )
 
 // StartOrder ties a lead to a new order, and returns it unmasked. It refuses a lead that is won or has an order.

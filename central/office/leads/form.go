@@ -6,12 +6,12 @@ import (
 	"net/http"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/dealers"
 	"meridian/central/office/portal"
 	"meridian/central/office/throttle"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

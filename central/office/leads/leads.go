@@ -8,7 +8,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/events"
 )

@@ -6,8 +6,8 @@ import (
 	"net/url"
 	"slices"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/internal/web"
 )

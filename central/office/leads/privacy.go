@@ -3,13 +3,13 @@ package leads
 import (
 	"context"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/revocation"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 // ofCustomerSQL selects the leads that the customer $1 was won from, and those of their orders that no other

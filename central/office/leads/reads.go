@@ -5,15 +5,15 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/clause"
+	"meridian/central/database/db"
 	"meridian/central/office/customers/normal"
-	"meridian/central/office/db"
 	"meridian/central/office/dealers"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/platform/clause"
-	"meridian/central/store"
 )
 
 type filter struct {

@@ -4,15 +4,15 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/internal/platform/revocation"
 	"meridian/central/office/jobs"
 	"meridian/central/office/throttle"
-	"meridian/central/store"
 )
 
 // Service keeps the leads.

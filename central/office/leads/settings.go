@@ -7,10 +7,10 @@ import (
 	"strconv"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/dealers"
-	"meridian/central/store"
 )
 
 // Settings are those of the public form and of retention.

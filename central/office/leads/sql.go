@@ -7,11 +7,11 @@ import (
 	"fmt"
 	"strings"
 
-	"meridian/central/access"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/customers/normal"
-	"meridian/central/office/db"
-	"meridian/central/store"
 )
 
 // Purposes of the data key.

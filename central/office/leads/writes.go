@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/dealers"
-	"meridian/central/store"
 )
 
 // NewLead is the request of POST /v1/leads. It needs a name, and a phone number or an e-mail address.

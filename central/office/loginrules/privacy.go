@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/jobs"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/pure/region/loginrule"
 )
 

@@ -1,8 +1,8 @@
 package loginrules
 
 import (
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/regionsettings"

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"unicode"
 
-	"meridian/central/accounts"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/pure/region/loginrule"
 )
 

@@ -6,11 +6,11 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/accounts"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/pure/region/loginrule"
 )
 

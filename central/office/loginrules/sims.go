@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strconv"
 
-	"meridian/central/fault"
-	"meridian/central/imports"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts/imports"
 	"meridian/central/office/feature"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/pure/region/loginrule"
 )
 

@@ -9,13 +9,13 @@ import (
 	"strings"
 	"unicode"
 
-	"meridian/central/access"
-	"meridian/central/accounts"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/pure/region/loginrule"
 )
 

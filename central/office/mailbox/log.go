@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/database/clause"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
-	"meridian/central/office/internal/platform/clause"
 	"meridian/central/office/jobs"
 	"meridian/central/office/tickets"
-	"meridian/central/store"
 )
 
 // Outcomes of a message.

@@ -9,8 +9,9 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/hold"
@@ -21,7 +22,6 @@ import (
 	"meridian/central/office/notify"
 	"meridian/central/office/tickets"
 	ticketpages "meridian/central/office/tickets/pages"
-	"meridian/central/store"
 	"meridian/internal/format/mailin"
 	"meridian/internal/send/oauth"
 	"meridian/internal/send/webhook"

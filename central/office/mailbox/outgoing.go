@@ -7,13 +7,13 @@ import (
 	"strings"
 	"unicode"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
 	"meridian/central/office/jobs"
 	"meridian/central/office/mailbox/token"
 	"meridian/central/office/notify"
 	"meridian/central/office/tickets"
-	"meridian/central/store"
 	"meridian/internal/send"
 	"meridian/internal/send/mail"
 )

@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers/normal"
-	"meridian/central/office/db"
 	"meridian/central/office/mailbox/token"
 	"meridian/central/office/tickets"
-	"meridian/central/store"
 	"meridian/internal/format/mailin"
 )
 

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/ops/alarm"
 )
 

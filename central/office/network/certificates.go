@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/enrolment"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/regions/enrolment"
 	"meridian/central/office/console"
 	"meridian/central/office/feature"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/web"
 	"meridian/replication/identity"
 )

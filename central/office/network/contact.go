@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"meridian/central/api"
+	"meridian/central/base/store"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 	"meridian/internal/setting/diameter/peer"
 )

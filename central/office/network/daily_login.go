@@ -3,13 +3,13 @@ package network
 import (
 	"context"
 
-	"meridian/central/access"
-	"meridian/central/accounts"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/setting"
 	"meridian/internal/setting/reply"
 	"meridian/internal/web"

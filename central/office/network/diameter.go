@@ -9,12 +9,12 @@ import (
 	"strings"
 	"unicode"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/setting/diameter/peer"
 )
 

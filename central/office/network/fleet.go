@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/ops/metrics"
 )

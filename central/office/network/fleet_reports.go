@@ -7,9 +7,9 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/internal/pure/feed"
 	"meridian/internal/setting/fleet"
 )

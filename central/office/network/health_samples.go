@@ -7,11 +7,11 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/accounts"
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/internal/pure/region/uptime"
 )
 

@@ -6,10 +6,10 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/regions"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/loop"
-	"meridian/central/regions"
-	"meridian/central/store"
 )
 
 // heartbeats keeps what this server has heard from each region. It sees every heartbeat as it arrives, so a slow

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/regions"
+	"meridian/central/core/regions"
 	"meridian/replication/link"
 )
 

@@ -6,9 +6,9 @@ import (
 	"strconv"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/setting/fleet"
 )
 

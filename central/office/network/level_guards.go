@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/regionlevel"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/tariff"
 )

@@ -11,11 +11,11 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/access"
+	"meridian/central/core/regions"
 	"meridian/central/office/feature"
-	"meridian/central/regions"
 	"meridian/internal/pure/feed"
 )
 

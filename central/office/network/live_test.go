@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/regions"
+	"meridian/central/base/fault"
+	"meridian/central/core/regions"
 	"meridian/internal/pure/feed"
 )
 

@@ -9,13 +9,13 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/internal/corerows"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/console"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/readtx"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

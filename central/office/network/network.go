@@ -6,8 +6,8 @@ package network
 import (
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/readtx"

@@ -10,11 +10,11 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
-	"meridian/central/regions"
-	"meridian/central/settlement"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/buckets/settlement"
+	"meridian/central/core/regions"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 )

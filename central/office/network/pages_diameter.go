@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"meridian/central/database/db"
 	"meridian/central/office/console"
-	"meridian/central/office/db"
 	"meridian/internal/setting/diameter/peer"
 	"meridian/internal/web"
 )

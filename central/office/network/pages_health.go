@@ -8,7 +8,7 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/internal/pure/region/addrlist"
 	"meridian/internal/pure/region/uptime"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/internal/web"
 	"meridian/radius/nasprofile"

@@ -3,7 +3,7 @@ package network
 import (
 	"context"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/internal/web"
 )

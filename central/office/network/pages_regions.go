@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/internal/web"
 	"meridian/internal/web/nocwords"

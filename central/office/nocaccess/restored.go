@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/access"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/platform/revocation"
-	"meridian/central/store"
 	"meridian/internal/setting/grant"
 )
 

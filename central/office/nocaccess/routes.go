@@ -12,11 +12,11 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/enrolment"
-	"meridian/central/fault"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/regions/enrolment"
 	"meridian/internal/setting/grant"
 )
 

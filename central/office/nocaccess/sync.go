@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/feed"
-	"meridian/central/office/db"
-	"meridian/central/regions"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/feed"
+	"meridian/central/core/regions"
+	"meridian/central/database/db"
 	feedrow "meridian/internal/pure/feed"
 	"meridian/internal/setting/grant"
 )

@@ -5,9 +5,9 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
-	"meridian/central/store"
 )
 
 // accessTopic warns a customer's old contacts of a customers.AccessChange.

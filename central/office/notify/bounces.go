@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/store"
+	"meridian/central/base/store"
 	"meridian/internal/format/mailin"
 	"meridian/internal/send/mail"
 )

@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/outbox"
-	"meridian/central/store"
 	"meridian/internal/send"
 	"meridian/internal/send/mail"
 	"meridian/internal/send/webhook"

@@ -10,12 +10,12 @@ import (
 	"time"
 	"unicode"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/invoiceforms"
-	"meridian/central/store"
 	"meridian/internal/send"
 	"meridian/internal/send/mail"
 )

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"meridian/central/store"
+	"meridian/central/base/store"
 )
 
 // SendSecret makes one attempt to send a text with a secret, such as a one-time code. It passes by the queue, the log,

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"strings"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/events"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 	"meridian/internal/pure/tariff"
 )
 

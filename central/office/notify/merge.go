@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // merge keeps a channel muted if either customer has muted it, and takes the duplicate's Telegram chat if the other has

@@ -10,13 +10,13 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 	"meridian/internal/send/oauth"
 )
 

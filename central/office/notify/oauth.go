@@ -3,7 +3,7 @@ package notify
 import (
 	"errors"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/internal/send/oauth"
 	"meridian/internal/send/webhook"
 )

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/invoiceforms"
-	"meridian/central/store"
 )
 
 const (

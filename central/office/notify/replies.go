@@ -8,8 +8,8 @@ import (
 	"strings"
 	"unicode"
 
+	"meridian/central/base/store"
 	"meridian/central/office/customers"
-	"meridian/central/store"
 	"meridian/internal/send/smpp"
 )
 

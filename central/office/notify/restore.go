@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/hold"
-	"meridian/central/store"
 )
 
 // The jobs that turn one event, or many, into messages.

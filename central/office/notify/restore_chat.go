@@ -3,10 +3,10 @@ package notify
 import (
 	"context"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/revocation"
-	"meridian/central/store"
 )
 
 const revokedChat revocation.Kind = "telegram-chat"

@@ -4,13 +4,13 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
-	"meridian/central/office/internal/platform/clause"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/clause"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/readtx"
-	"meridian/central/store"
 )
 
 func (s *Service) routes() {

@@ -4,14 +4,14 @@ import (
 	"context"
 	"time"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
 	"meridian/central/office/customers/normal"
-	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/outbox"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/internal/send"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/internal/isolation"
-	"meridian/central/store"
+	"meridian/central/base/isolation"
+	"meridian/central/base/store"
 	"meridian/internal/send"
 	"meridian/internal/send/mail"
 )

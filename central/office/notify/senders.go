@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/internal/platform/outbox"
-	"meridian/central/store"
 	"meridian/internal/send"
 	"meridian/internal/send/httpsms"
 	"meridian/internal/send/mail"

@@ -3,8 +3,8 @@ package notify
 import (
 	"context"
 
-	"meridian/central/fault"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/internal/send/mail"
 )
 

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/internal/send/mail"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/internal/corerows"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
 )
 
 // asksForMoney reports whether the event's message asks the customer to top up.

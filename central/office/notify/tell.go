@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
+	"meridian/central/base/store"
 	"meridian/central/office/customers"
 	"meridian/central/office/events"
-	"meridian/central/store"
 	"meridian/internal/pure/invariant"
 	"meridian/internal/send/mail"
 )

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/internal/platform/settings"
-	"meridian/central/store"
 	"meridian/internal/pure/invariant"
 	"meridian/internal/web"
 	"meridian/internal/web/lang"

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/central/office/events"
 	"meridian/internal/web"
 	"meridian/internal/web/lang"

@@ -3,13 +3,13 @@ package notify
 import (
 	"context"
 
-	"meridian/central/access"
-	"meridian/central/internal/corerows"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/clause"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
-	"meridian/central/office/internal/platform/clause"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 )
 
 // keepVisible limits a customer's messages, AS n, to those that a user may read. A user who lacks one of the

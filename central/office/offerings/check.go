@@ -10,10 +10,10 @@ import (
 	"unicode"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/internal/customers/offerings/effects"
 	"meridian/central/office/internal/platform/tz"
-	"meridian/central/store"
 	"meridian/internal/format/sheet"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/pure/zones"

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/approvals"
-	"meridian/central/fault"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access/approvals"
+	"meridian/central/database/db"
 )
 
 // maxDrafts bounds the saved drafts of an installation.

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/central/access"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/customers/care/fixedlimit"
 	"meridian/central/office/internal/customers/offerings/effects"
-	"meridian/central/store"
 	"meridian/internal/pure/tariff"
 )
 

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/internal/platform/tz"
-	"meridian/central/store"
 	"meridian/deploy/catalog"
 )
 

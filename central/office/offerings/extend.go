@@ -5,9 +5,9 @@ import (
 
 	"github.com/a-h/templ"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/console"
-	"meridian/central/office/db"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 	"unicode"
 
-	"meridian/central/catalog"
+	"meridian/central/core/catalog"
 	"meridian/internal/format/sheet"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"

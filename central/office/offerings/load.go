@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 	"meridian/internal/pure/rating"
 	"meridian/internal/pure/tariff"
 )

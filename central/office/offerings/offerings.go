@@ -1,5 +1,5 @@
 // Package offerings is the marketer's catalog: it reads published offerings back, keeps drafts, turns the form into
-// YAML, checks a draft, and previews its cost on real usage. Publishing is central/catalog's, and every price comes
+// YAML, checks a draft, and previews its cost on real usage. Publishing is central/core/catalog's, and every price comes
 // from internal/trial. The pages that write and launch a draft are in central/office/internal/sales/launch.
 package offerings
 
@@ -11,14 +11,14 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/care/fixedlimit"
-	"meridian/central/store"
 	"meridian/internal/format/sheet"
 	"meridian/internal/pure/tariff"
 )

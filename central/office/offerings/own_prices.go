@@ -3,10 +3,10 @@ package offerings
 import (
 	"context"
 
-	"meridian/central/access"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/customers/discounts"
 	"meridian/central/office/internal/platform/giveaway"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 )

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/core/statements/usage"
 	"meridian/central/office/internal/customers/offerings/replay"
-	"meridian/central/usage"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/rating"

@@ -1,8 +1,8 @@
 package offerings
 
 import (
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/platform/readtx"
 )
 

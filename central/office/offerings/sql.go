@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/approvals"
-	"meridian/central/catalog"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/access/approvals"
+	"meridian/central/core/catalog"
+	"meridian/central/database/db"
 	"meridian/internal/pure/tariff"
 )
 

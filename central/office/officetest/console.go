@@ -9,7 +9,7 @@ import (
 	"regexp"
 	"strings"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/internal/process/requests"
 	"meridian/internal/web"
 	"meridian/internal/web/webtest"

@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/cockroach/testdb"
-	"meridian/central/datakey"
+	"meridian/central/base/datakey"
+	"meridian/central/core/access"
+	"meridian/central/database/testdb"
 	"meridian/central/office/feature"
 	"meridian/replication/identity"
 	"meridian/replication/seal"

@@ -3,8 +3,8 @@ package officetest
 import (
 	"context"
 
-	"meridian/central/access"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 )
 
 // User is a staff user, and a client with their API token.

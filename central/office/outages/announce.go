@@ -7,11 +7,11 @@ import (
 	"time"
 	"unicode"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/support/outages/impact"
-	"meridian/central/store"
 	"meridian/internal/pure/region/uptime"
 )
 

@@ -5,11 +5,11 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/internal/support/outages/impact"
-	"meridian/central/store"
 )
 
 const rulePath = "/compensation-rule"

@@ -7,10 +7,11 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/internal/support/outages/impact"
@@ -19,7 +20,6 @@ import (
 	"meridian/central/office/regionactions"
 	"meridian/central/office/tickets"
 	ticketpages "meridian/central/office/tickets/pages"
-	"meridian/central/store"
 )
 
 // Limits. A request above one is refused.

@@ -6,10 +6,10 @@ import (
 	"strconv"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/notify"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

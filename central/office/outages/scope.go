@@ -8,12 +8,12 @@ import (
 	"regexp"
 	"slices"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/support/outages/impact"
-	"meridian/central/store"
 )
 
 // withList lets a route take 10 000 logins of the greatest length.

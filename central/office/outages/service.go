@@ -7,14 +7,14 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
-	"meridian/central/office/internal/platform/clause"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/clause"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/support/outages/impact"
 	"meridian/central/office/tickets"
-	"meridian/central/store"
 )
 
 const (

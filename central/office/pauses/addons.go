@@ -3,10 +3,10 @@ package pauses
 import (
 	"context"
 
+	"meridian/central/base/store"
 	"meridian/central/office/care"
 	"meridian/central/office/internal/customers/addons"
 	"meridian/central/office/internal/customers/naming"
-	"meridian/central/store"
 )
 
 // PreviewWithAddOns is the cost of a pause, with the add-ons that it suspends.

@@ -8,13 +8,13 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/access"
+	"meridian/central/core/orders"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/customers/addons"
-	"meridian/central/orders"
 	"meridian/internal/pure/feed"
 	"meridian/internal/web"
 )

@@ -10,7 +10,7 @@ import "github.com/a-h/templ"
 import templruntime "github.com/a-h/templ/runtime"
 
 import (
-	"meridian/central/orders"
+	"meridian/central/core/orders"
 	"meridian/internal/web"
 )
 

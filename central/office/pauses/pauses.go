@@ -8,8 +8,8 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/orders"
+	"meridian/central/base/fault"
+	"meridian/central/core/orders"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/tariff"

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/orders"
+	"meridian/central/core/orders"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/zones"
 )

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/console"
-	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/jobs"
 	"meridian/central/office/projection"

@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 
+	"meridian/central/base/store"
 	"meridian/central/office/feature"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/ops/alarm"
 	"meridian/ops/metrics"
 )

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // activityDays is how many days of a customer's activity a new sign-in keeps.

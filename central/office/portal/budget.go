@@ -7,11 +7,11 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/throttle"
-	"meridian/central/store"
 	"meridian/ops/alarm"
 )
 

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"net/http"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/customers"
-	"meridian/central/store"
 )
 
 // customerPrefix begins a customer's id and login as a user. No staff id or login has a space.

@@ -1,6 +1,6 @@
 package portal
 
-import "meridian/central/access"
+import "meridian/central/core/access"
 
 // Capability is a part of self-care that the operator can switch off.
 type Capability string

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/store"
+	"meridian/central/base/store"
 )
 
 // Offers reports whether a capability is on, for code that runs outside a customer's request.

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/internal/pure/invariant"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/internal/process/requests"
 	"meridian/internal/pure/invariant"
 	"meridian/internal/web"

@@ -10,11 +10,11 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

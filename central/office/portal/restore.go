@@ -3,9 +3,9 @@ package portal
 import (
 	"context"
 
+	"meridian/central/base/store"
 	"meridian/central/office/customers"
 	"meridian/central/office/internal/platform/revocation"
-	"meridian/central/store"
 )
 
 const revokedPassword revocation.Kind = "self-care-password"

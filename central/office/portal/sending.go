@@ -9,11 +9,11 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/notify"
 	"meridian/central/office/throttle"
-	"meridian/central/store"
 	"meridian/internal/send/mail"
 	"meridian/internal/web"
 )

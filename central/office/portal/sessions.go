@@ -9,11 +9,11 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

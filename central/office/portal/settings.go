@@ -11,11 +11,11 @@ import (
 	"unicode"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/entities"
 	"meridian/central/office/internal/platform/settings"
 	"meridian/central/office/notify"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

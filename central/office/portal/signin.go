@@ -8,13 +8,13 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
 	"meridian/central/office/customers/normal"
-	"meridian/central/office/db"
 	"meridian/central/office/throttle"
-	"meridian/central/store"
 )
 
 // Limits of failed sign-ins.

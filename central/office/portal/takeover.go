@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/internal/corerows"
-	"meridian/central/observe"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
-	"meridian/central/store"
 )
 
 // transferWait gives the old contact time to object before money can leave.

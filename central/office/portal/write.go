@@ -10,10 +10,10 @@ import (
 	"net/http"
 	"strings"
 
-	"meridian/central/access"
-	"meridian/central/fault"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 )
 
 // write is a customer's request that must take effect once.

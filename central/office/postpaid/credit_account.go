@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/payments"
 	"meridian/central/office/feature"
-	"meridian/central/payments"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

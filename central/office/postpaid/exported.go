@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 )
 
 // ClassSQL is an account's credit class, in a query with customers AS c and a left join of account_credit AS k.

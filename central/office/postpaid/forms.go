@@ -6,12 +6,12 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
+	"meridian/central/core/payments"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/billing/taxcodes"
-	"meridian/central/payments"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )

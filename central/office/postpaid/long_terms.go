@@ -3,11 +3,11 @@ package postpaid
 import (
 	"context"
 
-	"meridian/central/buckets"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/buckets"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/regionlevel"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 	"meridian/internal/web"
 )

@@ -3,12 +3,12 @@ package postpaid
 import (
 	"context"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/payments"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
-	"meridian/central/payments"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

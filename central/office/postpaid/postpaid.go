@@ -1,5 +1,5 @@
 // Package postpaid is an account's credit: credit classes, the limit, promised payments, and the charges, credits
-// and write-offs that staff book. The money is the core's (central/payments). See docs/office/postpaid.md.
+// and write-offs that staff book. The money is the core's (central/core/payments). See docs/office/postpaid.md.
 package postpaid
 
 import (
@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"strings"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 )

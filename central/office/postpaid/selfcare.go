@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"meridian/central/api"
+	"meridian/central/base/store"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 )
 
 // CreditOf returns an account's credit, and whether it can take its class's largest promised payment now.

@@ -4,10 +4,10 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/payments"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
-	"meridian/central/payments"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

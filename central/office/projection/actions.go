@@ -3,7 +3,7 @@ package projection
 import (
 	"context"
 
-	"meridian/central/store"
+	"meridian/central/base/store"
 	"meridian/internal/pure/journal"
 )
 

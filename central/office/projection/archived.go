@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/cockroach"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/cockroach"
 	"meridian/internal/pure/journal"
 )
 

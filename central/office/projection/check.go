@@ -9,12 +9,12 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/internal/isolation"
-	"meridian/central/office/db"
+	"meridian/central/base/isolation"
+	"meridian/central/base/store"
+	"meridian/central/core/regions"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/loop"
-	"meridian/central/regions"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 )
 

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/buckets"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/buckets"
+	"meridian/central/database/db"
 	"meridian/internal/pure/journal"
 )
 

@@ -5,9 +5,9 @@ import (
 	"net/netip"
 	"time"
 
-	"meridian/central/observe"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 const formerKey = `subscription, until_at`

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/settlement"
+	"meridian/central/core/buckets/settlement"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 )

@@ -10,10 +10,10 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/network/cgnat"
 	"meridian/central/office/internal/platform/loop"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 )

@@ -5,9 +5,9 @@ import (
 	"net/netip"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/network/cgnat"
-	"meridian/central/store"
 )
 
 const (

@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/network/cgnat"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 )
 

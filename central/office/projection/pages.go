@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/central/office/feature"
 	"meridian/internal/web"

@@ -7,12 +7,12 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/central/internal/isolation"
+	"meridian/central/base/isolation"
+	"meridian/central/base/store"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/agenda"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/ops/alarm"
 	"meridian/ops/metrics"
 )

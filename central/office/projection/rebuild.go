@@ -5,11 +5,11 @@ import (
 	"strconv"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 const rebuildJob = "projection.rebuild"

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/cockroach"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/db"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 // SessionsKeptSince returns the time before which session records may be deleted. It is zero if none ever were.

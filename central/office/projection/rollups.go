@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 )
 
 // Generation numbers the rebuilds, from 1. It is 0 during a rebuild, which deletes rows without noting the changes.

@@ -8,14 +8,14 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 // maxDays bounds the range of a request for traffic or charges.

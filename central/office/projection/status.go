@@ -4,11 +4,11 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/observe"
-	"meridian/central/office/db"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 )
 

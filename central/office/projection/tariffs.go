@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/catalog"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/catalog"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/pure/zones"

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/buckets"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/buckets"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 )

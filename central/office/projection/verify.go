@@ -7,9 +7,9 @@ import (
 	"hash/maphash"
 	"time"
 
-	"meridian/central/cockroach"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/db"
 )
 
 // ErrDiffers is wrapped by the error of Verify when a projection is not what the ledgers say.

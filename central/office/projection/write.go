@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 )
 
 // Primary keys.

@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"strings"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/setting/realm"
 )
 

@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/process/expiry"
 	"meridian/internal/setting"
 	"meridian/internal/setting/realm"

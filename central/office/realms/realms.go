@@ -9,12 +9,12 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/setting"
 	"meridian/internal/setting/realm"
 )

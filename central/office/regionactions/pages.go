@@ -9,10 +9,10 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
+	"meridian/central/core/regions/repairs"
 	"meridian/central/office/console"
-	"meridian/central/regions/repairs"
 	"meridian/internal/pure/region/uptime"
 	"meridian/internal/web"
 )

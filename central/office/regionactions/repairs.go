@@ -4,10 +4,10 @@ import (
 	"context"
 	"encoding/json"
 
+	"meridian/central/base/store"
+	"meridian/central/core/regions/repairs"
 	"meridian/central/office/feature"
 	"meridian/central/office/regionsettings"
-	"meridian/central/regions/repairs"
-	"meridian/central/store"
 	"meridian/internal/setting"
 )
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"meridian/central/regions/repairs"
+	"meridian/central/core/regions/repairs"
 	"meridian/internal/web"
 )
 

@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	feedrow "meridian/internal/pure/feed"
 	"meridian/internal/setting"
 )

@@ -3,9 +3,9 @@ package regionsettings
 import (
 	"context"
 
-	"meridian/central/accounts"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 	"meridian/internal/setting"
 )
 

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/setting"
 	"meridian/internal/setting/reply"
 	"meridian/radius/dictionary"

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"meridian/central/base/store"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/setting/reply"
 )
 

@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/internal/setting/reply"
 	"meridian/internal/web"

@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/setting/reply"
 	"meridian/radius/nasprofile"
 )

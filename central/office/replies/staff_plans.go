@@ -3,8 +3,8 @@ package replies
 import (
 	"context"
 
+	"meridian/central/base/store"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/setting/reply"
 	"meridian/radius/nasprofile"
 )

@@ -7,10 +7,10 @@ import (
 	"fmt"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
-	"meridian/central/regions"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/regions"
+	"meridian/central/database/db"
 	"meridian/internal/setting/reply"
 )
 

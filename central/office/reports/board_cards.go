@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/access"
-	"meridian/central/office/db"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/network"
 	"meridian/internal/web"
 )

@@ -12,7 +12,7 @@ import templruntime "github.com/a-h/templ/runtime"
 import (
 	"cmp"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/internal/web"
 )
 

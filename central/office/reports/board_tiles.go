@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/office/db"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/internal/web"
 )
 

@@ -6,8 +6,8 @@ import (
 	"math"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/billing"
-	"meridian/central/store"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/database/db"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )

@@ -7,9 +7,9 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/office/db"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/internal/web"
 )
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/internal/web"
 )
 

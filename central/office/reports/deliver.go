@@ -9,13 +9,13 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/jobs"
 	"meridian/central/office/notify"
-	"meridian/central/store"
 	"meridian/internal/send/mail"
 	"meridian/internal/web"
 )

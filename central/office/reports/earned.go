@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/billing/invoices/charged"
 	"meridian/central/office/internal/billing/monthend"
 	"meridian/central/office/internal/insight/reports/deferral"
-	"meridian/central/store"
 )
 
 // Earned revenue is revenue less the growth of deferred revenue, as in the books.

@@ -9,12 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 	"meridian/internal/format/parquetfile"
 	"meridian/internal/format/tabular"
 )

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"meridian/central/internal/corerows"
+	"meridian/central/database/corerows"
 	"meridian/central/office/internal/billing/invoices/charged"
 	"meridian/central/office/internal/billing/valuedate"
 	"meridian/central/office/invoices"

@@ -10,10 +10,10 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/customers/ownfields"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

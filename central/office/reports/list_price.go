@@ -4,11 +4,11 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/billing/monthend"
 	"meridian/central/office/internal/insight/reports/listprice"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/invoices"
 	"meridian/internal/pure/journal"
 	"meridian/internal/web"

@@ -5,13 +5,13 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/internal/billing/invoices/dayend"
 	"meridian/central/office/internal/billing/monthend"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 	"meridian/internal/web"
 )

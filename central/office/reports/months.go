@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/billing/monthend"
 	"meridian/central/office/internal/platform/rollup"
 	"meridian/central/office/internal/support/outages/impact"
-	"meridian/central/store"
 )
 
 // The monthly rows, in rollup_months, are the reports' own facts summed by service, plan and month. The views

@@ -1,7 +1,7 @@
 package reports
 
 import (
-	"meridian/central/internal/corerows"
+	"meridian/central/database/corerows"
 	"meridian/central/office/projection"
 	"meridian/internal/web"
 )

@@ -7,11 +7,11 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/network"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 )
 

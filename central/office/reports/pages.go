@@ -9,11 +9,11 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/console"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/ownfields"
 	"meridian/internal/web"
 )

@@ -12,7 +12,7 @@ import templruntime "github.com/a-h/templ/runtime"
 import (
 	"strings"
 
-	"meridian/central/office/db"
+	"meridian/central/database/db"
 	"meridian/internal/web"
 )
 

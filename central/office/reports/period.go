@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/internal/web"
 )
 

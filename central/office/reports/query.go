@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/billing/invoices/dayend"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/database/db"
 	"meridian/central/office/projection"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"

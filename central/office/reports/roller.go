@@ -8,13 +8,13 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/agenda"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/rollup"
-	"meridian/central/store"
 )
 
 // Limits of the roll-ups.

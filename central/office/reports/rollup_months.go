@@ -7,12 +7,12 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/billing/invoices/charged"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/rollup"
-	"meridian/central/store"
 )
 
 // Limits of the monthly rows.

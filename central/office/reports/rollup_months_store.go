@@ -6,9 +6,9 @@ import (
 	"maps"
 	"slices"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/rollup"
-	"meridian/central/store"
 )
 
 // partRows is how many monthly rows fill a transaction. It also writes their totals.

@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/rollup"
 	"meridian/central/office/internal/platform/tz"
-	"meridian/central/store"
 )
 
 // The roll-up of services has two tables. rollup_services is a copy of serviceRows, with times cut to what reports tell

@@ -9,12 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/internal/corerows"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/billing"
 	"meridian/central/office/books"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/rollup"
-	"meridian/central/store"
 	"meridian/internal/pure/tariff"
 )
 

@@ -10,10 +10,10 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/fault"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )

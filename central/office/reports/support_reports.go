@@ -3,9 +3,9 @@ package reports
 import (
 	"context"
 
-	"meridian/central/internal/corerows"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
 	"meridian/central/office/tickets"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

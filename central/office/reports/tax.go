@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/database/db"
 	"meridian/central/office/billing"
-	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/invoices"
 	"meridian/internal/pure/money"

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/rollup"
-	"meridian/central/store"
 )
 
 // ErrDiffers means that a roll-up differs from its source.

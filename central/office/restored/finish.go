@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/internal/platform/hold"
-	"meridian/central/store"
 )
 
 const finishPath = "/v1/recovery/finish"

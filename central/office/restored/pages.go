@@ -6,9 +6,9 @@ import (
 	"time"
 	"unicode"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/platform/hold"
 	"meridian/internal/web"

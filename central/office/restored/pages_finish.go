@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strconv"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/platform/hold"
 	"meridian/internal/web"

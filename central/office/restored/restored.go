@@ -1,4 +1,4 @@
-// Package restored shows staff what is held and what central/recovery found after a restore, lets them release and
+// Package restored shows staff what is held and what central/core/regions/recovery found after a restore, lets them release and
 // review it, and raises the alarms for both.
 package restored
 
@@ -8,18 +8,18 @@ import (
 	"errors"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/regions/recovery"
+	"meridian/central/database/clause"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/platform/clause"
 	"meridian/central/office/internal/platform/giveaway"
 	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/internal/platform/revocation"
-	"meridian/central/recovery"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/ops/alarm"
 )

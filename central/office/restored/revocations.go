@@ -5,13 +5,13 @@ import (
 	"errors"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/revocation"
-	"meridian/central/store"
 )
 
 // compareEvery is how often the whole file of revocations is read although nothing points to a restore.

@@ -6,10 +6,10 @@ import (
 	"maps"
 	"slices"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/internal/pure/money"
 )
 

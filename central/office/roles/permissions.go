@@ -3,7 +3,7 @@ package roles
 import (
 	"slices"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/internal/web"
 )
 

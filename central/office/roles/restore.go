@@ -3,9 +3,9 @@ package roles
 import (
 	"context"
 
-	"meridian/central/access"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/platform/revocation"
-	"meridian/central/store"
 )
 
 const (

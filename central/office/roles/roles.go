@@ -1,10 +1,10 @@
 // Package roles has the routes and pages for staff users and their roles. The rules are in
-// central/access, because the settlement core's routes follow them too.
+// central/core/access, because the settlement core's routes follow them too.
 package roles
 
 import (
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/feature"
 )
 

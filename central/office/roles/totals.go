@@ -6,12 +6,12 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/internal/platform/tz"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

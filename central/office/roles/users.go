@@ -8,11 +8,11 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/platform/readtx"
-	"meridian/central/store"
 )
 
 // User is a member of staff, or a program with an API token.

@@ -4,13 +4,13 @@ import (
 	"context"
 	"strings"
 
-	"meridian/central/accounts"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/core/orders"
 	"meridian/central/office/dealers"
 	"meridian/central/office/notify"
 	"meridian/central/office/termination"
-	"meridian/central/orders"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 )
 

@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/sales/mass/placed"
-	"meridian/central/store"
 )
 
 // When many plan changes are due together, they go to their regions early, and the regions wait for the time. A region

@@ -6,17 +6,17 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/accounts"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/internal/cause"
-	"meridian/central/internal/corerows"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/core/orders/cause"
+	"meridian/central/database/corerows"
 	"meridian/central/office/customers"
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/dealers"
 	"meridian/central/office/screening"
 	"meridian/central/office/termination"
-	"meridian/central/store"
 )
 
 // ApplicationData is the data of the first step.

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central/buckets"
-	"meridian/central/internal/readahead"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/readahead"
+	"meridian/central/base/store"
+	"meridian/central/core/buckets"
+	"meridian/central/database/db"
 	"meridian/internal/pure/money"
 )
 

@@ -7,13 +7,13 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/internal/cause"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/orders/cause"
+	"meridian/central/database/db"
 	"meridian/central/office/termination"
-	"meridian/central/store"
 )
 
 // ChangeRequest connects a customer, changes a plan or terminates a service in one request.

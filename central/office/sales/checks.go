@@ -6,14 +6,14 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/accounts"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/observe"
+	"meridian/central/base/fault"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/screening"
-	"meridian/central/store"
 )
 
 // IdentityRequest is the data of the identity check.

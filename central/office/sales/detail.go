@@ -4,14 +4,14 @@ import (
 	"cmp"
 	"context"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/equipment"
 	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/internal/support/partners"
 	"meridian/central/office/screening"
-	"meridian/central/store"
 )
 
 // Detail is an order with all that its current step needs.

@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/fault"
-	"meridian/central/internal/isolation"
-	"meridian/central/observe"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/isolation"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/sales/mass/placed"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 )
 

@@ -3,7 +3,7 @@ package sales
 import (
 	"strings"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 )
 
 func conflict(message, remedy string) error {

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/events"
-	"meridian/central/store"
 )
 
 // maxLog bounds an order's log. The audit log keeps older changes.

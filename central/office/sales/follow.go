@@ -8,12 +8,12 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/orders"
+	"meridian/central/database/db"
 	"meridian/central/office/care"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/support/partners"
-	"meridian/central/orders"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 )
 

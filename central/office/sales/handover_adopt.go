@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/loginrules"
-	"meridian/central/store"
 )
 
 // adoptHandovers tells the regions of the handovers of 0.5.0, which did not. It knows them by the login that endHolding

@@ -3,10 +3,10 @@ package sales
 import (
 	"context"
 
-	"meridian/central/fault"
-	"meridian/central/observe"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // Kinds of things that one running order has to itself. Each is also the name of a request's field.

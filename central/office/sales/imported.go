@@ -4,11 +4,11 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/internal/cause"
+	"meridian/central/base/store"
+	"meridian/central/core/orders/cause"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/minterm"
-	"meridian/central/store"
 )
 
 // ImportTerm binds a service as its old billing system did. It stores a finished order without a contract document.

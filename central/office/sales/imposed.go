@@ -5,17 +5,17 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/accounts"
-	"meridian/central/internal/cause"
-	"meridian/central/internal/readahead"
+	"meridian/central/base/readahead"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts"
+	"meridian/central/core/orders/cause"
+	"meridian/central/database/db"
 	"meridian/central/office/care"
-	"meridian/central/office/db"
 	"meridian/central/office/events"
 	"meridian/central/office/internal/customers/addons"
 	"meridian/central/office/internal/sales/moves"
 	"meridian/central/office/termination"
-	"meridian/central/store"
 )
 
 // heldImposed takes the place of heldSubscription, so that an imposed change keeps no other order out.

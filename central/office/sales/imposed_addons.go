@@ -5,13 +5,13 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/orders"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/customers/addons"
 	"meridian/central/office/internal/customers/bundles"
 	"meridian/central/office/internal/sales/moves"
-	"meridian/central/orders"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 )
 

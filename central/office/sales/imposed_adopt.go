@@ -8,12 +8,12 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/internal/cause"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/orders/cause"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/sales/mass/placed"
 	"meridian/central/office/internal/sales/moves"
 	"meridian/central/office/termination"
-	"meridian/central/store"
 	"meridian/internal/pure/contract"
 )
 

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central/accounts"
-	"meridian/central/observe"
-	"meridian/central/office/db"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
 	"meridian/central/office/internal/sales/moves"
 	"meridian/central/office/termination"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 )
 

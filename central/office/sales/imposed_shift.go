@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 
-	"meridian/central/access"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
-	"meridian/central/store"
 )
 
 // watchRenewals gives a move its new date as soon as its service restarts, which can shift the renewals.

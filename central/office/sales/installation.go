@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/equipment"
-	"meridian/central/store"
 )
 
 // InstallationRequest schedules or completes the installation. What it leaves out stays.

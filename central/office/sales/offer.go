@@ -5,15 +5,15 @@ import (
 	"context"
 	"fmt"
 
-	"meridian/central/access"
-	"meridian/central/accounts"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/internal/cause"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts"
+	"meridian/central/core/orders/cause"
+	"meridian/central/database/db"
 	"meridian/central/office/care"
-	"meridian/central/office/db"
 	"meridian/central/office/postpaid"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -4,13 +4,13 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/accounts"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
 	"meridian/central/office/care"
 	"meridian/central/office/entities"
 	"meridian/central/office/invoices"
 	"meridian/central/office/postpaid"
-	"meridian/central/store"
 )
 
 // maxDaysBack bounds the date of a connection or a termination in the past.

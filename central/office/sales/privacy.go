@@ -3,9 +3,9 @@ package sales
 import (
 	"context"
 
-	"meridian/central/access"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 )
 
 // ordersOf reads a customer's orders, without passwords.

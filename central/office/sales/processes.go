@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/settings"
-	"meridian/central/store"
 )
 
 // Process is a kind of order.

@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
-	"meridian/central/store"
 )
 
 // customer reads an order's customer, unmasked.

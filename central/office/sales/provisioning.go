@@ -5,11 +5,11 @@ import (
 	"context"
 	"strings"
 
-	"meridian/central/accounts"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
 	"meridian/central/office/care"
-	"meridian/central/store"
 )
 
 // ProvisioningRequest is a new service's credentials and address.

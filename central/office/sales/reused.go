@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/internal/customers/timeline"
-	"meridian/central/store"
 )
 
 // instant returns when an order with a date is carried out, or the zero time for at once. A plan change does not carry

@@ -3,10 +3,10 @@ package sales
 import (
 	"context"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/platform/readtx"
-	"meridian/central/store"
 )
 
 func op(path, id, summary string, need access.Permission) api.Op {

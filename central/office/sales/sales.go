@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/internal/cause"
+	"meridian/central/core/orders/cause"
 	"meridian/central/office/billing"
 	"meridian/central/office/care"
 	"meridian/central/office/contracts"

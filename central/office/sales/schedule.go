@@ -4,12 +4,12 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/accounts"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
 	"meridian/central/office/care"
 	"meridian/central/office/internal/customers/bundles"
 	"meridian/central/office/internal/customers/timeline"
-	"meridian/central/store"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/zones"
 )

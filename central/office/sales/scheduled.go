@@ -6,13 +6,13 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/internal/cause"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/orders/cause"
+	"meridian/central/database/db"
 	"meridian/central/office/equipment"
-	"meridian/central/store"
 )
 
 // Scheduled is a confirmed order that waits for its date.

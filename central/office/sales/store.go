@@ -6,11 +6,11 @@ import (
 	"errors"
 	"fmt"
 
-	"meridian/central/access"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/sales/moves"
-	"meridian/central/store"
 )
 
 const columns = `id, number, version, process, steps, state, step, owner, assignee, customer, account, subscription, region, lead, offering,

@@ -5,14 +5,14 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/observe"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/calendar"
 	"meridian/central/office/contracts"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/bundles"
 	"meridian/central/office/internal/customers/minterm"
 	"meridian/central/office/termination"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/zones"
 )

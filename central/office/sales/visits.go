@@ -7,13 +7,13 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/tickets"
-	"meridian/central/store"
 )
 
 // startRepair opens the order for a visit. It changes neither the service nor the customer's profile.

@@ -3,9 +3,9 @@ package screening
 import (
 	"context"
 
-	"meridian/central/internal/readahead"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/readahead"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // InUse reports whether the blocklist has an entry and can be searched, which needs the data key.

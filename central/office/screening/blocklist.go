@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/clause"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
 	"meridian/central/office/customers/normal"
-	"meridian/central/office/db"
-	"meridian/central/office/internal/platform/clause"
-	"meridian/central/store"
 )
 
 // phoneTail is how many last digits of a phone number are compared, so that country codes and trunk prefixes do not count.

@@ -4,15 +4,15 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/events"
 	"meridian/central/office/jobs"
 	"meridian/central/office/postpaid"
-	"meridian/central/store"
 )
 
 // States of a credit check.

@@ -4,11 +4,11 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -7,12 +7,12 @@ import (
 	"errors"
 	"time"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/outbox"
 	"meridian/central/office/jobs"
 	"meridian/central/office/postpaid"
-	"meridian/central/store"
 	"meridian/internal/format/bounded"
 	"meridian/internal/send/webhook"
 )

@@ -6,16 +6,16 @@ import (
 	"context"
 	"net/http"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/internal/corerows"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/corerows"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/internal/platform/outbox"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/internal/send/webhook"
 )
 

@@ -7,11 +7,11 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
-	"meridian/central/office/db"
 	"meridian/central/office/postpaid"
 	"meridian/internal/web"
 )

@@ -17,11 +17,11 @@ import (
 	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/oauth2"
 
-	"meridian/central/access"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/feature"
 	"meridian/central/office/throttle"
-	"meridian/central/store"
 )
 
 const providerTimeout = 10 * time.Second

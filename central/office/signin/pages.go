@@ -5,8 +5,8 @@ import (
 	"errors"
 	"net/http"
 
-	"meridian/central/access"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/central/office/throttle"
 	"meridian/internal/web"

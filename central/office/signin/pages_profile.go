@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/access"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/internal/web"

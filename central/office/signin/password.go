@@ -15,7 +15,7 @@ import (
 	"golang.org/x/crypto/argon2"
 	"golang.org/x/text/unicode/norm"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 )
 
 // Lengths of a password, in characters.

@@ -3,10 +3,10 @@ package signin
 import (
 	"context"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/internal/corerows"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/corerows"
 )
 
 // replaceCredentials stores an account's credentials, and ends its sessions, link and known devices.

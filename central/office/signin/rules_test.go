@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 )
 
 func TestPasswordHashes(t *testing.T) {

@@ -11,12 +11,12 @@ import (
 	"encoding/json"
 	"errors"
 
-	"meridian/central/access"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/revocation"
 	"meridian/central/office/throttle"
-	"meridian/central/store"
 )
 
 // Service signs users in.

@@ -9,10 +9,10 @@ import (
 	"time"
 	"unicode"
 
-	"meridian/central/access"
-	"meridian/central/fault"
-	"meridian/central/internal/corerows"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/corerows"
 )
 
 const (

@@ -5,10 +5,10 @@ import (
 	"crypto/sha256"
 	"time"
 
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/revocation"
-	"meridian/central/store"
 )
 
 // credentials is a row of staff_credentials.

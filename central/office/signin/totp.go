@@ -20,12 +20,12 @@ import (
 	"github.com/pquerna/otp/hotp"
 	"github.com/pquerna/otp/totp"
 
-	"meridian/central/access"
-	"meridian/central/datakey"
-	"meridian/central/fault"
-	"meridian/central/internal/corerows"
+	"meridian/central/base/datakey"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/corerows"
 	"meridian/central/office/throttle"
-	"meridian/central/store"
 )
 
 // Codes follow RFC 6238 with the values that every authenticator app supports: SHA-1, 6 digits, 30 s.

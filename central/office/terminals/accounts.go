@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers/normal"
-	"meridian/central/office/db"
 	"meridian/central/office/terminals/osmp"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

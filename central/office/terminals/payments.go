@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/intake"
 	"meridian/central/office/terminals/osmp"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -3,9 +3,9 @@ package terminals
 import (
 	"context"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/revocation"
-	"meridian/central/store"
 )
 
 const revokedAgent revocation.Kind = "payment-agent"

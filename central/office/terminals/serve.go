@@ -7,10 +7,10 @@ import (
 	"log/slog"
 	"net/http"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/feature"
 	"meridian/central/office/terminals/osmp"
-	"meridian/central/store"
 )
 
 // ServeHTTP answers an agent. Whatever the centre cannot decide gets a code that makes the agent try again.

@@ -11,16 +11,16 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/intake"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/internal/platform/revocation"
 	"meridian/central/office/terminals/osmp"
-	"meridian/central/store"
 	"meridian/ops/alarm"
 )
 

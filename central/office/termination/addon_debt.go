@@ -4,13 +4,13 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/accounts"
-	"meridian/central/observe"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/database/db"
 	"meridian/central/office/billing"
-	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 // addOnDebtJob credits the spent refunds of an add-on that has ended without a termination: by a plain order, or with a

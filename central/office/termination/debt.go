@@ -6,8 +6,8 @@ import (
 	"maps"
 	"slices"
 
-	"meridian/central/internal/cause"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/orders/cause"
 )
 
 // EndForDebt terminates the services of a debtor, which may be in several accounts. It skips those that are ending.

@@ -3,9 +3,9 @@ package termination
 import (
 	"context"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/billing"
-	"meridian/central/office/db"
-	"meridian/central/store"
 )
 
 // A region refunds a net price without its tax, which follows with the credit note. That note is issued before the exit

@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/calendar"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/giveaway"
 	"meridian/central/office/postpaid"
 	"meridian/central/office/warnings"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )

@@ -7,11 +7,11 @@ import (
 	"log/slog"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/observe"
-	"meridian/central/office/db"
-	"meridian/central/payments"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/core/payments"
+	"meridian/central/database/db"
 	"meridian/internal/pure/feed"
 )
 

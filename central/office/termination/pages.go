@@ -3,10 +3,10 @@ package termination
 import (
 	"cmp"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/customers/idfile"
 	"meridian/internal/web"
 )

@@ -4,10 +4,10 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/accounts"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
 	"meridian/central/office/care"
 	"meridian/central/office/internal/billing/invoices/charged"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -5,13 +5,13 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/clause"
+	"meridian/central/database/db"
 	"meridian/central/office/equipment"
-	"meridian/central/office/internal/platform/clause"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

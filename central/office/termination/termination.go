@@ -7,8 +7,9 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/billing"
 	"meridian/central/office/collections"
 	"meridian/central/office/customers"
@@ -19,7 +20,6 @@ import (
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

@@ -7,10 +7,10 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
-	"meridian/central/office/db"
 	"meridian/central/office/equipment"
 	"meridian/central/office/internal/customers/addons"
 	"meridian/central/office/invoices"

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central/observe"
-	"meridian/central/office/db"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/warnings"
-	"meridian/central/store"
 )
 
 // WaiveAfterRise frees a service of its present contracts' fees, because staff move it to a higher price at an instant.

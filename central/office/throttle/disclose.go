@@ -6,10 +6,10 @@ import (
 	"log/slog"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 )
 
 const (

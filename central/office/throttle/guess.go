@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 )
 
 // Wrong codes that one window allows.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/store"
+	"meridian/central/base/store"
 )
 
 // Quota is a feature's own limit on events in a window, which opens with the first of them.

@@ -5,8 +5,8 @@ import (
 	"net/netip"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 )
 
 // Failed sign-ins that one window allows. No limit closes a login to every address, so a stranger

@@ -12,11 +12,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/loop"
-	"meridian/central/store"
 	"meridian/ops/alarm"
 )
 

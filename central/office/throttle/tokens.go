@@ -5,8 +5,8 @@ import (
 	"log/slog"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 )
 
 const (

@@ -12,9 +12,9 @@ import (
 	"strings"
 	"unicode"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // FileType is the media type of every attachment, whatever it holds, so that no browser runs or renders one.

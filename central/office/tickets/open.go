@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/tickets/sla"
-	"meridian/central/store"
 )
 
 // Open opens a ticket and starts its clocks.

@@ -6,11 +6,11 @@ import (
 	"errors"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/invoices"
 	"meridian/central/office/postpaid"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )

@@ -5,10 +5,10 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/billing/losttime"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/region/uptime"
 )

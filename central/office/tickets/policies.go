@@ -8,11 +8,11 @@ import (
 	"strings"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/tickets/sla"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

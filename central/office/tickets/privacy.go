@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 
-	"meridian/central/access"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
-	"meridian/central/store"
 )
 
 // maxExportBytes bounds the files in one customer's export. Older files beyond it are listed without their content.

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/office/db"
-	"meridian/central/office/internal/platform/clause"
+	"meridian/central/base/store"
+	"meridian/central/database/clause"
+	"meridian/central/database/db"
 	"meridian/central/office/tickets/sla"
-	"meridian/central/store"
 )
 
 const (

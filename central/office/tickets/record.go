@@ -10,11 +10,11 @@ import (
 	"maps"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
 	"meridian/central/office/tickets/sla"
-	"meridian/central/store"
 )
 
 const keyPurpose = "ticket key"

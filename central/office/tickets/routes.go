@@ -4,10 +4,10 @@ import (
 	"context"
 	"io"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/platform/readtx"
-	"meridian/central/store"
 )
 
 // maxBody holds a message with its files in base64.

@@ -10,14 +10,14 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/collections"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/agenda"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/tickets/sla"
-	"meridian/central/store"
 )
 
 const (

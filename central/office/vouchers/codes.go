@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/internal/pure/invariant"
 	"meridian/internal/pure/region/local"
 )

@@ -7,14 +7,14 @@ import (
 	"strconv"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/regionactions"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/pure/region/local"
 )
 

@@ -6,10 +6,10 @@ import (
 	"maps"
 	"slices"
 
-	"meridian/central/cockroach"
-	"meridian/central/ledger"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/ledger"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/db"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/verify"
 )

@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/billing/taxcodes"

@@ -5,12 +5,12 @@ import (
 	"context"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/intake"
 	"meridian/central/office/invoices"
 	"meridian/central/office/throttle"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

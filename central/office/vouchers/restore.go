@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/internal/platform/revocation"
-	"meridian/central/store"
 )
 
 const (

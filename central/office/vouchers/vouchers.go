@@ -6,9 +6,9 @@ package vouchers
 import (
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/internal/corerows"
+	"meridian/central/core/access"
+	"meridian/central/database/corerows"
 	"meridian/central/office/feature"
 	"meridian/central/office/intake"
 	"meridian/central/office/internal/platform/hold"

@@ -8,10 +8,10 @@ import (
 	"strconv"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
 	"meridian/central/office/internal/customers/timeline"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"

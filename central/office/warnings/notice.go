@@ -4,11 +4,11 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/internal/pure/tariff"
 )
 

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/internal/pure/tariff"
 )
 

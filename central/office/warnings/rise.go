@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/internal/corerows"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
 	"meridian/central/office/internal/customers/timeline"
-	"meridian/central/store"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/tariff"
 )

@@ -8,12 +8,12 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/payments"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/jobs"
-	"meridian/central/payments"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

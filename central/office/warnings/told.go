@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 	"meridian/internal/pure/tariff"
 )
 

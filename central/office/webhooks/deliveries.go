@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/clause"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
-	"meridian/central/office/internal/platform/clause"
-	"meridian/central/store"
 )
 
 // State is where a delivery stands.

@@ -3,10 +3,10 @@ package webhooks
 import (
 	"context"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/platform/readtx"
-	"meridian/central/store"
 )
 
 // op describes a route. An endpoint gets the events and amounts of all regions.

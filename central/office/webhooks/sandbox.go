@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"net/http"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/agenda"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/outbox"
-	"meridian/central/store"
 )
 
 // outboxBatch is how many deliveries one transaction moves to a sandbox's outbox.

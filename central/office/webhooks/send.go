@@ -10,10 +10,10 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/hold"
-	"meridian/central/store"
 	"meridian/internal/send"
 	"meridian/internal/send/webhook"
 )

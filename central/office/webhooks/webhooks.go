@@ -13,14 +13,14 @@ import (
 	"net/http"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/outbox"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/internal/send/webhook"
 )
 

@@ -3,7 +3,7 @@ package apiclient
 import (
 	"context"
 
-	"meridian/central/imports"
+	"meridian/central/core/accounts/imports"
 )
 
 // ImportSubscribers stores the good rows of one batch and returns what became of each row.

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/cockroach"
+	"meridian/central/database/cockroach"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/edge"
 	"meridian/internal/pure/journal"

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"log/slog"
 
+	"meridian/central/base/store"
 	"meridian/central/office/restored"
-	"meridian/central/store"
 	"meridian/cmd/meridian/internal/verified"
 	"meridian/internal/pure/verify"
 )

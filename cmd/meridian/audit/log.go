@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"strings"
 
-	"meridian/central/access"
-	"meridian/central/auditchain"
+	"meridian/central/core/access"
+	"meridian/central/core/access/auditchain"
 	"meridian/internal/pure/verify"
 )
 

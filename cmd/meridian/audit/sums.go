@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 
-	"meridian/central/archive"
-	"meridian/central/datakey"
+	"meridian/central/base/datakey"
+	"meridian/central/core/ledger/archive"
 	"meridian/internal/pure/verify"
 )
 

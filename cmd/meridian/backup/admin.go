@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/cockroach"
+	"meridian/central/base/store"
+	"meridian/central/database/cockroach"
 	"meridian/central/office/restored"
 	"meridian/central/office/roles"
 	"meridian/central/office/signin"
-	"meridian/central/store"
 	"meridian/cmd/meridian/install"
 	"meridian/cmd/meridian/internal/detach"
 	"meridian/cmd/meridian/settings"

@@ -23,7 +23,7 @@ import (
 
 	"filippo.io/age"
 
-	"meridian/central/cockroach"
+	"meridian/central/database/cockroach"
 	"meridian/central/office/backups"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"

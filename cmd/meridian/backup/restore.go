@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/cockroach"
-	"meridian/central/embedded"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/embedded"
 	"meridian/central/office/backups"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"

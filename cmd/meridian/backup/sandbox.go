@@ -10,9 +10,9 @@ import (
 	"path/filepath"
 	"time"
 
-	"meridian/central/cockroach"
-	"meridian/central/datakey"
-	"meridian/central/embedded"
+	"meridian/central/base/datakey"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/embedded"
 	"meridian/cmd/meridian/install"
 	"meridian/cmd/meridian/internal/anonymise"
 	"meridian/cmd/meridian/internal/detach"

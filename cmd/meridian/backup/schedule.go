@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"time"
 
-	"meridian/central/embedded"
+	"meridian/central/database/embedded"
 	"meridian/central/office/backups"
 	"meridian/cmd/meridian/install"
 	"meridian/cmd/meridian/settings"

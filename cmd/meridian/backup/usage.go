@@ -14,9 +14,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"meridian/central/archive"
-	"meridian/central/cockroach"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/ledger/archive"
+	"meridian/central/database/cockroach"
 	"meridian/cmd/meridian/install"
 	"meridian/cmd/meridian/settings"
 )

@@ -9,13 +9,13 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/cockroach"
-	"meridian/central/datakey"
+	"meridian/central/base/datakey"
+	"meridian/central/base/store"
+	"meridian/central/database/cockroach"
 	"meridian/central/office/billing"
 	"meridian/central/office/billing/workload"
 	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/plant"
 )

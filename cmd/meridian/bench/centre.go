@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/cockroach"
-	"meridian/central/feed"
+	"meridian/central/core/feed"
+	"meridian/central/database/cockroach"
 	"meridian/cmd/meridian/gcgoal"
 	"meridian/cmd/meridian/plant"
 	"meridian/internal/pure/journal"

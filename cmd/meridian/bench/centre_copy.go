@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	entries "meridian/central/ledger"
+	entries "meridian/central/core/ledger"
 	"meridian/internal/pure/journal"
 	"meridian/replication/link"
 )

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/imports"
+	"meridian/central/core/accounts/imports"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/plant"

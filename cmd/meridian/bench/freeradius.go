@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/cockroach/peersql"
-	"meridian/central/embedded"
+	"meridian/central/database/cockroach/peersql"
+	"meridian/central/database/embedded"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/plant"

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"meridian/central/cockroach"
+	"meridian/central/database/cockroach"
 	"meridian/central/office/reports/workload"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/plant"

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/central/cockroach"
+	"meridian/central/database/cockroach"
 	"meridian/central/office/intake/baresql"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/plant"

@@ -13,7 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/central/cockroach"
+	"meridian/central/database/cockroach"
 	"meridian/central/office/reports/workload"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/plant"

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"time"
 
-	"meridian/central/cockroach"
+	"meridian/central/database/cockroach"
 	"meridian/central/office/reports/workload"
 	"meridian/cmd/meridian/plant"
 )

@@ -7,9 +7,9 @@ import (
 	"math/big"
 	"time"
 
-	"meridian/central/cockroach"
-	centralfeed "meridian/central/feed"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	centralfeed "meridian/central/core/feed"
+	"meridian/central/database/cockroach"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/plant"
 	"meridian/internal/pure/feed"

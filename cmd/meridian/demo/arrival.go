@@ -3,7 +3,7 @@ package demo
 import (
 	"fmt"
 
-	"meridian/central/statement"
+	"meridian/central/core/statements/statement"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/internal/pure/money"
 )

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/catalog"
+	"meridian/central/core/catalog"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/plant"
 	"meridian/cmd/meridian/traffic"

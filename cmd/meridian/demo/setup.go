@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/central/embedded"
+	"meridian/central/database/embedded"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/plant"
 	"meridian/cmd/meridian/showcase"

@@ -1,5 +1,5 @@
 // Package importer runs an import of subscribers from the command line. It adds retries and exit statuses to
-// central/imports/importer, which reads the file.
+// central/core/accounts/imports/importer, which reads the file.
 package importer
 
 import (
@@ -8,8 +8,8 @@ import (
 	"net/http"
 	"time"
 
-	"meridian/central/imports"
-	"meridian/central/imports/importer"
+	"meridian/central/core/accounts/imports"
+	"meridian/central/core/accounts/imports/importer"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/internal/format/tabular"

@@ -9,13 +9,13 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/imports"
+	"meridian/central/core/accounts/imports"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/internal/format/tabular"
 )
 
 // recorder is a centre that takes every row except those of offering "gold". The real centre is
-// tested in central/imports and internal/testkit/acceptance.
+// tested in central/core/accounts/imports and internal/testkit/acceptance.
 type recorder struct {
 	rows     []imports.Row
 	keys     []string

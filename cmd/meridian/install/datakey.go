@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"os"
 
-	"meridian/central/datakey"
+	"meridian/central/base/datakey"
 )
 
 // addDataKey gives a data key to a centre that was set up before there were any. A configuration

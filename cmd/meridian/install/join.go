@@ -11,8 +11,8 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/enrolment"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/regions/enrolment"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/settings"

@@ -12,7 +12,7 @@ import (
 	"syscall"
 
 	"meridian/central/api"
-	"meridian/central/enrolment"
+	"meridian/central/core/regions/enrolment"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/internal/pure/money"
 )

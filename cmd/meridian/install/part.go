@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"meridian/central/embedded"
+	"meridian/central/database/embedded"
 	"meridian/cmd/meridian/plant"
 )
 

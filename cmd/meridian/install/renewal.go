@@ -8,7 +8,7 @@ import (
 	"os"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/replication/identity"
 )
 

@@ -15,7 +15,7 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/settings"
 	"meridian/edge"

@@ -14,10 +14,10 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/cockroach"
-	"meridian/central/enrolment"
-	"meridian/central/regions"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/regions"
+	"meridian/central/core/regions/enrolment"
+	"meridian/central/database/cockroach"
 	"meridian/cmd/meridian/settings"
 	"meridian/replication/identity"
 )

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/enrolment"
+	"meridian/central/core/regions/enrolment"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/settings"
 	"meridian/internal/process/clockfile"

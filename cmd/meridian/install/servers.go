@@ -15,8 +15,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/enrolment"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/regions/enrolment"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/settings"
 	"meridian/replication/identity"

@@ -8,8 +8,8 @@ import (
 	"os"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/datakey"
+	"meridian/central/base/datakey"
+	"meridian/central/core/access"
 	"meridian/replication/gossip"
 	"meridian/replication/identity"
 	"meridian/replication/seal"

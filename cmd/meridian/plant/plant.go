@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/embedded"
+	"meridian/central/database/embedded"
 	"meridian/cmd/meridian/apiclient"
 )
 

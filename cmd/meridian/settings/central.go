@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/datakey"
-	"meridian/central/orders"
+	"meridian/central/base/datakey"
+	"meridian/central/core/access"
+	"meridian/central/core/orders"
 	"meridian/internal/process/clockfile"
 	"meridian/internal/pure/money"
 	"meridian/ops/logging"

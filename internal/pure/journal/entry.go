@@ -3,7 +3,7 @@
 //
 // It owns the canonical bytes of an entry (they are what is chained, kept in
 // segments, sent up and stored for ever) and the check that a journal balances.
-// It does not decide what an entry is posted to: that is central/settlement.
+// It does not decide what an entry is posted to: that is central/core/buckets/settlement.
 package journal
 
 import (

@@ -1,7 +1,7 @@
 // Package tariff is the vocabulary of the catalog: what an offering is and when
 // it is well formed.
 //
-// It owns the types and their validation. Reading files is central/catalog's
+// It owns the types and their validation. Reading files is central/core/catalog's
 // work, pricing is rating's, paying is charging's. The JSON names of the fields
 // are the names of the language, so that a fault's path is a path in the file;
 // in JSON itself every amount is a count of micro-units and every quantity a

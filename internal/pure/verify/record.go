@@ -3,7 +3,7 @@
 //
 // It owns the records, the checks and the witness: the file in which a client
 // keeps what was acknowledged to it. Readers of the records live with those who
-// own the data: edge/store and central/cockroach. The simulator runs the same
+// own the data: edge/store and central/database/cockroach. The simulator runs the same
 // checks after every run. It repairs nothing, and derives every number that it
 // compares a second time, by code of its own.
 package verify

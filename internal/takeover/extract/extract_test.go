@@ -15,7 +15,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"meridian/central/cockroach/testdb"
+	"meridian/central/database/testdb"
 	"meridian/internal/takeover/check"
 	"meridian/internal/takeover/extract"
 	"meridian/internal/takeover/mariadbtest"

@@ -10,7 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"meridian/central/embedded"
+	"meridian/central/database/embedded"
 	"meridian/internal/pure/money"
 	"meridian/internal/takeover/acquisition"
 	"meridian/internal/takeover/check"

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/officetest"
 	"meridian/internal/format/cdr"
 	"meridian/internal/send/mail/mailtest"

@@ -17,7 +17,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"meridian/central/embedded"
+	"meridian/central/database/embedded"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/mschap"
 	"meridian/internal/pure/verify"

@@ -16,7 +16,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"meridian/central/embedded"
+	"meridian/central/database/embedded"
 )
 
 // Two centre servers work on a primary with a synchronous standby. The primary is killed while

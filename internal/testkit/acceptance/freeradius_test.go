@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/embedded"
+	"meridian/central/database/embedded"
 	"meridian/internal/pure/mschap"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/embedded"
+	"meridian/central/database/embedded"
 	"meridian/edge"
 )
 

@@ -19,7 +19,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/nocaccess"
 	"meridian/central/office/officetest"
 	"meridian/edge/console"

@@ -17,8 +17,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"meridian/central/cockroach"
-	"meridian/central/embedded"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/embedded"
 	"meridian/central/office/officetest"
 )
 

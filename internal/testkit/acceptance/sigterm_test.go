@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/embedded"
+	"meridian/central/database/embedded"
 )
 
 // promised is within what a process ends after SIGTERM: twice its longest

@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"meridian/central/embedded"
+	"meridian/central/database/embedded"
 	"meridian/central/office/officetest"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"meridian/central/embedded"
+	"meridian/central/database/embedded"
 )
 
 const trialPatience = 10 * time.Minute

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/embedded"
+	"meridian/central/database/embedded"
 	"meridian/edge/command"
 	"meridian/internal/pure/verify"
 	"meridian/internal/testkit/sim/mutation"

@@ -118,7 +118,7 @@ func TestMatches(t *testing.T) {
 			t.Errorf("matches(%q, %q) = %t", c.pattern, c.dir, got)
 		}
 	}
-	if allowed([]string{"central/*", "!central/cockroach"}, "central/cockroach") {
+	if allowed([]string{"central/*", "!central/database/cockroach"}, "central/database/cockroach") {
 		t.Error("an exclusion does not exclude")
 	}
 }

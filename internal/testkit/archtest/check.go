@@ -49,7 +49,7 @@ func Check(root string) ([]Violation, error) {
 				continue
 			}
 			c.strings(p, f)
-			if matches("central/cockroach/...", p.dir) || matches("central/...", p.dir) && sqlAuthor(p.dir) != "" && !f.test {
+			if matches("central/database/cockroach/...", p.dir) || matches("central/...", p.dir) && sqlAuthor(p.dir) != "" && !f.test {
 				c.dialect(f)
 			}
 			c.functions(f)
@@ -255,10 +255,10 @@ func (c *checker) functions(f *file) {
 }
 
 func inSQLHome(dir string) bool {
-	return matches("central/cockroach/...", dir) || dir == "central/embedded" || matches("central/office/...", dir) ||
-		dir == "central/internal/corerows" ||
+	return matches("central/database/cockroach/...", dir) || dir == "central/database/embedded" || matches("central/office/...", dir) ||
+		dir == "central/database/corerows" ||
 		dir == "cmd/meridian/internal/doctor" || // it reads only PostgreSQL's own catalogs
-		dir == "central/internal/dbwatch" || // the same
+		dir == "central/database/dbwatch" || // the same
 		dir == "cmd/meridian/internal/dbtrial" || // it creates and drops a scratch database
 		dir == "cmd/meridian/internal/anonymise" || // it rewrites whole tables of a copy that no centre serves
 		dir == "deploy/branch" || // examples of queries for other systems
@@ -267,7 +267,7 @@ func inSQLHome(dir string) bool {
 
 func (c *checker) sqlFile(f *file) {
 	if !inSQLHome(path.Dir(f.path)) {
-		c.report(f.path, "sql", "SQL lives in central/cockroach")
+		c.report(f.path, "sql", "SQL lives in central/database/cockroach")
 	}
 	for _, reason := range slices.Concat(foreignSQL(string(f.text)), slowSQL(string(f.text))) {
 		c.report(f.path, "dialect", "%s", reason)

@@ -30,13 +30,13 @@ func businessCode() []string {
 func realTimeCode() []string {
 	return []string{
 		// Test support and benchmarks.
-		"central/cockroach/peersql", "central/office/billing/workload", "central/office/intake/baresql",
+		"central/database/cockroach/peersql", "central/office/billing/workload", "central/office/intake/baresql",
 		"central/office/internal/fixture", "central/office/officetest", "central/office/reports/workload",
 		// Mechanisms.
 		"central/office/backups", "central/office/internal/platform/loop", "central/office/jobs/long",
 		"central/office/internal/platform/roster",
 		// The first release's files, which have timers, deadlines and certificates.
-		"central/alarms.go", "central/cockroach/db.go", "central/cockroach/migrate.go",
+		"central/alarms.go", "central/database/cockroach/db.go", "central/database/cockroach/migrate.go",
 		"central/metrics.go", "edge/aaa/effects.go", "edge/aaa/effects_queue.go",
 		"edge/aaa/effects_send.go", "edge/aaa/handler.go", "edge/aaa/registry.go",
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // sequentialFile has lines of the form "spread: index index ..." and "keep: index ...".
-const sequentialFile = "central/cockroach/sequential.txt"
+const sequentialFile = "central/database/cockroach/sequential.txt"
 
 var (
 	indexMade    = regexp.MustCompile(`\bCREATE\s+(UNIQUE\s+)?INDEX\s+(?:IF\s+NOT\s+EXISTS\s+)?(\w+)\s+ON\s+\w+\s*\(([^)]*)\)`)

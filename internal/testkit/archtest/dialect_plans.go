@@ -8,7 +8,7 @@ import (
 )
 
 // cockroachOnlyFile has all SQL that PostgreSQL cannot run.
-const cockroachOnlyFile = "central/cockroach/dialect.go"
+const cockroachOnlyFile = "central/database/cockroach/dialect.go"
 
 var (
 	subquery      = regexp.MustCompile(`(\bLATERAL\s*)?\(\s*(?:SELECT|WITH)\b`)

@@ -62,7 +62,7 @@ func parseTransaction(text string) (name string, rows int64, err error) {
 	return name, rows, nil
 }
 
-// CheckExecuted checks the statements and transactions that central/cockroach has recorded in dir while tests ran.
+// CheckExecuted checks the statements and transactions that central/database/cockroach has recorded in dir while tests ran.
 // It returns the number of distinct statements, and all violations in order of place.
 func CheckExecuted(dir string) (statements int, found []Violation, err error) {
 	a, err := parseAllowed(executedText)

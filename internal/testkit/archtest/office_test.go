@@ -44,11 +44,11 @@ func TestAreasAreDocumented(t *testing.T) {
 
 func TestOfficeWalls(t *testing.T) {
 	base := map[string]string{
-		ownersFile:                           "# owners\ninvoices: invoices open_invoices\ntickets: tickets\n",
-		crossReadsFile:                       "",
-		"central/cockroach/migrations/1.sql": "CREATE TABLE IF NOT EXISTS invoices (id TEXT)",
-		"central/cockroach/migrations/2.sql": "CREATE TABLE IF NOT EXISTS tickets (id TEXT)",
-		"central/cockroach/migrations/3.sql": "CREATE OR REPLACE VIEW open_invoices AS SELECT id FROM invoices",
+		ownersFile:     "# owners\ninvoices: invoices open_invoices\ntickets: tickets\n",
+		crossReadsFile: "",
+		"central/database/cockroach/migrations/1.sql": "CREATE TABLE IF NOT EXISTS invoices (id TEXT)",
+		"central/database/cockroach/migrations/2.sql": "CREATE TABLE IF NOT EXISTS tickets (id TEXT)",
+		"central/database/cockroach/migrations/3.sql": "CREATE OR REPLACE VIEW open_invoices AS SELECT id FROM invoices",
 	}
 	const tickets = "central/office/tickets/a.go"
 	for name, c := range map[string]struct {
@@ -77,9 +77,9 @@ func TestOfficeWalls(t *testing.T) {
 			crossReads: "tickets: invoices", want: "tickets writes invoices"},
 		"a write by name": {file: tickets, text: `var q, _ = "DELETE FROM " + name + " WHERE true", purge(ctx, "invoices")`, want: "tickets writes invoices"},
 		"a settings row":  {file: tickets, text: `var r = settings.Row{Table: "invoices"}`, want: "tickets writes invoices"},
-		"by the core":     {file: "central/cockroach/a.go", text: `const q = "INSERT INTO tickets (id) VALUES ('')"`, want: "core writes tickets"},
-		"no owner":        {file: "central/cockroach/migrations/4.sql", text: "CREATE TABLE IF NOT EXISTS points (id TEXT)", want: "points has no owner"},
-		"a foreign view": {file: "central/cockroach/migrations/3.sql", text: "CREATE OR REPLACE VIEW open_invoices AS SELECT id FROM tickets",
+		"by the core":     {file: "central/database/cockroach/a.go", text: `const q = "INSERT INTO tickets (id) VALUES ('')"`, want: "core writes tickets"},
+		"no owner":        {file: "central/database/cockroach/migrations/4.sql", text: "CREATE TABLE IF NOT EXISTS points (id TEXT)", want: "points has no owner"},
+		"a foreign view": {file: "central/database/cockroach/migrations/3.sql", text: "CREATE OR REPLACE VIEW open_invoices AS SELECT id FROM tickets",
 			want: "invoices reads tickets"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -43,8 +43,8 @@ func importTable() []importRule {
 		{"internal/pure/journal", []string{"internal/pure/rating", "internal/pure/money", "internal/pure/invariant", "internal/pure/canon"}, "a ledger stands for itself: beside amounts it holds the slices that priced a usage"},
 		{"internal/pure/replay", sharedCore, "a record is priced again by the rules that priced it, from what stands in it"},
 		{"internal/format/tabular", []string{"internal/format/bounded", "internal/pure/money", "internal/pure/zones"}, "it reads users' tables and does not know what the columns mean"},
-		{"central/imports/importer", []string{"central/imports", "internal/pure/money", "internal/format/tabular", "internal/pure/tariff"}, "a subscriber file is read at a shell as well as in the console"},
-		{"central/regions/repairs", with(sharedCore, "central/accounts", "central/fault", "central/store"), "the office and the simulator decide on a region's repairs by the same code"},
+		{"central/core/accounts/imports/importer", []string{"central/core/accounts/imports", "internal/pure/money", "internal/format/tabular", "internal/pure/tariff"}, "a subscriber file is read at a shell as well as in the console"},
+		{"central/core/regions/repairs", with(sharedCore, "central/core/accounts", "central/base/fault", "central/base/store"), "the office and the simulator decide on a region's repairs by the same code"},
 		{"internal/format/bankfile", []string{"internal/format/bounded", "internal/pure/money", "internal/format/tabular"}, "it reads what a bank booked, and knows no customers"},
 		{"internal/takeover/mariadbtest", []string{"internal/testkit/loopback"}, "it starts a server for tests"},
 		{"internal/takeover/shadow", []string{"internal/takeover/oldreply", "radius/attr", "radius/dictionary", "radius/vendor"}, "nodes note what a home server answers, and the centre collects it"},
@@ -119,28 +119,28 @@ func importTable() []importRule {
 		{"edge", with(core, "internal/process/expiry", "internal/setting/fleet", "internal/setting/flowrule", "internal/setting/diameter/peer", "internal/setting/entitlement", "internal/format/bounded", "internal/process/requests", "internal/process/clockfile", "internal/web", "internal/setting/simtraffic", "internal/setting/alerting", "internal/format/cdr", "internal/setting/grant", "internal/setting/reply", "internal/takeover/shadow", "internal/format/bounded/jsonkeys", "internal/pure/replay", "internal/pure/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
 
 		// The centre.
-		{"central/cockroach/testdb", []string{"central/embedded", "central/cockroach"}, "tests of every part of the centre use it"},
-		{"central/cockroach/...", with(sharedCore, "central/...", "proto/..."), "all SQL of every domain"},
-		{"central/embedded", nil, "a supervisor knows no billing"},
-		{"central/fault", nil, "errors of every domain's making"},
-		{"central/store", with(sharedCore, "central/fault"), "the transaction runner knows no domain"},
-		{"central/store/storetest", with(sharedCore, "central/core", "internal/pure/replay", "internal/pure/why", "central/...", "replication/..."), "the contract that every backend passes, through the services"},
-		{"central/feed", with(sharedCore, "central/store", "central/fault", "central/internal/isolation"), "changes of every domain pass through it"},
-		{"central/regions", with(domains(), "replication/...", "proto/..."), "it ends the link"},
-		{"central/recovery", with(domains(), "replication/link", "internal/setting/grant"), "it stands between the link and central/regions"},
-		{"central/enrolment", with(domains(), "replication/identity", "replication/seal", "replication/gossip"), "it issues the certificates and keys that nodes use"},
-		{"central/api", with(domains(), "central/internal/author", "internal/format/taxdoc", "internal/process/requests", "central/regions", "radius/vendor", "radius/nasprofile", "replication/identity", "proto/..."), "it speaks to services, not to SQL"},
+		{"central/database/testdb", []string{"central/database/embedded", "central/database/cockroach"}, "tests of every part of the centre use it"},
+		{"central/database/cockroach/...", with(sharedCore, "central/...", "proto/..."), "all SQL of every domain"},
+		{"central/database/embedded", nil, "a supervisor knows no billing"},
+		{"central/base/fault", nil, "errors of every domain's making"},
+		{"central/base/store", with(sharedCore, "central/base/fault"), "the transaction runner knows no domain"},
+		{"central/database/storetest", with(sharedCore, "central/core", "internal/pure/replay", "internal/pure/why", "central/...", "replication/..."), "the contract that every backend passes, through the services"},
+		{"central/core/feed", with(sharedCore, "central/base/store", "central/base/fault", "central/base/isolation"), "changes of every domain pass through it"},
+		{"central/core/regions", with(domains(), "replication/...", "proto/..."), "it ends the link"},
+		{"central/core/regions/recovery", with(domains(), "replication/link", "internal/setting/grant"), "it stands between the link and central/core/regions"},
+		{"central/core/regions/enrolment", with(domains(), "replication/identity", "replication/seal", "replication/gossip"), "it issues the certificates and keys that nodes use"},
+		{"central/api", with(domains(), "central/core/access/author", "internal/format/taxdoc", "internal/process/requests", "central/core/regions", "radius/vendor", "radius/nasprofile", "replication/identity", "proto/..."), "it speaks to services, not to SQL"},
 		{"central/office/officetest", with(sharedCore, "central/...", "internal/process/requests", "internal/web/...", "replication/...", "ops/..."), "it starts a whole centre for tests"},
 		{"central/office/internal/fixture", with(sharedCore, "central/...", "internal/process/clockfile", "internal/web/..."), "it starts a whole centre for tests"},
-		{"central/internal/help/...", []string{"central/access", "central/office/console", "internal/web/lang", "internal/web"}, "it is given the manual, so that editing a page does not compile the centre again"},
-		{"central/internal/dbwatch", []string{"internal/process/expiry"}, "it examines the database server, and knows no table"},
-		{"central/internal/cause", nil, "one table of rules for the core and the office"},
-		{"central/internal/author", []string{"central/access"}, "the API and the features share it, and it knows neither"},
-		{"central/internal/peers", []string{"central/*", "central/internal/corerows", "internal/format/bounded"}, "servers share keys and addresses, and know no feature"},
-		{"central/internal/corerows", []string{"central/*", "central/office/db"}, "it writes the core's tables for the office, and knows no feature"},
+		{"central/internal/help/...", []string{"central/core/access", "central/office/console", "internal/web/lang", "internal/web"}, "it is given the manual, so that editing a page does not compile the centre again"},
+		{"central/database/dbwatch", []string{"internal/process/expiry"}, "it examines the database server, and knows no table"},
+		{"central/core/orders/cause", nil, "one table of rules for the core and the office"},
+		{"central/core/access/author", []string{"central/core/access"}, "the API and the features share it, and it knows neither"},
+		{"central/peers", []string{"central/*", "central/database/corerows", "internal/format/bounded"}, "servers share keys and addresses, and know no feature"},
+		{"central/database/corerows", []string{"central/*", "central/database/db"}, "it writes the core's tables for the office, and knows no feature"},
 		{"central/office/portal/portaltest", []string{"central/...", "internal/web/..."}, "it signs customers in for tests"},
 		{"central/office/branches/internal/parity", with(office(), "radius/attr"), "it builds the replies that a region would send"},
-		{"central/office/db", []string{"central/cockroach", "central/store", "central/fault", "internal/pure/invariant"}, "it runs statements and knows no feature"},
+		{"central/database/db", []string{"central/database/cockroach", "central/base/store", "central/base/fault", "internal/pure/invariant"}, "it runs statements and knows no feature"},
 		{"central/office/...", with(office(), "replication/identity"), "features stand on the core, which never imports them"},
 		{"central/*", domains(), "a domain declares the Store it needs and never sees SQL"},
 		{"central/*/...", domains(), "a domain declares the Store it needs and never sees SQL"},
@@ -156,7 +156,7 @@ func importTable() []importRule {
 		{"internal/testkit/testrun", []string{"internal/testkit/archtest"}, "it runs go test, also for one area of the office, and has the executed SQL checked"},
 		{"internal/testkit/loopback", nil, "tests of every part use it"},
 		{"internal/testkit/moneytest", []string{"internal/testkit/loopback", "internal/web/webtest"}, "a model that shares the code it checks proves nothing"},
-		{"internal/testkit/sim", with(core, "central/core", "central/regions/repairs", "internal/testkit/sim/...", "edge/...", "central/...", "replication/...", "proto/..."), "it tests both sides together"},
+		{"internal/testkit/sim", with(core, "central/core", "central/core/regions/repairs", "internal/testkit/sim/...", "edge/...", "central/...", "replication/...", "proto/..."), "it tests both sides together"},
 		{"internal/testkit/sim/...", with(core, "central/core", "internal/testkit/sim/...", "edge/...", "central/...", "replication/...", "proto/..."), "it tests both sides together"},
 		{"internal/testkit/chaos/...", with(core, "internal/testkit/sim/history", "edge/...", "central/...", "replication/...", "radius/...", "proto/...", "ops/..."), "it breaks real processes"},
 		{"internal/testkit/acceptance/...", with(core, "internal/testkit/sim/mutation", "edge/...", "central/...", "replication/...", "radius/...", "proto/...", "ops/..."), "it tests real processes"},
@@ -169,13 +169,13 @@ func importTable() []importRule {
 // domains is what a domain package of the centre may use: its peers, but no
 // SQL, no server and no composition root.
 func domains() []string {
-	return with(sharedCore, "internal/web/lang", "internal/format/bounded", "internal/format/passhash", "internal/format/bounded/jsonkeys", "internal/format/tabular", "internal/format/sheet", "internal/pure/replay", "internal/pure/why", "central/*", "central/internal/cause", "central/internal/isolation", "central/internal/readahead", "!central/cockroach", "!central/embedded", "!central/api", "!central/office")
+	return with(sharedCore, "internal/web/lang", "internal/format/bounded", "internal/format/passhash", "internal/format/bounded/jsonkeys", "internal/format/tabular", "internal/format/sheet", "internal/pure/replay", "internal/pure/why", "central/*", "central/core/orders/cause", "central/base/isolation", "central/base/readahead", "!central/database/cockroach", "!central/database/embedded", "!central/api", "!central/office")
 }
 
-// office is what a feature may use. It reaches SQL through central/office/db.
+// office is what a feature may use. It reaches SQL through central/database/db.
 func office() []string {
-	return with(sharedCore, "internal/format/bounded", "internal/process/requests", "internal/web/lang", "internal/process/clockfile", "internal/setting/simtraffic", "internal/setting/realm", "internal/setting/alerting/...", "internal/format/cdr", "internal/takeover/...", "internal/format/tabular", "internal/format/sheet", "internal/pure/replay", "internal/pure/why", "internal/trial", "internal/format/bankfile", "central/imports/importer", "deploy/catalog", "internal/web/nocwords", "internal/send/webhook", "internal/format/parquetfile", "internal/format/pdf", "internal/format/taxdoc/...", "internal/format/mailin", "internal/send/...", "internal/web/...", "!internal/web/webtest",
-		"central/*", "central/office/...", "!central/office/officetest", "!central/office/internal/fixture", "central/internal/author", "central/internal/cause", "central/internal/corerows", "central/internal/isolation", "central/internal/readahead", "central/regions/repairs", "internal/setting/fleet", "internal/setting/flowrule", "internal/setting/diameter/peer", "central/office/churn/logit", "!central/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/format/passhash", "internal/setting/reply", "internal/setting/entitlement", "internal/process/expiry", "internal/setting/fleet", "internal/web/radiusview", "replication/seal", "internal/setting/grant", "ops/...")
+	return with(sharedCore, "internal/format/bounded", "internal/process/requests", "internal/web/lang", "internal/process/clockfile", "internal/setting/simtraffic", "internal/setting/realm", "internal/setting/alerting/...", "internal/format/cdr", "internal/takeover/...", "internal/format/tabular", "internal/format/sheet", "internal/pure/replay", "internal/pure/why", "internal/trial", "internal/format/bankfile", "central/core/accounts/imports/importer", "deploy/catalog", "internal/web/nocwords", "internal/send/webhook", "internal/format/parquetfile", "internal/format/pdf", "internal/format/taxdoc/...", "internal/format/mailin", "internal/send/...", "internal/web/...", "!internal/web/webtest",
+		"central/*", "central/office/...", "!central/office/officetest", "!central/office/internal/fixture", "central/core/access/author", "central/core/orders/cause", "central/database/corerows", "central/base/isolation", "central/base/readahead", "central/core/regions/repairs", "internal/setting/fleet", "internal/setting/flowrule", "internal/setting/diameter/peer", "central/office/churn/logit", "!central/database/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/format/passhash", "internal/setting/reply", "internal/setting/entitlement", "internal/process/expiry", "internal/setting/fleet", "internal/web/radiusview", "replication/seal", "internal/setting/grant", "ops/...")
 }
 
 // walls hold for tests too: no test may make two sides depend on each other.
@@ -202,11 +202,11 @@ func foreignTable() []foreignRule {
 	return []foreignRule{
 		{"github.com/prometheus", []string{"ops/...", "cmd/..."}, "packages count in plain fields; ops exports them"},
 		{"github.com/spf13", []string{"cmd/..."}, "flags are read in cmd only"},
-		{"github.com/jackc", []string{"central/cockroach/...", "central/embedded", "central/internal/dbwatch", "central/office/db", "internal/takeover/extract", "cmd/meridian/internal/dbtrial"}, "SQL is spoken in central/cockroach, and by features through central/office/db"},
+		{"github.com/jackc", []string{"central/database/cockroach/...", "central/database/embedded", "central/database/dbwatch", "central/database/db", "internal/takeover/extract", "cmd/meridian/internal/dbtrial"}, "SQL is spoken in central/database/cockroach, and by features through central/database/db"},
 		{"github.com/danielgtaylor/huma", []string{"central/api"}, "routes are described in one pipeline"},
-		{"github.com/cockroachdb", []string{"central/cockroach/..."}, "SQL is spoken in central/cockroach"},
+		{"github.com/cockroachdb", []string{"central/database/cockroach/..."}, "SQL is spoken in central/database/cockroach"},
 		{"github.com/lib/pq", nil, "pgx is the one driver"},
-		{"database/sql", []string{"central/cockroach/...", "internal/takeover/extract", "internal/takeover/mariadbtest"}, "SQL is spoken in central/cockroach"},
+		{"database/sql", []string{"central/database/cockroach/...", "internal/takeover/extract", "internal/takeover/mariadbtest"}, "SQL is spoken in central/database/cockroach"},
 		{"github.com/anishathalye/porcupine", []string{"internal/testkit/sim/history"}, "one package judges histories"},
 		{"github.com/goccy/go-yaml", []string{"internal/format/sheet", "cmd/..."}, "tariff sheets are read in one place; settings are cmd's"},
 		{"github.com/santhosh-tekuri/jsonschema", nil, "the schema is checked in tests; the reader judges"},
@@ -222,7 +222,7 @@ func foreignTable() []foreignRule {
 		{"github.com/fiorix/go-diameter", []string{"edge/internal/creditcontrol", "cmd/meridian/bench", "internal/testkit/acceptance/..."}, "only its AVP codes are used: its dictionaries would slow the start of every command"},
 		{"github.com/hashicorp/raft", []string{"replication/...", "edge/store"}, "raft is behind edge/store"},
 		{"github.com/hashicorp/memberlist", []string{"replication/..."}, "membership is replication's"},
-		{"google.golang.org/grpc", []string{"replication/...", "proto/...", "central", "central/regions", "central/api", "edge", "edge/store", "edge/uplink", "cmd/...", "internal/testkit/acceptance/..."}, "the wire stays at the joints"},
+		{"google.golang.org/grpc", []string{"replication/...", "proto/...", "central", "central/core/regions", "central/api", "edge", "edge/store", "edge/uplink", "cmd/...", "internal/testkit/acceptance/..."}, "the wire stays at the joints"},
 	}
 }
 

@@ -39,7 +39,7 @@ func (c *checker) strings(p *pkg, f *file) {
 			c.report(where, "select", "SELECT *: name the columns, a new one must not change the result")
 		}
 		if !f.test && !inSQLHome(p.dir) && isSQL(s) {
-			c.report(where, "sql", "an SQL statement outside central/cockroach and central/office")
+			c.report(where, "sql", "an SQL statement outside central/database/cockroach and central/office")
 		}
 		return true
 	})

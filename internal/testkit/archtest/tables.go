@@ -20,7 +20,7 @@ const (
 	crossReadsFile = officeDir + "/crossreads.txt"
 )
 
-// core owns the tables that central/cockroach and central/internal/corerows write.
+// core owns the tables that central/database/cockroach and central/database/corerows write.
 const core = "core"
 
 var (
@@ -81,7 +81,7 @@ func (c *checker) tables(root string) error {
 // sqlAuthor returns the owner in whose name a package's SQL runs, or "" if its SQL is not checked.
 func sqlAuthor(dir string) string {
 	switch {
-	case matches("central/cockroach/...", dir) || dir == "central/internal/corerows":
+	case matches("central/database/cockroach/...", dir) || dir == "central/database/corerows":
 		return core
 	case path.Base(dir) == "workload" || path.Base(dir) == "baresql":
 		return "" // they fill a benchmark's own database
@@ -95,7 +95,7 @@ func (c *checker) migrated(s *schema) {
 	for _, f := range c.sql {
 		text := sqlNoise.ReplaceAllString(string(f.text), "")
 		m := created.FindStringSubmatch(text)
-		if m == nil || path.Dir(f.path) != "central/cockroach/migrations" {
+		if m == nil || path.Dir(f.path) != "central/database/cockroach/migrations" {
 			continue
 		}
 		delete(missing, m[2])

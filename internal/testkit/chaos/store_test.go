@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"syscall"
 
-	"meridian/central/embedded"
+	"meridian/central/database/embedded"
 )
 
 const (

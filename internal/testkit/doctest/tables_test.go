@@ -27,7 +27,7 @@ func TestEveryTableSaysHowItGrows(t *testing.T) {
 			listed[strings.Trim(name, "`")]++
 		}
 	}
-	migrations, err := filepath.Glob("../../../central/cockroach/migrations/*.sql")
+	migrations, err := filepath.Glob("../../../central/database/cockroach/migrations/*.sql")
 	if err != nil {
 		t.Fatal(err)
 	}

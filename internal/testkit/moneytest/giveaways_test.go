@@ -343,7 +343,7 @@ func (g *givers) sql(statements string) string {
 
 // replayUpgrade wants the migration to find the credits and write-offs again. It cannot know who ordered a job's notes.
 func (g *givers) replayUpgrade() {
-	migration, err := os.ReadFile("../../../central/cockroach/migrations/20270104010004_giveaways_of_earlier_releases.sql")
+	migration, err := os.ReadFile("../../../central/database/cockroach/migrations/20270104010004_giveaways_of_earlier_releases.sql")
 	g.must(err)
 	got := g.sql("BEGIN; DELETE FROM giveaways;\n" + string(migration) + `;
 		SELECT kind, count(*), sum(amount)::INT8 / 10000, count(nullif(author, '')) FROM giveaways GROUP BY kind ORDER BY kind;

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"strings"
 
-	"meridian/central/orders"
-	"meridian/central/payments"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/orders"
+	"meridian/central/core/payments"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"

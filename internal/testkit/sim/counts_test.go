@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/accounts"
+	"meridian/central/core/accounts"
 	"meridian/edge/command"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"

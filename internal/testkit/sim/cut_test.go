@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/cockroach"
-	"meridian/central/cockroach/testdb"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/testdb"
 	"meridian/internal/pure/verify"
 	"meridian/internal/testkit/sim/memstore"
 	"meridian/replication/link"

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/rerating"
+	"meridian/central/core/rerating"
 	"meridian/edge/command"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"time"
 
-	centralfeed "meridian/central/feed"
-	"meridian/central/payments"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	centralfeed "meridian/central/core/feed"
+	"meridian/central/core/payments"
 	"meridian/edge/command"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"

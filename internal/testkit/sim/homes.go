@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"meridian/central/store"
+	"meridian/central/base/store"
 	"meridian/edge/fsm"
 	"meridian/internal/pure/journal"
 )

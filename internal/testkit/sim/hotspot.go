@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central/accounts"
+	"meridian/central/core/accounts"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/pure/journal"

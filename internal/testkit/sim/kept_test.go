@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/accounts"
-	"meridian/central/rerating"
+	"meridian/central/core/accounts"
+	"meridian/central/core/rerating"
 	"meridian/edge/command"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"

@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/central/fault"
-	"meridian/central/regions"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/regions"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/verify"
 )

@@ -4,9 +4,9 @@ import (
 	"context"
 	"testing"
 
-	"meridian/central/cockroach"
-	"meridian/central/cockroach/testdb"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/testdb"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/pure/feed"

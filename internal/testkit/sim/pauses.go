@@ -6,9 +6,9 @@ import (
 	"maps"
 	"slices"
 
-	"meridian/central/fault"
-	"meridian/central/orders"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/orders"
 	"meridian/edge/command"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/accounts"
+	"meridian/central/base/fault"
 	"meridian/central/core"
-	"meridian/central/fault"
+	"meridian/central/core/accounts"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/pure/feed"

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/rerating"
+	"meridian/central/core/rerating"
 	"meridian/edge/command"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"

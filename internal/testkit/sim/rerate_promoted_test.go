@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"meridian/central/rerating"
+	"meridian/central/core/rerating"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 )

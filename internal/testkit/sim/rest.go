@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/store"
+	"meridian/central/base/store"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/pure/journal"

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/regions"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/regions"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/pure/verify"

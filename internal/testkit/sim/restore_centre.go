@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/payments"
-	"meridian/central/recovery"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/payments"
+	"meridian/central/core/regions/recovery"
 	"meridian/internal/pure/money"
 	"meridian/replication/link"
 )

@@ -13,10 +13,10 @@ import (
 
 	"google.golang.org/grpc"
 
-	"meridian/central/accounts"
 	"meridian/central/core"
-	centralfeed "meridian/central/feed"
-	"meridian/central/payments"
+	"meridian/central/core/accounts"
+	centralfeed "meridian/central/core/feed"
+	"meridian/central/core/payments"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/edge/uplink"

@@ -8,9 +8,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"meridian/central/accounts"
-	"meridian/central/payments"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/core/payments"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/pure/money"

@@ -6,9 +6,9 @@ import (
 	"math"
 	"time"
 
-	"meridian/central/accounts"
-	"meridian/central/buckets"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/core/buckets"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"

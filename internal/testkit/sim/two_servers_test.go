@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"meridian/central/core"
-	centralfeed "meridian/central/feed"
+	centralfeed "meridian/central/core/feed"
 	"meridian/edge/command"
 	"meridian/internal/pure/money"
 	"meridian/replication/link"

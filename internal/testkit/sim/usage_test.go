@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/accounts"
-	"meridian/central/ledger"
-	"meridian/central/usage"
+	"meridian/central/core/accounts"
+	"meridian/central/core/ledger"
+	"meridian/central/core/statements/usage"
 	"meridian/edge/command"
 	"meridian/internal/pure/tariff"
 )

@@ -8,8 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"meridian/central/regions"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/regions"
 	"meridian/internal/testkit/sim/memstore"
 	"meridian/replication/link"
 	"meridian/replication/memnet"

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/accounts"
+	"meridian/central/core/accounts"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/pure/money"

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/accounts"
-	"meridian/central/catalog"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/core/catalog"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/pure/feed"

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/rerating"
+	"meridian/central/core/rerating"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"testing"
 
-	"meridian/central/rerating"
+	"meridian/central/core/rerating"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/pure/feed"

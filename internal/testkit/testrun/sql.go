@@ -11,7 +11,7 @@ import (
 	"meridian/internal/testkit/archtest"
 )
 
-// sqlVariable names the directory in which central/cockroach records the SQL that it sends.
+// sqlVariable names the directory in which central/database/cockroach records the SQL that it sends.
 const sqlVariable = "TEST_SQL_DIR"
 
 // newSQLDir makes an empty directory for one run's SQL.

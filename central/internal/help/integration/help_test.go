@@ -15,7 +15,7 @@ import (
 
 	"meridian"
 	"meridian/central"
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/internal/help"
 	"meridian/central/office/officetest"
 	"meridian/internal/web/webtest"

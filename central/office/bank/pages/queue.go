@@ -10,7 +10,7 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/central/office/bank"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/customers/customers/payref"

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // TaxCode is on every charge. It needs a rate.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/access"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/access"
 	"meridian/central/office/branches"
 	"meridian/central/office/console"
 	"meridian/internal/takeover/check"

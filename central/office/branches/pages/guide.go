@@ -8,7 +8,7 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/central/office/branches"
 	"meridian/central/office/branches/nextstep"
 	"meridian/internal/web"

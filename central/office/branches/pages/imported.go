@@ -9,8 +9,8 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/branches"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/care/status"

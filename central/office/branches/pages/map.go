@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/central/office/branches"
 	"meridian/central/office/branches/internal/parity"
 	"meridian/central/office/branches/nextstep"

@@ -10,7 +10,7 @@ import (
 	"math/big"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/takeover/pack"

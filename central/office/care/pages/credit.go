@@ -7,13 +7,13 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
-	"meridian/central/observe"
+	"meridian/central/base/observe"
+	"meridian/central/core/access"
+	"meridian/central/core/payments"
 	"meridian/central/office/care"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/events"
-	"meridian/central/payments"
 	"meridian/internal/web"
 )
 

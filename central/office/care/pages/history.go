@@ -9,9 +9,10 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/observe"
+	"meridian/central/base/observe"
+	"meridian/central/core/access"
+	"meridian/central/core/orders"
 	"meridian/central/office/care"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/care/status"
@@ -19,7 +20,6 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/events"
 	"meridian/central/office/internal/customers/discounts"
-	"meridian/central/orders"
 	"meridian/internal/pure/feed"
 	"meridian/internal/web"
 )

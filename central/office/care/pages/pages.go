@@ -2,7 +2,7 @@
 package pages
 
 import (
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/internal/web"

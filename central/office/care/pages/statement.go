@@ -11,12 +11,12 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/statements/statement"
 	"meridian/central/office/care"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
-	"meridian/central/statement"
 	"meridian/internal/pure/why"
 	"meridian/internal/web"
 )

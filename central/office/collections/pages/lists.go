@@ -3,10 +3,10 @@ package pages
 import (
 	"strings"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/collections"
 	"meridian/central/office/console"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/customers/idfile"
 	"meridian/internal/web"
 )

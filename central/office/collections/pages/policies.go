@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/central/office/calendar"
 	"meridian/central/office/collections"
 	"meridian/central/office/console"

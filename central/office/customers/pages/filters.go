@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
 	"meridian/central/office/internal/customers/selection"

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/customers"

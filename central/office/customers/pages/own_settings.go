@@ -4,8 +4,8 @@ import (
 	"context"
 	"strings"
 
+	"meridian/central/database/db"
 	"meridian/central/office/console"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/ownfields"
 	"meridian/internal/web"
 )

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // CreateTables gives the plain transaction tables of its own, with the same indexes and the rows that it updates.

@@ -3,7 +3,7 @@ package pages
 import (
 	"cmp"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/customers/customers/idfile"

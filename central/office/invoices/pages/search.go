@@ -3,8 +3,8 @@ package pages
 import (
 	"strings"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/central/office/invoices"
 	"meridian/internal/web"

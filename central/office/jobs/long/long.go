@@ -7,9 +7,9 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"strings"
 
-	"meridian/central/datakey"
+	"meridian/central/base/datakey"
 )
 
 // Purpose is what a token allows.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/central/office/console"
 	"meridian/central/office/notify"
 	"meridian/internal/web"

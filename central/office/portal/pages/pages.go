@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strconv"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/portal"

@@ -13,11 +13,11 @@ import (
 	"sync"
 	"testing"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/officetest"
 	"meridian/central/office/portal"
-	"meridian/central/store"
 	"meridian/internal/web"
 	"meridian/internal/web/webtest"
 )

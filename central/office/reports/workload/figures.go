@@ -3,8 +3,8 @@ package workload
 import (
 	"context"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // Figure is a PostgreSQL statement that returns one number for a benchmark.

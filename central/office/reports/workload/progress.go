@@ -3,10 +3,10 @@ package workload
 import (
 	"context"
 
-	"meridian/central/internal/corerows"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
-	"meridian/central/store"
 )
 
 // Probe is a statement that says whether the centre's background work has reached a count.

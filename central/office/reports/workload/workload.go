@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // MeteredOneIn says how few customers have daily usage and invoices. All are on plan-0, plan-1 or plan-2, in EUR.

@@ -8,14 +8,14 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/advisor"
 	"meridian/central/office/care/frame"
 	carepages "meridian/central/office/care/pages"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
 	"meridian/central/office/contracts"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/addons"
 	"meridian/central/office/internal/customers/bundles"
 	"meridian/central/office/sales"

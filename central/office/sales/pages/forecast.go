@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/care"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"

@@ -8,7 +8,7 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/central/office/advisor"
 	"meridian/central/office/care/frame"
 	carepages "meridian/central/office/care/pages"

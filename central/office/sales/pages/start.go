@@ -7,7 +7,7 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"

@@ -9,15 +9,15 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/invoices"
 	"meridian/central/office/outages"
 	"meridian/central/office/portal"
 	"meridian/central/office/tickets"
-	"meridian/central/store"
 )
 
 // Limits on what a customer and their branches post, besides those of package tickets.

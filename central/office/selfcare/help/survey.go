@@ -5,11 +5,11 @@ import (
 	"strconv"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/mailbox/token"
 	"meridian/central/office/portal"
 	"meridian/central/office/tickets"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

@@ -10,14 +10,14 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/customers"
 	"meridian/central/office/invoices"
 	"meridian/central/office/portal"
 	"meridian/central/office/throttle"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

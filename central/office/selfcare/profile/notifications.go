@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/central/office/customers"
 	"meridian/central/office/notify"
 	"meridian/central/office/portal"

@@ -7,8 +7,8 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/api"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/portal"
 	"meridian/internal/web"
 )

@@ -11,13 +11,13 @@ import (
 	"time"
 
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/dealers"
 	"meridian/central/office/feature"
 	"meridian/central/office/portal"
 	"meridian/central/office/throttle"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

@@ -5,9 +5,9 @@ import (
 
 	"github.com/a-h/templ"
 
+	"meridian/central/base/store"
 	"meridian/central/office/internal/customers/bundles"
 	"meridian/central/office/portal"
-	"meridian/central/store"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )

@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/orders"
 	"meridian/central/office/portal"
-	"meridian/central/orders"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/rating"

@@ -7,12 +7,12 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/orders"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/portal"
-	"meridian/central/orders"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 )
 

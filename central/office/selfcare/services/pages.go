@@ -7,7 +7,7 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/api"
-	"meridian/central/office/db"
+	"meridian/central/database/db"
 	"meridian/central/office/portal"
 	"meridian/central/office/sales"
 	"meridian/internal/web"

@@ -12,10 +12,10 @@ import templruntime "github.com/a-h/templ/runtime"
 import (
 	"time"
 
+	"meridian/central/core/orders"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/portal"
 	"meridian/central/office/sales"
-	"meridian/central/orders"
 	"meridian/internal/web"
 )
 

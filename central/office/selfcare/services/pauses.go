@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/orders"
 	"meridian/central/office/pauses"
 	"meridian/central/office/portal"
-	"meridian/central/orders"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 	"meridian/internal/web"
 )

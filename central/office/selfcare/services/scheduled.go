@@ -9,11 +9,11 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/portal"
 	"meridian/central/office/sales"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

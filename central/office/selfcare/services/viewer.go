@@ -6,9 +6,9 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/api"
+	"meridian/central/base/store"
 	"meridian/central/office/internal/support/partners"
 	"meridian/central/office/portal"
-	"meridian/central/store"
 )
 
 func (s *service) listViewerTokens(ctx context.Context, tx store.Tx, c *portal.Call, in serviceRef) (api.List[partners.ViewerToken], error) {

@@ -5,13 +5,13 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/core/orders"
+	"meridian/central/database/db"
 	"meridian/central/office/care/frame"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/addons"
 	"meridian/central/office/internal/customers/bundles"
 	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/portal"
-	"meridian/central/orders"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )

@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/portal"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/database/db"
 	"meridian/central/office/care"
-	"meridian/central/office/db"
 	"meridian/central/office/portal"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"

@@ -5,13 +5,13 @@ import (
 	"io"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/invoices"
 	"meridian/central/office/portal"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

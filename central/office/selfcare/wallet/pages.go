@@ -9,7 +9,7 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/office/db"
+	"meridian/central/database/db"
 	"meridian/central/office/portal"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/office/db"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/invoices"
 	"meridian/central/office/portal"

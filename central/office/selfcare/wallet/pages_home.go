@@ -9,8 +9,8 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/api"
+	"meridian/central/database/db"
 	"meridian/central/office/care/frame"
-	"meridian/central/office/db"
 	"meridian/central/office/invoices"
 	"meridian/central/office/portal"
 	"meridian/internal/pure/money"

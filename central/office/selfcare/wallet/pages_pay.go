@@ -10,7 +10,7 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/office/db"
+	"meridian/central/database/db"
 	"meridian/central/office/invoices"
 	"meridian/central/office/portal"
 	"meridian/internal/pure/money"

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/gateways"
 	"meridian/central/office/portal"
 	"meridian/central/office/vouchers"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )

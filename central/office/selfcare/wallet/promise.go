@@ -4,10 +4,10 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/portal"
 	"meridian/central/office/postpaid"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/cashdesk"
-	"meridian/central/office/db"
 	"meridian/central/office/portal"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )

@@ -5,12 +5,12 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/portal"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 )
 
 // Connection is a network session, as far as its usage has been recorded.

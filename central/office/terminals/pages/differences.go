@@ -3,7 +3,7 @@ package pages
 import (
 	"context"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/central/office/terminals"
 	"meridian/internal/web"

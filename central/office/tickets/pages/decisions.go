@@ -5,7 +5,7 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/customers"
 	"meridian/central/office/tickets"
 	"meridian/internal/pure/money"

@@ -3,7 +3,7 @@ package pages
 import (
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/care/status"
 	"meridian/internal/web"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/central/office/calendar"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"

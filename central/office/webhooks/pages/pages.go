@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/central/office/webhooks"
 	"meridian/internal/web"

@@ -10,12 +10,12 @@ import (
 	"fmt"
 	"strings"
 
-	"meridian/central/cockroach"
-	"meridian/central/datakey"
+	"meridian/central/base/datakey"
+	"meridian/central/base/store"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 	"meridian/cmd/meridian/invented"
 	"meridian/internal/pure/journal"
 )

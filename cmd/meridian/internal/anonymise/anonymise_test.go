@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/cockroach"
-	"meridian/central/cockroach/testdb"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/db"
+	"meridian/central/database/testdb"
 )
 
 const columnsFile = "central/office/columns.txt"

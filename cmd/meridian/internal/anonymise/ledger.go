@@ -8,9 +8,9 @@ import (
 	"errors"
 	"fmt"
 
-	"meridian/central/archive"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/ledger/archive"
+	"meridian/central/database/db"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/region/local"
 )

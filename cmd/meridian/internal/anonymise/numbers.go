@@ -8,8 +8,8 @@ import (
 	"fmt"
 	"strings"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 const (

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"meridian/central/enrolment"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/regions/enrolment"
+	"meridian/central/database/db"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/mschap"
 	"meridian/replication/seal"

@@ -9,7 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"meridian/central/cockroach"
+	"meridian/central/database/cockroach"
 	"meridian/central/office/analytics"
 )
 

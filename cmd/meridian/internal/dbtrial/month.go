@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/cockroach"
-	"meridian/central/imports"
+	"meridian/central/core/accounts/imports"
+	"meridian/central/database/cockroach"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/plant"
 )

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 
 	"meridian/central"
-	"meridian/central/cockroach"
+	"meridian/central/database/cockroach"
 	"meridian/cmd/meridian/plant"
 	"meridian/cmd/meridian/settings"
 	"meridian/cmd/meridian/showcase"

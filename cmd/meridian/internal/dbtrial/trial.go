@@ -15,7 +15,7 @@ import (
 	"sync/atomic"
 
 	"meridian/central"
-	"meridian/central/cockroach"
+	"meridian/central/database/cockroach"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/plant"
 	"meridian/internal/pure/verify"

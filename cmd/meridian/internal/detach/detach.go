@@ -13,11 +13,11 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/access"
-	"meridian/central/cockroach"
-	"meridian/central/feed"
-	"meridian/central/regions"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/feed"
+	"meridian/central/core/regions"
+	"meridian/central/database/cockroach"
 	feedrow "meridian/internal/pure/feed"
 )
 

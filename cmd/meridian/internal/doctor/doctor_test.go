@@ -5,8 +5,8 @@ package doctor
 import (
 	"testing"
 
-	"meridian/central/cockroach"
-	"meridian/central/cockroach/testdb"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/testdb"
 )
 
 func TestMain(m *testing.M) { testdb.Main(m) }

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/cockroach"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/db"
 )
 
 // facts are what the database says about itself.

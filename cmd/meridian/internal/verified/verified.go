@@ -15,7 +15,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"meridian/central/auditchain"
+	"meridian/central/core/access/auditchain"
 	"meridian/internal/pure/verify"
 )
 

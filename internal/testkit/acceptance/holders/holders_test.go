@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"meridian/central/database/storetest"
 	"meridian/central/office/officetest"
 	"meridian/central/office/projection"
-	"meridian/central/store/storetest"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/pure/feed"

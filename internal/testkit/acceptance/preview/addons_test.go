@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/accounts"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts"
 	"meridian/central/office/care"
 	"meridian/central/office/portal/portaltest"
 	"meridian/central/office/sales"

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/billing"
 	"meridian/central/office/care/status"
 	"meridian/central/office/officetest"

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/central/buckets"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/buckets"
 )
 
 // openClaims lists the open claims on a bucket by id.

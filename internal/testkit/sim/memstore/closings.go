@@ -7,10 +7,10 @@ import (
 	"maps"
 	"slices"
 
-	"meridian/central/accounts"
-	"meridian/central/orders"
-	"meridian/central/regions"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/core/orders"
+	"meridian/central/core/regions"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 )

@@ -7,8 +7,8 @@ import (
 	"math"
 	"slices"
 
-	"meridian/central/ledger"
-	"meridian/central/rerating"
+	"meridian/central/core/ledger"
+	"meridian/central/core/rerating"
 	"meridian/internal/pure/money"
 )
 

@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"meridian/central/ledger"
+	"meridian/central/core/ledger"
 )
 
 type countedKey struct{ subscription, offering, component string }

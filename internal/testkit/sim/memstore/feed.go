@@ -7,8 +7,8 @@ import (
 	"maps"
 	"slices"
 
-	"meridian/central/feed"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/feed"
 	feedrow "meridian/internal/pure/feed"
 )
 

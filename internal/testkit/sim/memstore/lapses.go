@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/ledger"
+	"meridian/central/core/ledger"
 	"meridian/internal/pure/journal"
 )
 

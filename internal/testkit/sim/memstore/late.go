@@ -7,9 +7,9 @@ import (
 	"maps"
 	"slices"
 
-	"meridian/central/ledger"
-	"meridian/central/regions"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/ledger"
+	"meridian/central/core/regions"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/verify"
 )

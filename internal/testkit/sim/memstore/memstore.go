@@ -1,5 +1,5 @@
 // Package memstore keeps the centre's data in memory, for simulations and fast
-// tests: the same Runner and Stores as central/cockroach, under the same contract
+// tests: the same Runner and Stores as central/database/cockroach, under the same contract
 // test.
 //
 // Transactions run one at a time and are undone from a log when they fail, so it
@@ -16,20 +16,20 @@ import (
 	"slices"
 	"sync"
 
-	"meridian/central/access"
-	"meridian/central/accounts"
-	"meridian/central/approvals"
-	"meridian/central/buckets"
-	"meridian/central/catalog"
-	"meridian/central/feed"
-	"meridian/central/ledger"
-	"meridian/central/orders"
-	"meridian/central/payments"
-	"meridian/central/recovery"
-	"meridian/central/regions"
-	"meridian/central/rerating"
-	"meridian/central/revenue"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/access/approvals"
+	"meridian/central/core/accounts"
+	"meridian/central/core/buckets"
+	"meridian/central/core/catalog"
+	"meridian/central/core/feed"
+	"meridian/central/core/ledger"
+	"meridian/central/core/orders"
+	"meridian/central/core/payments"
+	"meridian/central/core/regions"
+	"meridian/central/core/regions/recovery"
+	"meridian/central/core/rerating"
+	"meridian/central/core/statements/revenue"
 	feedrow "meridian/internal/pure/feed"
 	"meridian/internal/pure/invariant"
 	"meridian/internal/pure/journal"

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"meridian/central/core"
-	"meridian/central/store/storetest"
+	"meridian/central/database/storetest"
 	"meridian/internal/pure/verify"
 	"meridian/internal/testkit/sim/memstore"
 )

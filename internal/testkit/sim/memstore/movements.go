@@ -6,8 +6,8 @@ import (
 	"math"
 	"slices"
 
-	"meridian/central/buckets"
-	"meridian/central/ledger"
+	"meridian/central/core/buckets"
+	"meridian/central/core/ledger"
 	"meridian/internal/pure/money"
 )
 

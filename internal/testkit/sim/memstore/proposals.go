@@ -7,8 +7,8 @@ import (
 	"maps"
 	"slices"
 
-	"meridian/central/approvals"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access/approvals"
 )
 
 type approvalStore struct{ *tx }

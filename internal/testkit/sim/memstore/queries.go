@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/central/regions"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/regions"
 )
 
 type queryKey struct{ region, id string }

@@ -5,10 +5,10 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/buckets"
-	"meridian/central/orders"
-	"meridian/central/recovery"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/buckets"
+	"meridian/central/core/orders"
+	"meridian/central/core/regions/recovery"
 	"meridian/internal/pure/feed"
 )
 
@@ -51,7 +51,7 @@ func (s *Store) Excesses() []buckets.Claim {
 	return slices.DeleteFunc(all, func(c buckets.Claim) bool { return c.Kind != buckets.Excess })
 }
 
-// Recovery returns the Store of central/recovery for a transaction.
+// Recovery returns the Store of central/core/regions/recovery for a transaction.
 func (s *Store) Recovery(t store.Tx) recovery.Store { return recoveryStore{s.in(t)} }
 
 type recoveryStore struct{ *tx }

@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/revenue"
+	"meridian/central/core/statements/revenue"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/verify"
 )

@@ -38,26 +38,26 @@ func Table() []Mutation {
 		},
 		{
 			Name: "lease-by-time-at-centre", Breaks: "what a region has and has not returned is not the centre's to grant", Seed: 1, Caught: "panic",
-			Edits: []Edit{{"central/buckets/buckets.go", "	grant := min(amount, free, MaxTotal-l.Totals.G)", "	grant := min(amount, free+l.Totals.Out(), MaxTotal-l.Totals.G)"}},
+			Edits: []Edit{{"central/core/buckets/buckets.go", "	grant := min(amount, free, MaxTotal-l.Totals.G)", "	grant := min(amount, free+l.Totals.Out(), MaxTotal-l.Totals.G)"}},
 		},
 		{
 			Name: "grant-twice", Breaks: "a payment is granted once", Seed: 1, Caught: "panic",
-			Edits: []Edit{{"central/buckets/claims.go", "		if granted > 0 {\n", "		home.Totals.G += granted\n		if granted > 0 {\n"}},
+			Edits: []Edit{{"central/core/buckets/claims.go", "		if granted > 0 {\n", "		home.Totals.G += granted\n		if granted > 0 {\n"}},
 		},
 		{
 			Name: "claim-passed-over", Breaks: "claims are served before anything is granted", Seed: 1, Caught: "auditor",
 			Edits: []Edit{
-				{"central/buckets/claims.go", "		n := min(free, c.Open())\n", "		n := min(free, c.Open()/2)\n"},
-				{"central/buckets/buckets.go", "	free -= s.OpenClaims()\n", ""},
+				{"central/core/buckets/claims.go", "		n := min(free, c.Open())\n", "		n := min(free, c.Open()/2)\n"},
+				{"central/core/buckets/buckets.go", "	free -= s.OpenClaims()\n", ""},
 			},
 		},
 		{
 			Name: "claim-not-reclaimed", Breaks: "what a claim lacks is asked back from the regions", Seed: 1, Caught: "auditor",
-			Edits: []Edit{{"central/buckets/claims.go", "	lack := s.OpenClaims() - s.OpenExcess()\n", "	lack := 0 * s.OpenClaims()\n"}},
+			Edits: []Edit{{"central/core/buckets/claims.go", "	lack := s.OpenClaims() - s.OpenExcess()\n", "	lack := 0 * s.OpenClaims()\n"}},
 		},
 		{
 			Name: "claim-served-twice", Breaks: "what serves a claim is debited once", Seed: 1, Caught: "V1",
-			Edits: []Edit{{"central/buckets/claims.go", "	s.Debited += amount\n", "	s.Debited += amount\n	s.Credited += amount\n"}},
+			Edits: []Edit{{"central/core/buckets/claims.go", "	s.Debited += amount\n", "	s.Debited += amount\n	s.Credited += amount\n"}},
 		},
 		{
 			Name: "reclaim-ignores-holds", Breaks: "the edge returns what is neither held nor used", Seed: 4, Caught: "panic",
@@ -69,15 +69,15 @@ func Table() []Mutation {
 		},
 		{
 			Name: "taken-in-regranted", Breaks: "what a region took in, as a bonus is, is never granted", World: Trade, Seed: 1, Caught: "V1",
-			Edits: []Edit{{"central/buckets/buckets.go", "money.Amount(s.Leases[i].Totals.X))\n		}", "money.Amount(s.Leases[i].Totals.X+s.Leases[i].Totals.T))\n		}"}},
+			Edits: []Edit{{"central/core/buckets/buckets.go", "money.Amount(s.Leases[i].Totals.X))\n		}", "money.Amount(s.Leases[i].Totals.X+s.Leases[i].Totals.T))\n		}"}},
 		},
 		{
 			Name: "borrowed-regranted", Breaks: "what a region lent is never granted", Seed: 2, Caught: "V1",
-			Edits: []Edit{{"central/buckets/buckets.go", "money.Amount(s.Leases[i].Totals.X))\n		}", "money.Amount(s.Leases[i].Totals.X+s.Leases[i].Totals.B))\n		}"}},
+			Edits: []Edit{{"central/core/buckets/buckets.go", "money.Amount(s.Leases[i].Totals.X))\n		}", "money.Amount(s.Leases[i].Totals.X+s.Leases[i].Totals.B))\n		}"}},
 		},
 		{
 			Name: "spent-regranted", Breaks: "what a region spent or took in is never granted again", Seed: 1, Caught: "V1",
-			Edits: []Edit{{"central/buckets/buckets.go", "money.Amount(s.Leases[i].Totals.X))\n		}", "money.Amount(s.Leases[i].Totals.X+s.Leases[i].Totals.S))\n		}"}},
+			Edits: []Edit{{"central/core/buckets/buckets.go", "money.Amount(s.Leases[i].Totals.X))\n		}", "money.Amount(s.Leases[i].Totals.X+s.Leases[i].Totals.S))\n		}"}},
 		},
 		{
 			Name: "hold-forgotten-at-close", Breaks: "a session's hold is released when it ends", Seed: 1, Caught: "auditor",
@@ -93,11 +93,11 @@ func Table() []Mutation {
 		},
 		{
 			Name: "cursor-lost", Breaks: "the cursor moves in the transaction that takes the entries", Seed: 1, Caught: "auditor",
-			Edits: []Edit{{"central/regions/ingest.go", "r.Seq, a.last(), a.hashAt(a.last())); err != nil {", "r.Seq, r.Seq, r.Hash); err != nil {"}},
+			Edits: []Edit{{"central/core/regions/ingest.go", "r.Seq, a.last(), a.hashAt(a.last())); err != nil {", "r.Seq, r.Seq, r.Hash); err != nil {"}},
 		},
 		{
 			Name: "batch-taken-twice", Breaks: "entries below the cursor are compared and not taken again", Seed: 3, Caught: "auditor",
-			Edits: []Edit{{"central/regions/ingest.go", "	skip := r.Seq + 1 - a.first\n", "	skip := uint64(0)\n"}},
+			Edits: []Edit{{"central/core/regions/ingest.go", "	skip := r.Seq + 1 - a.first\n", "	skip := uint64(0)\n"}},
 		},
 		{
 			Name: "cut-lost-at-failover", Breaks: "what is not cut is in the snapshot", Seed: 4, Caught: "V",
@@ -182,15 +182,15 @@ func Table() []Mutation {
 		},
 		{
 			Name: "new-epoch-without-suspense", Breaks: "what an ended epoch had is in suspense until two persons release it", World: Disks, Seed: 99, Caught: "V",
-			Edits: []Edit{{"central/buckets/buckets.go", "\t\t\tsum, err = money.Add(sum, money.Amount(s.Leases[i].Released))\n", "\t\t\tsum, err = money.Add(sum, money.Amount(s.Leases[i].Released+s.Leases[i].Suspense()))\n"}},
+			Edits: []Edit{{"central/core/buckets/buckets.go", "\t\t\tsum, err = money.Add(sum, money.Amount(s.Leases[i].Released))\n", "\t\t\tsum, err = money.Add(sum, money.Amount(s.Leases[i].Released+s.Leases[i].Suspense()))\n"}},
 		},
 		{
 			Name: "charged-periods-forgotten", Breaks: "a new epoch charges no period that the one before charged", World: Disks, Seed: 1, Caught: "paid for a day",
-			Edits: []Edit{{"central/regions/opening.go", "Charged: ContractFees(sub, fees[sub.ID]), Given", "Charged: feedrow.FeesOf(fees[\"\"]), Given"}},
+			Edits: []Edit{{"central/core/regions/opening.go", "Charged: ContractFees(sub, fees[sub.ID]), Given", "Charged: feedrow.FeesOf(fees[\"\"]), Given"}},
 		},
 		{
 			Name: "debt-of-ended-epoch-forgotten", Breaks: "what an ended epoch had lent is owed", World: Disks, Seed: 13, Caught: "auditor",
-			Edits: []Edit{{"central/regions/closing.go", "\tif !ok {\n\t\treturn nil, nil", "\tif ok || !ok {\n\t\treturn nil, nil"}},
+			Edits: []Edit{{"central/core/regions/closing.go", "\tif !ok {\n\t\treturn nil, nil", "\tif ok || !ok {\n\t\treturn nil, nil"}},
 		},
 		{
 			Name: "session-of-ended-epoch-charged", Breaks: "a session that began before the epoch serves is not charged from its first octet again", World: Disks, Seed: 1, Caught: "V",
@@ -199,7 +199,7 @@ func Table() []Mutation {
 		},
 		{
 			Name: "lease-rows-begin-anew", Breaks: "a lease's rows go on in version over epochs", World: Disks, Seed: 1, Caught: "auditor",
-			Edits: []Edit{{"central/buckets/buckets.go", "\t\t\tl.FeedVersion = max(l.FeedVersion, s.Leases[i].FeedVersion)", "\t\t\tl.FeedVersion = 0"}},
+			Edits: []Edit{{"central/core/buckets/buckets.go", "\t\t\tl.FeedVersion = max(l.FeedVersion, s.Leases[i].FeedVersion)", "\t\t\tl.FeedVersion = 0"}},
 		},
 		{
 			Name: "parted-ledger-not-fenced", Breaks: "a ledger that parted from the accepted one spends nothing", World: Disks, Seed: 11, Caught: "auditor",
@@ -211,26 +211,26 @@ func Table() []Mutation {
 		},
 		{
 			Name: "late-entries-settled-twice", Breaks: "a late entry is settled once", World: Disks, Seed: 13, Caught: "settle",
-			Edits: []Edit{{"central/regions/late_run.go", "SettleLate(ctx, w.entries)", "SettleLate(ctx, w.entries[:0])"}},
+			Edits: []Edit{{"central/core/regions/late_run.go", "SettleLate(ctx, w.entries)", "SettleLate(ctx, w.entries[:0])"}},
 		},
 		{
 			Name: "late-loan-asked-twice", Breaks: "what late entries tell was lent is asked back once", World: Disks, Seed: 13, Caught: "auditor",
-			Edits: []Edit{{"central/regions/late_settle.go", "b.lent = b.pool+due, b.in+due, b.lent+due", "b.lent = b.pool+due, b.in+due, b.lent+2*due"}},
+			Edits: []Edit{{"central/core/regions/late_settle.go", "b.lent = b.pool+due, b.in+due, b.lent+due", "b.lent = b.pool+due, b.in+due, b.lent+2*due"}},
 		},
 		{
 			Name: "late-copy-that-parts-taken", Breaks: "late entries follow the last accepted one by their chain", World: Disks, Seed: 9, Caught: "forged copy",
-			Edits: []Edit{{"central/regions/late_take.go", "	if before != b.Previous {\n", "	if before != b.Previous && b.First == 0 {\n"}},
+			Edits: []Edit{{"central/core/regions/late_take.go", "	if before != b.Previous {\n", "	if before != b.Previous && b.First == 0 {\n"}},
 		},
 		{
 			Name: "late-answer-to-the-next-epochs-order", Breaks: "an order that was carried over is carried out by the next epoch alone", World: Disks, Seed: 9, Caught: "auditor",
 			Edits: []Edit{
-				{"central/orders/service.go", " && max(o.Epoch, 1) == epoch {", " && epoch > 0 {"},
-				{"central/orders/executed.go", " && max(found[i].Epoch, 1) == epoch {", " && epoch > 0 {"},
+				{"central/core/orders/service.go", " && max(o.Epoch, 1) == epoch {", " && epoch > 0 {"},
+				{"central/core/orders/executed.go", " && max(found[i].Epoch, 1) == epoch {", " && epoch > 0 {"},
 			},
 		},
 		{
 			Name: "released-before-late-entries", Breaks: "nothing is given back before the late entries that were approved are settled", World: Disks, Seed: 13, Caught: "are lost",
-			Edits: []Edit{{"central/regions/closing.go", "	if err := s.lateFirst(ctx, tx, c); err != nil {\n", "	if err := s.lateFirst(ctx, tx, c); err != nil && c.Seq == 0 {\n"}},
+			Edits: []Edit{{"central/core/regions/closing.go", "	if err := s.lateFirst(ctx, tx, c); err != nil {\n", "	if err := s.lateFirst(ctx, tx, c); err != nil && c.Seq == 0 {\n"}},
 		},
 		{
 			Name: "renewal-at-both-homes", Breaks: "a period that one home charged the next one does not charge", World: Homes, Seed: 73, Caught: "paid for a day",
@@ -248,12 +248,12 @@ func Table() []Mutation {
 			Name: "lease-not-returned", Breaks: "a home that gives a subscription up returns its leases", World: Homes, Seed: 1, Caught: "auditor",
 			Edits: []Edit{
 				{"edge/fsm/home.go", "\t\tb.ReclaimTo = returnAll\n\t\ts.settle(b)\n", ""},
-				{"central/regions/moved.go", "\t\t\tl.GiveUp()\n", "\t\t\tl.TakeUp()\n"},
+				{"central/core/regions/moved.go", "\t\t\tl.GiveUp()\n", "\t\t\tl.TakeUp()\n"},
 			},
 		},
 		{
 			Name: "budget-leased-whole", Breaks: "regions share a promotion's budget: none is leased the whole", World: Gifts, Seed: 1, Caught: "V1",
-			Edits: []Edit{{"central/buckets/slices.go", "\t\tif _, err := s.Grant(l, first); err != nil {\n", "\t\tl.Totals.G = s.Credited\n\t\tif _, err := s.Grant(l, 0*first); err != nil {\n"}},
+			Edits: []Edit{{"central/core/buckets/slices.go", "\t\tif _, err := s.Grant(l, first); err != nil {\n", "\t\tl.Totals.G = s.Credited\n\t\tif _, err := s.Grant(l, 0*first); err != nil {\n"}},
 		},
 		{
 			Name: "promotion-not-drawn", Breaks: "what a promotion takes off is taken from its budget", World: Gifts, Seed: 1, Caught: "whose budget lost",
@@ -261,7 +261,7 @@ func Table() []Mutation {
 		},
 		{
 			Name: "expiry-on-both-sides", Breaks: "what an ended epoch had of an allowance expires once, at the centre", World: Disks, Seed: 1, Caught: "panic",
-			Edits: []Edit{{"central/buckets/lapse.go", "\tl.Released += n\n\tif !s.Given || n <= 0 {", "\tif !s.Given {\n\t\tl.Released += n\n\t}\n\tif !s.Given || n <= 0 {"}},
+			Edits: []Edit{{"central/core/buckets/lapse.go", "\tl.Released += n\n\tif !s.Given || n <= 0 {", "\tif !s.Given {\n\t\tl.Released += n\n\t}\n\tif !s.Given || n <= 0 {"}},
 		},
 		{
 			Name: "expired-and-kept", Breaks: "what an edge writes off of an allowance is not there any more", World: Gifts, Seed: 1, Caught: "V1",
@@ -269,13 +269,13 @@ func Table() []Mutation {
 		},
 		{
 			Name: "transfer-credited-twice", Breaks: "what one account sends another has once", World: Trade, Seed: 1, Caught: "on their way",
-			Edits: []Edit{{"central/payments/transfer.go", "Amount: o.Amount, Currency", "Amount: 2 * o.Amount, Currency"}},
+			Edits: []Edit{{"central/core/payments/transfer.go", "Amount: o.Amount, Currency", "Amount: 2 * o.Amount, Currency"}},
 		},
 		{
 			Name: "transfer-refused-and-credited", Breaks: "what was not taken from who sends it nobody is credited", World: Trade, Seed: 1, Caught: "on their way",
 			Edits: []Edit{
-				{"central/orders/transfer.go", "\t\tif a.Status == Executed {\n", "\t\tif a.Status != Open {\n"},
-				{"central/orders/transfer.go", "\t\tcase o.Status != Executed:\n", "\t\tcase o.Status == Open:\n"},
+				{"central/core/orders/transfer.go", "\t\tif a.Status == Executed {\n", "\t\tif a.Status != Open {\n"},
+				{"central/core/orders/transfer.go", "\t\tcase o.Status != Executed:\n", "\t\tcase o.Status == Open:\n"},
 			},
 		},
 		{
@@ -284,11 +284,11 @@ func Table() []Mutation {
 		},
 		{
 			Name: "transfer-limit-ignored", Breaks: "an account sends no more in a day than it may", World: Trade, Seed: 1, Caught: "may be sent",
-			Edits: []Edit{{"central/orders/transfer.go", "in.Amount <= s.Transfers.Day-sent", "in.Amount <= s.Transfers.Day-0*sent"}},
+			Edits: []Edit{{"central/core/orders/transfer.go", "in.Amount <= s.Transfers.Day-sent", "in.Amount <= s.Transfers.Day-0*sent"}},
 		},
 		{
 			Name: "bonus-for-a-transfer", Breaks: "promotions give nothing for money that another account sent", World: Trade, Seed: 1, Caught: "nobody paid in",
-			Edits: []Edit{{"central/payments/transfer.go", "Opening: true", "Opening: false"}},
+			Edits: []Edit{{"central/core/payments/transfer.go", "Opening: true", "Opening: false"}},
 		},
 		{
 			Name: "newcomer-brings-at-once", Breaks: "a newcomer's payment brings something once it has stood", World: Trade, Seed: 1, Caught: "has to stand",

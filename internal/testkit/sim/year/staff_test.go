@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/base/store"
+	"meridian/central/core/payments"
+	"meridian/central/core/rerating"
 	"meridian/central/office/invoices"
-	"meridian/central/payments"
-	"meridian/central/rerating"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

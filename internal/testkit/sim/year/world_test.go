@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/officetest"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

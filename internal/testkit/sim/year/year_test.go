@@ -11,11 +11,11 @@ import (
 	"testing"
 	"time"
 
+	"meridian/central/base/store"
+	"meridian/central/core/payments"
+	"meridian/central/database/db"
 	"meridian/central/office/billing"
-	"meridian/central/office/db"
 	"meridian/central/office/officetest"
-	"meridian/central/payments"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 )
 

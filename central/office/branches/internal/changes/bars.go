@@ -6,8 +6,8 @@ import (
 	"maps"
 	"slices"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/internal/web"
 )
 

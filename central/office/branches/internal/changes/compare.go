@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/db"
-	"meridian/central/orders"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/orders"
+	"meridian/central/database/db"
 )
 
 // Statement is what an extract says about one account.

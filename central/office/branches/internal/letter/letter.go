@@ -8,7 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/billing"
 	"meridian/central/office/customers"
 	"meridian/central/office/entities"
@@ -17,7 +18,6 @@ import (
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/notify"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/pure/zones"

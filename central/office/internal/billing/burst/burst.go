@@ -7,13 +7,13 @@ import (
 	"log/slog"
 	"time"
 
-	"meridian/central/observe"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/billing"
-	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 )
 

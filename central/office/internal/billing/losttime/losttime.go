@@ -7,8 +7,8 @@ import (
 	"math"
 	"time"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/region/uptime"
 )

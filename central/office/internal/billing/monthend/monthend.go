@@ -5,7 +5,7 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/store"
+	"meridian/central/base/store"
 )
 
 // Figures are one branch's amounts in a region and currency, as exact decimals by name.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
+	"meridian/central/core/statements/revenue"
 	"meridian/central/office/console"
-	"meridian/central/revenue"
 	"meridian/internal/web"
 )
 

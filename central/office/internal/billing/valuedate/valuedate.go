@@ -6,11 +6,11 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/tz"
-	"meridian/central/store"
 )
 
 // Rows is a subquery with the dates. claim is empty for a payment, and names the reversal otherwise. booked is the day in

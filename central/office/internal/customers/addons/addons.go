@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/central/accounts"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/bundles"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 	"meridian/internal/pure/contract/addon"
 	"meridian/internal/pure/tariff"
 )

@@ -5,8 +5,8 @@ package basesettings
 import (
 	"context"
 
+	"meridian/central/base/store"
 	"meridian/central/office/internal/platform/settings"
-	"meridian/central/store"
 )
 
 const (

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"sync"
 
+	"meridian/central/base/store"
 	"meridian/central/office/care/status"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/naming"
-	"meridian/central/store"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/central/office/events"
 	"meridian/internal/format/sheet"
 	"meridian/internal/pure/contract"

@@ -8,14 +8,14 @@ import (
 	"regexp"
 	"slices"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/internal/platform/settings"
-	"meridian/central/store"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )

@@ -12,7 +12,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 )
 
 // Mask stands for a personal value.

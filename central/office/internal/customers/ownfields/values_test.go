@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 )
 
 func TestParse(t *testing.T) {

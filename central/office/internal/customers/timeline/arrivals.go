@@ -1,7 +1,7 @@
 package timeline
 
 import (
-	"meridian/central/accounts"
+	"meridian/central/core/accounts"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/tariff"
 )

@@ -6,11 +6,11 @@ import (
 	"reflect"
 	"slices"
 
-	"meridian/central/accounts"
-	"meridian/central/internal/readahead"
-	"meridian/central/office/db"
+	"meridian/central/base/readahead"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 )
 
 // The reads that serve all services of a batch. See package readahead.

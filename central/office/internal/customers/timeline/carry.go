@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/accounts"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/tariff"

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/regions"
+	"meridian/central/core/regions"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/contract/addon"
 	"meridian/internal/pure/feed"

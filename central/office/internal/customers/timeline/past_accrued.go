@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
+	"meridian/central/base/store"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/observe"
-	"meridian/central/office/db"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"

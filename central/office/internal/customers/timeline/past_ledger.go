@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/database/db"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"

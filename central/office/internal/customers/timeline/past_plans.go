@@ -5,7 +5,7 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/store"
+	"meridian/central/base/store"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/pure/zones"

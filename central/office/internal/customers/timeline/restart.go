@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
+	"meridian/central/core/payments"
 	"meridian/central/office/internal/platform/regionlevel"
-	"meridian/central/payments"
 	"meridian/internal/pure/contract"
 )
 

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"meridian/central/accounts"
-	coreorders "meridian/central/orders"
+	"meridian/central/core/accounts"
+	coreorders "meridian/central/core/orders"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/contract/addon"
 	"meridian/internal/pure/feed"

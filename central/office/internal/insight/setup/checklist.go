@@ -8,6 +8,7 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/api"
+	"meridian/central/base/store"
 	"meridian/central/office/backups"
 	"meridian/central/office/billing"
 	"meridian/central/office/care/frame"
@@ -15,7 +16,6 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/entities"
 	"meridian/central/office/network"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

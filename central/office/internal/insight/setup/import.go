@@ -10,9 +10,9 @@ import (
 	"regexp"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/imports"
-	"meridian/central/imports/importer"
+	"meridian/central/base/fault"
+	"meridian/central/core/accounts/imports"
+	"meridian/central/core/accounts/imports/importer"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/customers/ownfields"
 	"meridian/central/office/internal/platform/tz"

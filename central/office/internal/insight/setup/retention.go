@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/central/office/console"
 	"meridian/central/office/feature"
 	"meridian/internal/web"

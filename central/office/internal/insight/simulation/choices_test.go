@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"meridian/central/accounts"
+	"meridian/central/core/accounts"
 	"meridian/internal/pure/tariff"
 )
 

@@ -5,7 +5,7 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/accounts"
+	"meridian/central/core/accounts"
 	"meridian/central/office/internal/platform/sandbox"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/tariff"

@@ -6,13 +6,13 @@ import (
 	"maps"
 	"slices"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/internal/platform/sandbox"
 	"meridian/central/office/internal/platform/settings"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

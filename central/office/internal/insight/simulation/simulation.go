@@ -11,14 +11,14 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/accounts"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
 	"meridian/central/office/feature"
 	"meridian/central/office/intake"
 	"meridian/central/office/internal/platform/agenda"
 	"meridian/central/office/internal/platform/sandbox"
 	"meridian/central/office/internal/platform/settings"
 	"meridian/central/office/internal/platform/tz"
-	"meridian/central/store"
 	"meridian/internal/pure/tariff"
 )
 

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/internal/platform/sandbox"
-	"meridian/central/store"
 	"meridian/internal/setting/simtraffic"
 )
 

@@ -1,7 +1,7 @@
 package sitemap
 
 import (
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/internal/web"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/internal/web"
 )

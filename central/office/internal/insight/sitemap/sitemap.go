@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/internal/web"
 )

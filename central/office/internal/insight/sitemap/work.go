@@ -7,8 +7,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/alerts"
 	"meridian/central/office/console"
 	"meridian/central/office/network"

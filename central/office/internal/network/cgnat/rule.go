@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/central/office/network"
 	"meridian/internal/setting/flowrule"

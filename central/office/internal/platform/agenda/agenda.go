@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // Next returns when there will be work again, or the zero time if none is planned.

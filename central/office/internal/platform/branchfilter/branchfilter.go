@@ -2,8 +2,8 @@
 package branchfilter
 
 import (
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/internal/web"
 )

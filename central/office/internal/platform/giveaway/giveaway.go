@@ -9,12 +9,12 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/internal/author"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/access/author"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

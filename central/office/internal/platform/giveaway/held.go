@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // Grace is how long before its start the held work of a disabled user is withdrawn, unless someone has adopted it. A

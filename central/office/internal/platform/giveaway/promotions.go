@@ -5,9 +5,9 @@ import (
 	"reflect"
 	"time"
 
-	"meridian/central/internal/author"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access/author"
+	"meridian/central/database/db"
 	"meridian/internal/pure/tariff"
 )
 

@@ -3,11 +3,11 @@ package giveaway
 import (
 	"context"
 
-	"meridian/central/access"
-	"meridian/central/internal/author"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/access/author"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/settings"
-	"meridian/central/store"
 )
 
 // Rule describes gifts that need a second person whatever their amount. Its value is the text for the approver.

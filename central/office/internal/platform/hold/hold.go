@@ -12,10 +12,10 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/internal/corerows"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
 	"meridian/central/office/internal/platform/settings"
-	"meridian/central/store"
 )
 
 // Name names a kind.

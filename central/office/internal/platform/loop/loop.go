@@ -10,10 +10,10 @@ import (
 	"sync"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/agenda"
 	"meridian/central/office/internal/platform/hold"
-	"meridian/central/store"
 )
 
 // remindEvery is how often a loop that keeps failing logs its error again.

@@ -10,10 +10,10 @@ import (
 	"net/url"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/internal/send/webhook"
 )
 

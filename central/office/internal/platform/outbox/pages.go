@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/internal/web"
 )

@@ -8,14 +8,14 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/clause"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
-	"meridian/central/office/internal/platform/clause"
 	"meridian/central/office/internal/platform/readtx"
-	"meridian/central/store"
 )
 
 const route = "/v1/sandbox/outbox"

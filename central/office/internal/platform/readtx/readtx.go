@@ -6,8 +6,8 @@ import (
 	"context"
 
 	"meridian/central/api"
+	"meridian/central/base/store"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 )
 
 // Get registers a GET route that reads from env.DB.

@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central/internal/corerows"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 )

@@ -8,8 +8,8 @@ import (
 	"io/fs"
 	"os"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // mark is the kind of a line that a server writes to its file and to the database once the file has all revocations.

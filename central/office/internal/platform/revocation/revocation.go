@@ -11,10 +11,10 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central/datakey"
-	"meridian/central/fault"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/datakey"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // Kind names a type of thing that can be revoked. Files keep the name, so it never changes.

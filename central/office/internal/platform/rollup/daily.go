@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 )
 
 // Daily is a roll-up by day. A day that has changed is summed again as a whole.

@@ -12,11 +12,11 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 )
 
 // ErrOvertaken means that another server has written the roll-up since its state was read.

@@ -11,9 +11,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 )
 
 // RenewEvery is how often a server must call Renew. Its lease lasts three times as long.

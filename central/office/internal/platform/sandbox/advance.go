@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/internal/platform/agenda"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/settings"
-	"meridian/central/store"
 )
 
 const (

@@ -4,11 +4,11 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/internal/platform/settings"
-	"meridian/central/store"
 )
 
 // DemoRoute has the stage of meridian demo.

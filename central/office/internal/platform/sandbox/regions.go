@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/internal/platform/loop"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 )
 

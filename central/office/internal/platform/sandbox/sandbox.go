@@ -7,16 +7,16 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/agenda"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/internal/platform/settings"
 	"meridian/central/office/internal/platform/tz"
-	"meridian/central/store"
 )
 
 // The states of an advance.

@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
+	"meridian/central/base/store"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/settings"
-	"meridian/central/store"
 )
 
 // StateRow is where another feature keeps a document that only a sandbox has.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/central/office/calendar"
 	"meridian/internal/process/clockfile"
 )

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/internal/readahead"
-	"meridian/central/office/db"
-	"meridian/central/office/internal/platform/clause"
-	"meridian/central/store"
+	"meridian/central/base/readahead"
+	"meridian/central/base/store"
+	"meridian/central/database/clause"
+	"meridian/central/database/db"
 )
 
 // Key is the primary key of a row, by column.

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
+	"meridian/central/database/db"
 	"meridian/central/office/console"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/sales/launch/form"
 	"meridian/central/office/offerings"
 	"meridian/internal/format/sheet"

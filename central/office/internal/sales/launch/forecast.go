@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/office/billing"
 	"meridian/central/office/internal/billing/charges"
 	"meridian/central/office/internal/customers/naming"
@@ -15,7 +16,6 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/offerings"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/rating"
 	"meridian/internal/pure/tariff"

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/store"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
 )
 
 // sellPromotion gives the sample customers the last promotion that is on offer when they join, whatever its audience.

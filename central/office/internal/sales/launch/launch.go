@@ -8,9 +8,10 @@ import (
 	"context"
 	"strconv"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/billing"
 	"meridian/central/office/console"
 	"meridian/central/office/feature"
@@ -19,7 +20,6 @@ import (
 	"meridian/central/office/internal/sales/launch/promotions"
 	"meridian/central/office/offerings"
 	"meridian/central/office/warnings"
-	"meridian/central/store"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )

@@ -8,9 +8,9 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
-	"meridian/central/approvals"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/access"
+	"meridian/central/core/access/approvals"
 	"meridian/central/office/console"
 	"meridian/central/office/inbox"
 	"meridian/central/office/internal/customers/offerings/outcome"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/internal/format/sheet"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/trial"

@@ -7,8 +7,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/billing"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/basesettings"
@@ -19,7 +20,6 @@ import (
 	"meridian/central/office/jobs"
 	"meridian/central/office/projection"
 	"meridian/central/office/termination"
-	"meridian/central/store"
 )
 
 const (

@@ -4,13 +4,13 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/internal/corerows"
-	"meridian/central/internal/isolation"
-	"meridian/central/observe"
-	"meridian/central/office/db"
+	"meridian/central/base/isolation"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/customers/basesettings"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 )
 

@@ -11,14 +11,14 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/buckets"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/buckets"
+	"meridian/central/core/regions"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/customers/basesettings"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/jobs"
-	"meridian/central/regions"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 )
 

@@ -3,7 +3,7 @@ package leaving
 import (
 	"testing"
 
-	"meridian/central/buckets"
+	"meridian/central/core/buckets"
 	"meridian/internal/pure/feed"
 )
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/access"
-	"meridian/central/internal/corerows"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/corerows"
 )
 
 // step works on one row. A fault refuses that row, and any other error stops the job.

@@ -3,8 +3,8 @@ package mass
 import (
 	"context"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/internal/web"
 )
 

@@ -5,9 +5,9 @@ import (
 	"context"
 	"slices"
 
+	"meridian/central/base/store"
+	"meridian/central/core/statements/revenue"
 	"meridian/central/office/notify"
-	"meridian/central/revenue"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -4,15 +4,15 @@ import (
 	"context"
 	"reflect"
 
-	"meridian/central/access"
-	"meridian/central/fault"
-	"meridian/central/internal/author"
-	"meridian/central/internal/corerows"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/access/author"
+	"meridian/central/database/corerows"
 	"meridian/central/office/internal/billing/losttime"
 	"meridian/central/office/internal/platform/giveaway"
 	"meridian/central/office/internal/support/outages/impact"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

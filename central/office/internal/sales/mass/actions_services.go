@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/base/store"
+	"meridian/central/core/orders"
 	"meridian/central/office/care"
 	"meridian/central/office/internal/customers/discounts"
 	"meridian/central/office/pauses"
-	"meridian/central/orders"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
 )

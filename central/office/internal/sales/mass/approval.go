@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/internal/author"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/access/author"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/tz"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

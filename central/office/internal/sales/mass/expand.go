@@ -11,13 +11,13 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/internal/corerows"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/customers/idfile"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/internal/isolation"
+	"meridian/central/base/isolation"
+	"meridian/central/base/store"
+	"meridian/central/core/orders"
+	"meridian/central/database/db"
 	"meridian/central/office/care"
-	"meridian/central/office/db"
 	"meridian/central/office/network"
 	"meridian/central/office/sales"
-	"meridian/central/orders"
-	"meridian/central/store"
 )
 
 // awaited selects the rows that wait for a region or an order, and are to be looked at by $1.

@@ -7,13 +7,13 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/giveaway"
 	"meridian/central/office/internal/platform/loop"
-	"meridian/central/store"
 	"meridian/internal/web"
 	"meridian/ops/alarm"
 )

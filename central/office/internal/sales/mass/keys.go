@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/customers/customers/idfile"
-	"meridian/central/store"
 )
 
 // key is one line of a file, or one id.

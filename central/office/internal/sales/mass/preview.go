@@ -7,13 +7,13 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/internal/author"
-	"meridian/central/internal/isolation"
+	"meridian/central/base/isolation"
+	"meridian/central/base/store"
+	"meridian/central/core/access/author"
+	"meridian/central/database/db"
 	"meridian/central/office/care"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/internal/pure/zones"
 )
 

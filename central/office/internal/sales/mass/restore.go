@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/internal/platform/revocation"
-	"meridian/central/store"
 )
 
 // withdrawnChange has the id of the user who withdrew the change as its state.

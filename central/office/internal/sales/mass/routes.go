@@ -5,16 +5,16 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/internal/author"
-	"meridian/central/internal/corerows"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/access/author"
+	"meridian/central/database/corerows"
 	"meridian/central/office/internal/customers/customers/idfile"
 	"meridian/central/office/internal/platform/giveaway"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/internal/platform/settings"
-	"meridian/central/store"
 )
 
 // MassRequest asks for the preview of a mass change.

@@ -7,15 +7,15 @@ import (
 	"strconv"
 	"time"
 
-	"meridian/central/internal/author"
-	"meridian/central/internal/isolation"
-	"meridian/central/office/db"
+	"meridian/central/base/isolation"
+	"meridian/central/base/store"
+	"meridian/central/core/access/author"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
 	"meridian/central/office/internal/platform/giveaway"
 	"meridian/central/office/jobs"
 	"meridian/central/office/network"
 	"meridian/central/office/notify"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

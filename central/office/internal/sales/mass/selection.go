@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/access"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/customers/customers/idfile"
-	"meridian/central/store"
 )
 
 // MassSelection says whom a mass change is for: a list with ids or a filter, a file, or the rows of an earlier change.

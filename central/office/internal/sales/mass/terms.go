@@ -8,15 +8,15 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/internal/cause"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/orders/cause"
 	"meridian/central/office/billing"
 	"meridian/central/office/internal/customers/discounts"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/internal/support/outages/impact"
 	"meridian/central/office/notify"
 	"meridian/central/office/termination"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

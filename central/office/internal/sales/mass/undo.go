@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"context"
 
-	"meridian/central/access"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/internal/sales/mass/placed"
 	"meridian/central/office/internal/sales/moves"
 	"meridian/central/office/termination"
-	"meridian/central/store"
 )
 
 // undoneBy returns the move that a row reverses, with its order or command. It returns nil if there is none, or if the

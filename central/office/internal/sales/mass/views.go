@@ -7,13 +7,13 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/approvals"
-	"meridian/central/fault"
-	"meridian/central/internal/corerows"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access/approvals"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

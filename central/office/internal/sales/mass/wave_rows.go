@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 // The request for a wave only stores its services as a selection. The preview's job turns them into rows.

@@ -6,14 +6,14 @@ import (
 	"errors"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/fault"
-	"meridian/central/internal/author"
-	"meridian/central/internal/readahead"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/readahead"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/access/author"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 // batchSize is how many rows share a transaction. A payment for one of them waits until it ends.

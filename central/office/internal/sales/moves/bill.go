@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/billing"
 	"meridian/central/office/internal/billing/charges"
 	"meridian/central/office/invoices"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"

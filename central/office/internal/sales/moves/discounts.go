@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/internal/cause"
+	"meridian/central/base/store"
+	"meridian/central/core/orders/cause"
 	"meridian/central/office/calendar"
-	"meridian/central/store"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/tariff"
 )

@@ -4,11 +4,11 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/fault"
-	"meridian/central/internal/readahead"
+	"meridian/central/base/fault"
+	"meridian/central/base/readahead"
+	"meridian/central/base/store"
 	"meridian/central/office/billing"
 	"meridian/central/office/replies"
-	"meridian/central/store"
 	"meridian/internal/pure/contract/addon"
 )
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/timeline"
-	"meridian/central/store"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/contract/addon"
 	"meridian/internal/pure/tariff"

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"meridian/central/base/store"
 	"meridian/central/office/intake"
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 )
 

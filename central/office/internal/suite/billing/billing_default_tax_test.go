@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"testing"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/billing"
 	"meridian/central/office/books"
 	"meridian/central/office/internal/fixture"

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/billing"
 	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"

@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/cockroach"
-	"meridian/central/cockroach/testdb"
+	"meridian/central/base/store"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/testdb"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/billing"
 	"meridian/central/office/officetest"
 )

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/billing"
-	"meridian/central/office/db"
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
 	"meridian/internal/pure/journal"

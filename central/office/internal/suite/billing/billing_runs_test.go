@@ -9,13 +9,13 @@ import (
 	"testing"
 	"time"
 
+	"meridian/central/base/store"
+	"meridian/central/core/payments"
 	"meridian/central/office/billing"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
 	"meridian/central/office/officetest"
-	"meridian/central/payments"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 )
 

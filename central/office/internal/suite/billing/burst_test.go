@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/billing/burst"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/jobs"

@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"meridian/central"
+	"meridian/central/base/store"
 	"meridian/central/office/collections"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
 	"meridian/central/office/officetest"
-	"meridian/central/store"
 )
 
 // collectionsWorld is a centre whose clock starts at noon of a chosen day.

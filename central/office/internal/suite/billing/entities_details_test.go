@@ -11,10 +11,10 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/access"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/entities"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/store"
 )
 
 func TestDetailsAndLogo(t *testing.T) {

@@ -11,14 +11,14 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/access"
-	"meridian/central/cockroach/testdb"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
+	"meridian/central/database/testdb"
 	"meridian/central/office/entities"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
-	"meridian/central/store"
 	"meridian/replication/link"
 )
 

@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/entities"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/store"
 )
 
 func TestASeriesRestartsEachYear(t *testing.T) {

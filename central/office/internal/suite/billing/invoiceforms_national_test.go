@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/billing"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/invoices"

@@ -6,9 +6,9 @@ import (
 	"sync"
 	"testing"
 
+	"meridian/central/base/store"
+	"meridian/central/core/payments"
 	"meridian/central/office/invoices"
-	"meridian/central/payments"
-	"meridian/central/store"
 )
 
 //meridian:deep

@@ -4,9 +4,9 @@ import (
 	"context"
 	"testing"
 
-	"meridian/central/access"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 )
 
 func TestInvoiceLinesNameTheirLogins(t *testing.T) {

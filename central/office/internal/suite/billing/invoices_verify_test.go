@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/cockroach"
-	"meridian/central/cockroach/testdb"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/testdb"
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
 )

@@ -5,11 +5,11 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/payments"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/invoices"
-	"meridian/central/payments"
-	"meridian/central/store"
 	"meridian/internal/pure/tariff"
 )
 

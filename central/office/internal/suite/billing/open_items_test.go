@@ -8,14 +8,14 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/imports"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts/imports"
+	"meridian/central/core/payments"
 	"meridian/central/office/books"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/invoices"
 	"meridian/central/office/reports"
-	"meridian/central/payments"
-	"meridian/central/store"
 )
 
 // startToday leaves the office's clock alone, because the core dates deposits and write-offs by the real one.

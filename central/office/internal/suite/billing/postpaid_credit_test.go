@@ -9,13 +9,13 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/customers/care/fixedlimit"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 	"meridian/central/office/postpaid"
-	"meridian/central/store"
 	"meridian/internal/pure/tariff"
 )
 

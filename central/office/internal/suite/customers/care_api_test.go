@@ -7,11 +7,11 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/care"
 	"meridian/central/office/care/status"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 )

@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"testing"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/care/status"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"testing"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/auditchain"
+	"meridian/central/core/access"
+	"meridian/central/core/access/auditchain"
 	"meridian/central/office/customers"
 	"meridian/central/office/internal/fixture"
 )

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/imports"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts/imports"
 	"meridian/central/office/customers"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/imports"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts/imports"
 	"meridian/central/office/customers"
 	"meridian/central/office/internal/fixture"
 )

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"meridian/central"
-	"meridian/central/imports"
+	"meridian/central/core/accounts/imports"
 	"meridian/central/office/customers"
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/internal/fixture"

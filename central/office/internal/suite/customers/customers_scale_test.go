@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/cockroach"
+	"meridian/central/core/access"
+	"meridian/central/database/cockroach"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 	"meridian/central/office/reports"

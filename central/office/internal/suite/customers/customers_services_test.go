@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/fixture"
 )
 

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/offerings"
 )

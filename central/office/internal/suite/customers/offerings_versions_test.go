@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/catalog"
+	"meridian/central/core/access"
+	"meridian/central/core/catalog"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/offerings"
 	"meridian/internal/pure/tariff"

@@ -8,14 +8,14 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/orders"
 	"meridian/central/office/care"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 	"meridian/central/office/pauses"
-	"meridian/central/orders"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 )
 

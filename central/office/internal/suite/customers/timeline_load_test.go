@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"testing"
 
-	"meridian/central/cockroach"
+	"meridian/central/base/store"
+	"meridian/central/database/cockroach"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/store"
 )
 
 func TestTheTimelineLoadsABatchInAsManyStatementsAsOneService(t *testing.T) {

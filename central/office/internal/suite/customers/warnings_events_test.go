@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/access"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 	"meridian/central/office/warnings"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 )

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/cockroach/testdb"
+	"meridian/central/database/testdb"
 	"meridian/central/office/internal/fixture"
 )
 

@@ -16,9 +16,9 @@ import (
 	"github.com/parquet-go/parquet-go"
 
 	"meridian/central"
-	"meridian/central/cockroach/testdb"
+	"meridian/central/database/db"
+	"meridian/central/database/testdb"
 	"meridian/central/office/analytics"
-	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/jobs"

@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/assurance"
 	"meridian/central/office/projection"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 )
 

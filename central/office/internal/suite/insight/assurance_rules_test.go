@@ -7,11 +7,11 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/access"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/assurance"
 	"meridian/central/office/care"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/store"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"

@@ -13,10 +13,10 @@ import (
 	"testing"
 
 	"meridian/central"
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/campaigns"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/internal/sales/mass"
 	"meridian/central/office/officetest"

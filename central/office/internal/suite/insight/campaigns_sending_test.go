@@ -11,14 +11,14 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/campaigns"
 	"meridian/central/office/customers"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/notify"
 	"meridian/central/office/officetest"
-	"meridian/central/store"
 	"meridian/internal/send/mail/mailtest"
 )
 

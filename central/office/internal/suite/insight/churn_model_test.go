@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/campaigns"
 	"meridian/central/office/churn"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
-	"meridian/central/store"
 	"meridian/internal/send/mail/mailtest"
 )
 

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"meridian/central/database/storetest"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/store/storetest"
 )
 
 func TestMain(m *testing.M) { fixture.Main(m, nil) }

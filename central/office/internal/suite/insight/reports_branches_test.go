@@ -6,7 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/fixture"
 )
 

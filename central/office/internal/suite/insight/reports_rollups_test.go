@@ -9,11 +9,11 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"meridian/central/imports"
-	"meridian/central/internal/corerows"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts/imports"
+	"meridian/central/database/corerows"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/reports"
-	"meridian/central/store"
 )
 
 // rolledQueries use each roll-up, and groupings that only the source can answer.

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/access"
-	"meridian/central/cockroach/testdb"
+	"meridian/central/core/access"
+	"meridian/central/database/testdb"
 	"meridian/central/office/alerts"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/fixture"

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/access"
-	"meridian/central/accounts"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts"
 	"meridian/central/office/alerts"
 	"meridian/central/office/internal/fixture"
 )

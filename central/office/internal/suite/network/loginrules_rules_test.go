@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/access"
-	"meridian/central/accounts"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/loginrules"
 	"meridian/central/office/officetest"

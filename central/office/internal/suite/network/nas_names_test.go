@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/fixture"
 )
 

@@ -4,11 +4,11 @@ import (
 	"context"
 	"testing"
 
-	"meridian/central/access"
-	"meridian/central/internal/cause"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/orders"
+	"meridian/central/core/orders/cause"
 	"meridian/central/office/officetest"
-	"meridian/central/orders"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 )
 

@@ -3,7 +3,7 @@ package network_test
 import (
 	"testing"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 )
 
 func TestTheListOfNASHasTheirFigures(t *testing.T) {

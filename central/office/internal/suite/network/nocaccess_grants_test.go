@@ -10,12 +10,12 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/nocaccess"
 	"meridian/central/office/officetest"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 	"meridian/internal/setting/grant"
 )

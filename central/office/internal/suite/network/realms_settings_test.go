@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/accounts"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/realms"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/cockroach"
+	"meridian/central/database/cockroach"
 	"meridian/central/office/bank"
 )
 

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/assurance"
 	"meridian/central/office/bank"
 )

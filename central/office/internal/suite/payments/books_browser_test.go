@@ -3,7 +3,7 @@ package payments_test
 import (
 	"testing"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/invoices"
 )
 

@@ -15,17 +15,17 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
-	"meridian/central/access"
-	"meridian/central/cockroach"
-	"meridian/central/cockroach/testdb"
-	"meridian/central/internal/corerows"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/corerows"
+	"meridian/central/database/storetest"
+	"meridian/central/database/testdb"
 	"meridian/central/office/books"
 	"meridian/central/office/internal/billing/monthend"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
-	"meridian/central/store"
-	"meridian/central/store/storetest"
 	"meridian/internal/pure/journal"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/books"
 )
 

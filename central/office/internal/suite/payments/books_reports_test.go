@@ -11,14 +11,14 @@ import (
 	"sync"
 	"testing"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/books"
-	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 )
 

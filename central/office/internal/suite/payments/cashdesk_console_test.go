@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/books"
 	"meridian/central/office/cashdesk"
 	"meridian/central/office/internal/fixture"

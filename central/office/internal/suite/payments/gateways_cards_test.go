@@ -10,12 +10,12 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/payments"
 	"meridian/central/office/gateways"
 	"meridian/central/office/officetest"
-	"meridian/central/payments"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

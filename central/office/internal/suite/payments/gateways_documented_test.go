@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/gateways"
 	"meridian/central/office/invoices"
 	"meridian/internal/pure/money"

@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/gateways"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -19,10 +19,10 @@ import (
 	"time"
 
 	"meridian/central"
+	"meridian/central/base/store"
 	"meridian/central/office/gateways"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

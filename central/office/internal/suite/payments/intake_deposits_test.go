@@ -7,8 +7,8 @@ import (
 	"sync"
 	"testing"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/intake"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"

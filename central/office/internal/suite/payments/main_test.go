@@ -10,11 +10,11 @@ import (
 	"slices"
 	"testing"
 
+	"meridian/central/base/store"
+	"meridian/central/core/payments"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
-	"meridian/central/payments"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

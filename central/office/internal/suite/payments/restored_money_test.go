@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/gateways"
 	"meridian/central/office/restored"
 	"meridian/central/office/vouchers"

@@ -11,8 +11,8 @@ import (
 	"sync"
 	"testing"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/bank"
 	"meridian/central/office/officetest"
 	"meridian/central/office/terminals/osmp"

@@ -11,7 +11,7 @@ import (
 
 	"meridian/central"
 	"meridian/central/api"
-	"meridian/central/office/db"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/terminals"
 	"meridian/central/office/terminals/osmp"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/vouchers"
 	"meridian/internal/format/pdf/pdftest"

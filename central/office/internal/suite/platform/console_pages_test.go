@@ -9,8 +9,8 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
+	"meridian/central/database/storetest"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/projection"
-	"meridian/central/store/storetest"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 	"meridian/replication/link"

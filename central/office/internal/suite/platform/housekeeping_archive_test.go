@@ -16,13 +16,13 @@ import (
 
 	"meridian/central"
 	"meridian/central/api"
-	"meridian/central/archive"
-	"meridian/central/ledger"
+	"meridian/central/base/store"
+	"meridian/central/core/ledger"
+	"meridian/central/core/ledger/archive"
+	"meridian/central/core/statements/statement"
 	"meridian/central/office/housekeeping"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
-	"meridian/central/statement"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 )

@@ -6,12 +6,12 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/cockroach"
-	centralfeed "meridian/central/feed"
+	"meridian/central/base/store"
+	centralfeed "meridian/central/core/feed"
+	"meridian/central/database/cockroach"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/verify"
 )

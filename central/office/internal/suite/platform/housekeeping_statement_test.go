@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/cockroach/testdb"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/statements/statement"
+	"meridian/central/database/db"
+	"meridian/central/database/testdb"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/statement"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

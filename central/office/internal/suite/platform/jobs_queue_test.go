@@ -13,13 +13,13 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/cockroach"
-	"meridian/central/cockroach/testdb"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/db"
+	"meridian/central/database/testdb"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/jobs"
 	"meridian/central/office/officetest"
-	"meridian/central/store"
 )
 
 // jobWorld is a database whose every first commit fails, and a clock that moves only when told. It has no centre.

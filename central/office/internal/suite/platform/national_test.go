@@ -11,12 +11,12 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/cockroach/testdb"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
+	"meridian/central/database/testdb"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/jobs"
 	"meridian/central/office/officetest"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 )
 

@@ -8,8 +8,8 @@ import (
 	"net/http/httptest"
 	"testing"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/fixture"
 )
 

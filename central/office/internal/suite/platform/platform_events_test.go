@@ -10,18 +10,18 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/cockroach"
-	"meridian/central/observe"
-	"meridian/central/office/db"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/jobs"
 	"meridian/central/office/officetest"
 	"meridian/central/office/platform"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 )
 

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"testing"
 
+	"meridian/central/base/store"
 	"meridian/central/office/events"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 func TestAGatedConsumerGetsEventsOnlyWhileItsConditionHolds(t *testing.T) {

@@ -13,12 +13,12 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/cockroach"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/jobs"
 	"meridian/central/office/officetest"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 )
 

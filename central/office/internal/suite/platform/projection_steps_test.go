@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"meridian/central/api"
+	"meridian/central/base/store"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/rating"

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"testing"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/entities"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/internal/platform/hold"

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/internal/platform/hold"

@@ -11,15 +11,15 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/access"
-	"meridian/central/cockroach"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/cockroach"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/loginrules"
 	"meridian/central/office/officetest"
 	"meridian/central/office/restored"
-	"meridian/central/store"
 )
 
 // backUp copies the tables that give access. The function that it returns puts them back, and records a restore.

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"meridian/central"
+	"meridian/central/base/store"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/internal/platform/sandbox"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/internal/process/clockfile"
 )
 

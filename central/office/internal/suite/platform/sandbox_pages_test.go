@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/fixture"
 	"meridian/internal/process/clockfile"
 	"meridian/internal/web/webtest"

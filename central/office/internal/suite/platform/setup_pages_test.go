@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/access"
-	"meridian/central/catalog"
+	"meridian/central/core/access"
+	"meridian/central/core/catalog"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/offerings"
 	"meridian/central/office/officetest"

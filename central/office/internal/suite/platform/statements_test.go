@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/cockroach/testdb"
+	"meridian/central/database/testdb"
 	"meridian/central/office/internal/fixture"
 )
 

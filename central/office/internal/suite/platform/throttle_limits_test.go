@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/access"
 	"meridian/central/office/auditlog"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/fixture"

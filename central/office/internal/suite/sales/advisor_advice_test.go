@@ -11,12 +11,12 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/access"
-	"meridian/central/ledger"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/ledger"
 	"meridian/central/office/advisor"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 )
 

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/office/db"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/dealers"
 )
 

@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"testing"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/officetest"
 )
 

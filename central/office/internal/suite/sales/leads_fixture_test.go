@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"meridian/central"
+	"meridian/central/base/store"
 	"meridian/central/office/dealers"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/leads"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

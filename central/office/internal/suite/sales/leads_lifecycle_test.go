@@ -8,13 +8,13 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/care"
 	"meridian/central/office/leads"
 	"meridian/central/office/officetest"
-	"meridian/central/store"
 )
 
 // leadNames lists leads one to a page.

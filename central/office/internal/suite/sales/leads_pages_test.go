@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/internal/web/webtest"
 )
 

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/cockroach/testdb"
-	"meridian/central/imports"
+	"meridian/central/core/accounts/imports"
+	"meridian/central/database/testdb"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/internal/sales/mass"
 )

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/office/db"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/internal/sales/mass"
 	"meridian/central/office/officetest"

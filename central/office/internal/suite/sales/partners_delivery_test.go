@@ -11,8 +11,9 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/assurance"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/internal/support/partners"
@@ -20,7 +21,6 @@ import (
 	"meridian/central/office/portal/portaltest"
 	"meridian/central/office/regionsettings"
 	"meridian/central/office/sales"
-	"meridian/central/store"
 	"meridian/internal/setting/entitlement"
 )
 

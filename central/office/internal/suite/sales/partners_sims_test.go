@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/imports"
+	"meridian/central/core/accounts/imports"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/internal/support/partners"
 	"meridian/central/office/officetest"

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/internal/sales/mass"
 	"meridian/central/office/internal/sales/mass/retire"

@@ -5,14 +5,14 @@ import (
 	"net/http"
 	"testing"
 
-	"meridian/central/imports"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts/imports"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/internal/sales/mass/retire"
 	"meridian/central/office/internal/support/partners"
 	"meridian/central/office/officetest"
 	"meridian/central/office/regionsettings"
 	"meridian/central/office/replies"
-	"meridian/central/store"
 	"meridian/internal/setting/entitlement"
 )
 

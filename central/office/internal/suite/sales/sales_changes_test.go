@@ -5,13 +5,13 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
+	"meridian/central/core/orders"
 	"meridian/central/office/officetest"
 	"meridian/central/office/portal/portaltest"
 	"meridian/central/office/sales"
 	"meridian/central/office/selfcare/services"
-	"meridian/central/orders"
 )
 
 const changesRoute = "/v1/service-changes"

@@ -11,12 +11,12 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
+	"meridian/central/core/orders"
 	"meridian/central/office/customers"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/sales"
-	"meridian/central/orders"
 	"meridian/internal/send/mail/mailtest"
 )
 

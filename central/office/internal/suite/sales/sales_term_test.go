@@ -3,11 +3,11 @@ package sales_test
 import (
 	"net/http"
 
+	"meridian/central/core/orders"
 	"meridian/central/office/calendar"
 	"meridian/central/office/portal/portaltest"
 	"meridian/central/office/sales"
 	"meridian/central/office/selfcare/services"
-	"meridian/central/orders"
 )
 
 func minimumTerm(s shop) {

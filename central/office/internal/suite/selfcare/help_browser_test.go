@@ -4,7 +4,7 @@ import (
 	"path"
 	"testing"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/internal/web/webtest"
 )
 

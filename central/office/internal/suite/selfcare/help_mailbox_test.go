@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/mailbox"
 	"meridian/central/office/officetest"
 	"meridian/central/office/tickets"

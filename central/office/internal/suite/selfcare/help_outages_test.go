@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/outages"
 	"meridian/central/office/tickets"
 )

@@ -8,11 +8,11 @@ import (
 	"testing"
 
 	"meridian/central"
+	"meridian/central/base/store"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
 	"meridian/central/office/portal/portaltest"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

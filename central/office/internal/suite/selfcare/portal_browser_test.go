@@ -3,7 +3,7 @@ package selfcare_test
 import (
 	"testing"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 )
 
 //meridian:deep

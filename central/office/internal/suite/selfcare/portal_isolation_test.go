@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/officetest"
 	"meridian/central/office/portal"
 	"meridian/central/office/portal/portaltest"

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/customers"
 	"meridian/central/office/officetest"
 	"meridian/central/office/portal"

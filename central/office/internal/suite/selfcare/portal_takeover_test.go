@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/customers"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"strings"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/customers"
 	"meridian/central/office/portal"
 	"meridian/central/office/selfcare/profile"

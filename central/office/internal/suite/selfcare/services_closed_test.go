@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"meridian/central"
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/advisor"
 )
 

@@ -9,14 +9,14 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/orders"
+	"meridian/central/database/db"
 	"meridian/central/office/officetest"
 	"meridian/central/office/pauses"
 	"meridian/central/office/portal"
 	"meridian/central/office/portal/portaltest"
 	"meridian/central/office/selfcare/services"
-	"meridian/central/orders"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 )
 

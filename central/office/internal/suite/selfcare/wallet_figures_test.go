@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/care"
 	"meridian/central/office/internal/fixture"
 	"meridian/internal/pure/journal"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/imports"
+	"meridian/central/core/accounts/imports"
 	"meridian/central/office/reports"
 	"meridian/central/office/selfcare/wallet"
 	"meridian/internal/pure/journal"

@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"meridian/central"
+	"meridian/central/base/store"
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
 	"meridian/central/office/portal/portaltest"
 	"meridian/central/office/postpaid"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/rating"

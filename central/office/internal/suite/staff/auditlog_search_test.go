@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/auditlog"
 	"meridian/central/office/internal/fixture"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

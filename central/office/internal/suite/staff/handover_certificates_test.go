@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/region/loginrule"
 )

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"meridian/central"
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/inbox"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"

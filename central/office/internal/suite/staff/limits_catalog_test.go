@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/internal/platform/giveaway"
 	"meridian/central/office/officetest"

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 )
@@ -193,7 +193,7 @@ func (w closedWalk) lacksMarker(target string, status int, body string) {
 
 // replay runs a migration again, on rows as an earlier release has left them.
 func replay(c *fixture.World, migration string) {
-	sql, err := os.ReadFile("../../../../cockroach/migrations/" + migration + ".sql")
+	sql, err := os.ReadFile("../../../../database/cockroach/migrations/" + migration + ".sql")
 	fixture.Must(c.T, err)
 	c.Exec(string(sql))
 }

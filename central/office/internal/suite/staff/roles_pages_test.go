@@ -3,7 +3,7 @@ package staff_test
 import (
 	"testing"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 )

@@ -13,8 +13,8 @@ import (
 	"sync"
 	"testing"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"

@@ -10,11 +10,11 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
+	"meridian/central/database/storetest"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
-	"meridian/central/store/storetest"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 	"meridian/replication/link"

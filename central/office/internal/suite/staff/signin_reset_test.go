@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"testing"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/officetest"
 	"meridian/central/office/signin"
 )

@@ -12,7 +12,7 @@ import (
 	"github.com/pquerna/otp/totp"
 
 	"meridian/central"
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/signin"
 	"meridian/internal/web"

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/internal/insight/sitemap"

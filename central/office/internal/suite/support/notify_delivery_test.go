@@ -13,11 +13,11 @@ import (
 
 	"meridian/central"
 	"meridian/central/api"
+	"meridian/central/base/store"
 	"meridian/central/office/events"
 	"meridian/central/office/invoices"
 	"meridian/central/office/notify"
 	"meridian/central/office/officetest"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/send/mail/mailtest"
 	"meridian/internal/send/smpp/smpptest"

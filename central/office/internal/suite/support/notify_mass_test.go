@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/cockroach/testdb"
+	"meridian/central/base/store"
+	"meridian/central/database/testdb"
 	"meridian/central/office/events"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/invoices"
 	"meridian/central/office/notify"
 	"meridian/central/office/officetest"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -5,9 +5,9 @@ import (
 	"net/http"
 	"testing"
 
-	"meridian/central/access"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

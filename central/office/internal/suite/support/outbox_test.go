@@ -10,13 +10,13 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/events"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/internal/platform/outbox"
 	"meridian/central/office/notify"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/jobs"
 	"meridian/central/office/notify"
 	"meridian/central/office/restored"
-	"meridian/central/store"
 )
 
 func TestNothingIsSentAgainAfterARestore(t *testing.T) {

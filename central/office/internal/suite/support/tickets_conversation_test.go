@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/access"
 	"meridian/central/office/calendar"
 	"meridian/central/office/officetest"
 	"meridian/central/office/tickets"

@@ -8,16 +8,16 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
 	"meridian/central/office/tickets"
 	"meridian/central/office/tickets/sla"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

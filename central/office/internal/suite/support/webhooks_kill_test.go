@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"meridian/central"
+	"meridian/central/base/store"
 	"meridian/central/office/collections"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

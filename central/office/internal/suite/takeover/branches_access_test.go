@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/branches"
 	"meridian/central/office/branches/nextstep"
 	"meridian/central/office/internal/fixture"

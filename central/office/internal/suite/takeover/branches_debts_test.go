@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/books"
 	"meridian/central/office/branches"
 	"meridian/central/office/collections"

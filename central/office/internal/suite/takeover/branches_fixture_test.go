@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"meridian/central/api"
+	"meridian/central/database/db"
 	"meridian/central/office/branches"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"

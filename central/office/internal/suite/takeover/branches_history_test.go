@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/imports"
+	"meridian/central/core/accounts/imports"
 	"meridian/central/office/branches"
 	"meridian/central/office/internal/fixture"
 	"meridian/internal/pure/money"

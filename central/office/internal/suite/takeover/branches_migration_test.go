@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/branches"
 	"meridian/central/office/internal/fixture"
 	"meridian/internal/pure/journal"

@@ -10,11 +10,11 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/bank"
 	"meridian/central/office/branches"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/takeover/pack"
 )

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/bank"
 	"meridian/central/office/branches"
 	"meridian/central/office/customers"

@@ -9,17 +9,17 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/branches"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/internal/takeover/merging"
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
 	"meridian/central/office/portal/portaltest"
-	"meridian/central/store"
 	"meridian/internal/takeover/pack"
 )
 

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 	"meridian/ops/alarm"
 )
 

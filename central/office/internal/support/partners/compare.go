@@ -8,12 +8,12 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/jobs"
 	"meridian/central/office/jobs/long"
 	"meridian/central/office/offerings"
-	"meridian/central/store"
 )
 
 const (

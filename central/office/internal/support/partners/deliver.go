@@ -9,12 +9,12 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/hold"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/outbox"
-	"meridian/central/store"
 )
 
 const (

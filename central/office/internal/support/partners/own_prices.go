@@ -4,12 +4,12 @@ import (
 	"context"
 	"reflect"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/jobs"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/setting/entitlement"
 )
 

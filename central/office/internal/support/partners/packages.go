@@ -7,11 +7,11 @@ import (
 	"slices"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/jobs"
 	"meridian/central/office/offerings"
-	"meridian/central/store"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/setting/entitlement"
 )

@@ -3,11 +3,11 @@ package partners
 import (
 	"context"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
-	"meridian/central/office/db"
 	"meridian/central/office/offerings"
 	"meridian/internal/web"
 )

@@ -13,15 +13,15 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/central/observe"
-	"meridian/central/office/db"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/outbox"
 	"meridian/central/office/jobs"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 	"meridian/internal/send/webhook"
 )
 

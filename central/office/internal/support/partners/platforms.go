@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/outbox"
 	"meridian/central/office/jobs"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/send/webhook"
 	"meridian/internal/setting/entitlement"
 )

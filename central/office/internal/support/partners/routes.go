@@ -8,12 +8,12 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/jobs/long"
-	"meridian/central/store"
 	"meridian/internal/format/tabular"
 )
 

@@ -3,12 +3,12 @@ package partners
 import (
 	"context"
 
-	"meridian/central/accounts"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/bundles"
 	"meridian/central/office/loginrules"
-	"meridian/central/store"
 	"meridian/internal/pure/tariff"
 )
 

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // ViewerState is all that a platform must know of a subscription.

@@ -6,12 +6,12 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/accounts"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/addons"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 	"meridian/internal/setting/entitlement"
 )
 

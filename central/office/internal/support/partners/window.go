@@ -5,7 +5,7 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/store"
+	"meridian/central/base/store"
 )
 
 // gather is how long a result waits for others, so that they are stored together.

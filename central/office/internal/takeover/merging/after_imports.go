@@ -4,10 +4,10 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 )
 
 const (

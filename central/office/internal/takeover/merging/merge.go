@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"strings"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/care"
 	"meridian/central/office/customers"
-	"meridian/central/store"
 )
 
 // AbsorbedAction is the action of the audit row that a merge leaves on the customer who stays.

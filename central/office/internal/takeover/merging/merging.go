@@ -5,8 +5,8 @@ package merging
 import (
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/billing"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"

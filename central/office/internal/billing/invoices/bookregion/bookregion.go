@@ -2,7 +2,7 @@
 package bookregion
 
 import (
-	"meridian/central/internal/corerows"
+	"meridian/central/database/corerows"
 	"meridian/internal/pure/money"
 )
 

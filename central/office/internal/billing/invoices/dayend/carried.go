@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"time"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // Kinds of carried_sums.

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/tz"
-	"meridian/central/store"
 )
 
 const (

@@ -8,12 +8,12 @@ import (
 	"maps"
 	"slices"
 
-	"meridian/central/accounts"
-	"meridian/central/buckets"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/core/buckets"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/customers/timeline"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 )

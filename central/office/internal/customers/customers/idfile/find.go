@@ -7,10 +7,10 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/central/internal/corerows"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/customers/normal"
-	"meridian/central/office/db"
-	"meridian/central/store"
 	"meridian/internal/web"
 )
 

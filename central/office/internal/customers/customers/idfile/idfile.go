@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/fault"
-	"meridian/central/internal/corerows"
+	"meridian/central/base/fault"
+	"meridian/central/database/corerows"
 	"meridian/internal/format/tabular"
 )
 

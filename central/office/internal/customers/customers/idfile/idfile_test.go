@@ -7,7 +7,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 )
 
 func TestRead(t *testing.T) {

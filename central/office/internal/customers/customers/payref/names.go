@@ -7,9 +7,9 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers/normal"
-	"meridian/central/office/db"
-	"meridian/central/store"
 )
 
 // maxTextWords bounds the look-ups for one text.

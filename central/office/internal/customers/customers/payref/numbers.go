@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/customers/normal"
-	"meridian/central/office/db"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/datakey"
+	"meridian/central/base/datakey"
 	"meridian/central/office/customers/normal"
 )
 

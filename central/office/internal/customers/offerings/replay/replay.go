@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/ledger"
-	"meridian/central/usage"
+	"meridian/central/core/ledger"
+	"meridian/central/core/statements/usage"
 	"meridian/internal/pure/journal"
 	"meridian/internal/trial"
 )

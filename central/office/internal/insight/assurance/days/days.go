@@ -9,9 +9,9 @@ import (
 	"fmt"
 	"strings"
 
-	"meridian/central/cockroach"
+	"meridian/central/base/store"
+	"meridian/central/database/cockroach"
 	"meridian/central/office/internal/platform/rollup"
-	"meridian/central/store"
 	"meridian/internal/pure/verify"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/billing/invoices/charged"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/verify"

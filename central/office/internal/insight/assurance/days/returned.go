@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/billing/invoices/charged"
 	"meridian/central/office/internal/billing/losttime"
 	"meridian/central/office/internal/sales/termination/ends"

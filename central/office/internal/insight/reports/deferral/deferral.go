@@ -10,14 +10,14 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/billing/invoices/charged"
 	"meridian/central/office/internal/billing/invoices/dayend"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/internal/payments/books/closes"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

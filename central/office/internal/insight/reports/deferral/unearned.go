@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"

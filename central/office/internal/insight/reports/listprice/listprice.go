@@ -8,8 +8,8 @@ import (
 	"context"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/feature"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -4,12 +4,12 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/billing/invoices/charged"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/central/office/internal/platform/giveaway"
-	"meridian/central/store"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
 )

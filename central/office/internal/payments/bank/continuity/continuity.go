@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/billing/monthend"
-	"meridian/central/store"
 	"meridian/internal/format/bankfile"
 	"meridian/internal/pure/money"
 )

@@ -5,8 +5,8 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/office/db"
-	"meridian/central/store"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 )
 
 // BeforePeriods reports whether a day's month was closed by a release that deferred revenue by the daily charges alone.

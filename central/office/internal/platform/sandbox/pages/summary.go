@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/platform/sandbox"
 	"meridian/internal/web"

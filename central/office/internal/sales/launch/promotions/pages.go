@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/customers/minterm"
 	"meridian/central/office/internal/customers/naming"

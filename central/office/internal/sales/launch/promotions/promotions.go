@@ -1,5 +1,5 @@
 // Package promotions shows the promotions with an offer as objects of their own, across plans. It has no table: the
-// catalog has their terms, and central/accounts decides and records who gets them. Launching one publishes a version of
+// catalog has their terms, and central/core/accounts decides and records who gets them. Launching one publishes a version of
 // each of its plans. See docs/office/promotions.md.
 package promotions
 
@@ -12,17 +12,17 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/approvals"
-	"meridian/central/catalog"
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/access/approvals"
+	"meridian/central/core/catalog"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/readtx"
 	"meridian/central/office/offerings"
 	"meridian/central/office/projection"
-	"meridian/central/store"
 	"meridian/internal/pure/tariff"
 )
 

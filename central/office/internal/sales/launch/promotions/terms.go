@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/customers/naming"
 	"meridian/central/office/internal/customers/timeline"
 	"meridian/internal/format/sheet"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/sales/mass"
 	"meridian/central/office/internal/sales/mass/retire"

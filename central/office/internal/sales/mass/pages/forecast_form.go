@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/access"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/console"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/platform/branchfilter"
 	"meridian/central/office/internal/sales/mass/retire"
 	"meridian/central/office/offerings"

@@ -1,7 +1,7 @@
 package pages
 
 import (
-	"meridian/central/office/db"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/sales/mass/retire"
 	"meridian/internal/web"
 )

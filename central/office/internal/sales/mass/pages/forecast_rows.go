@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/customers/customers/idfile"
 	"meridian/central/office/internal/sales/mass"
 	"meridian/central/office/internal/sales/mass/retire"

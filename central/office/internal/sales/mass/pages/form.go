@@ -7,12 +7,12 @@ import (
 
 	"github.com/a-h/templ"
 
+	"meridian/central/core/statements/revenue"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/billing/taxcodes"
 	"meridian/central/office/internal/customers/customers/idfile"
 	"meridian/central/office/internal/sales/mass"
 	"meridian/central/office/termination"
-	"meridian/central/revenue"
 	"meridian/internal/web"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/core/access"
 	"meridian/central/office/care"
 	"meridian/central/office/console"
 	"meridian/central/office/events"

@@ -4,7 +4,7 @@ import (
 	"context"
 	"strings"
 
-	"meridian/central/internal/cause"
+	"meridian/central/core/orders/cause"
 	"meridian/central/office/internal/sales/mass"
 	"meridian/internal/web"
 )

@@ -5,9 +5,9 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/accounts"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
 	"meridian/central/office/internal/sales/mass"
-	"meridian/central/store"
 )
 
 // choose gives a service the best of its candidates that the rule allows and that a wave would accept. If there is

@@ -5,13 +5,13 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/billing"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/sales/moves/sample"
 	"meridian/central/office/offerings"
 	"meridian/central/office/replies"
-	"meridian/central/store"
 	"meridian/internal/pure/rating"
 	"meridian/internal/pure/tariff"
 )

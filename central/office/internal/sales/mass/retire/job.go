@@ -4,12 +4,12 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/internal/corerows"
-	"meridian/central/internal/isolation"
-	"meridian/central/internal/readahead"
-	"meridian/central/office/db"
+	"meridian/central/base/isolation"
+	"meridian/central/base/readahead"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 const batchSize = 100

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/sales/mass"
-	"meridian/central/store"
 )
 
 func listForecasts(ctx context.Context, tx store.Tx, _ *api.Call, in api.Page) (out api.List[PlanForecast], _ error) {

@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"slices"
 
-	"meridian/central/accounts"
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/internal/pure/tariff"
 )
 

@@ -9,11 +9,11 @@ import (
 	"context"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/office/billing"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/sales/mass"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 // Route is the path of forecasts in the API.

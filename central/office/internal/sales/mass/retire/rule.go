@@ -5,8 +5,8 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/accounts"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/accounts"
 	"meridian/central/office/internal/sales/moves/sample"
 	"meridian/central/office/internal/sales/moves/speeds"
 	"meridian/internal/pure/contract"

@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"strconv"
 
-	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/sales/mass"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

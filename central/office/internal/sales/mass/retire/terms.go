@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/fault"
+	"meridian/central/base/fault"
 	"meridian/central/office/internal/platform/tz"
 	"meridian/central/office/internal/sales/moves/sample"
 	"meridian/central/office/offerings"

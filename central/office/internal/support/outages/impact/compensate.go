@@ -7,16 +7,16 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
-	"meridian/central/accounts"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts"
+	"meridian/central/database/db"
 	"meridian/central/office/billing"
-	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/billing/losttime"
 	"meridian/central/office/internal/customers/addons"
 	"meridian/central/office/tickets"
-	"meridian/central/store"
 	"meridian/internal/pure/region/uptime"
 )
 

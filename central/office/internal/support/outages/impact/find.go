@@ -5,12 +5,12 @@ import (
 	"net/netip"
 	"slices"
 
+	"meridian/central/base/store"
+	"meridian/central/database/clause"
+	"meridian/central/database/db"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
-	"meridian/central/office/internal/platform/clause"
 	"meridian/central/office/internal/platform/projection/evidence"
 	"meridian/central/office/regionsettings"
-	"meridian/central/store"
 	"meridian/internal/pure/region/addrlist"
 	"meridian/internal/setting"
 )

@@ -10,11 +10,11 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 )
 
 // OutageScope narrows an outage within its regions. A line must match every part that is given.

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/observe"
-	"meridian/central/office/db"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/events"
 	"meridian/central/office/internal/platform/projection/evidence"
-	"meridian/central/store"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/uptime"
 )

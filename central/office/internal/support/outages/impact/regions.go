@@ -6,11 +6,11 @@ import (
 	"encoding/json"
 	"time"
 
-	"meridian/central/access"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/office/internal/platform/loop"
 	"meridian/central/office/internal/platform/projection/evidence"
 	"meridian/central/office/network"
-	"meridian/central/store"
 	"meridian/internal/pure/region/uptime"
 )
 

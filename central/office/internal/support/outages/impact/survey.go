@@ -10,11 +10,11 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
-	"meridian/central/office/internal/platform/clause"
+	"meridian/central/base/store"
+	"meridian/central/database/clause"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
 	"meridian/internal/pure/region/uptime"
 )
 

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/office/db"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/internal/billing/losttime"
 	"meridian/central/office/internal/platform/projection/evidence"
 	"meridian/central/office/invoices"
-	"meridian/central/store"
 	"meridian/internal/pure/money"
 )
 

@@ -9,12 +9,12 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/access"
-	"meridian/central/fault"
+	"meridian/central/base/fault"
+	"meridian/central/core/access"
+	"meridian/central/database/db"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/internal/takeover/merging"
 	"meridian/internal/web"
 )

@@ -5,7 +5,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"meridian/central/accounts"
+	"meridian/central/core/accounts"
 	"meridian/replication/link"
 )
 

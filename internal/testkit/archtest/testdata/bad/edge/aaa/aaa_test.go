@@ -3,7 +3,7 @@ package aaa
 import (
 	"testing"
 
-	"meridian/central/accounts"
+	"meridian/central/core/accounts"
 )
 
 func TestNothing(t *testing.T) { t.Skip("later") }

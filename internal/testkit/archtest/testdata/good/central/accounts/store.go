@@ -1,7 +1,0 @@
-// Package accounts owns who the customers are.
-package accounts
-
-import "meridian/internal/pure/money"
-
-// Store keeps accounts. Select an implementation from central/cockroach.
-type Store interface{ Balance() money.Amount }
