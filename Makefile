@@ -127,8 +127,8 @@ generate: ## regenerate *_templ.go from the pages' templates
 docs: ## regenerate the pages in docs/reference from the code
 	$(GO) test ./cmd/meridian -run TestReference -update
 	$(GO) test -p 1 ./edge ./central -run MetricsAreDocumented -update
-	$(GO) test ./central/office/internal/suite/platform -run RoutesAreDocumented -update
-	$(GO) test ./central/office/internal/suite/insight -run ViewsAreDocumented -update
+	$(GO) test ./central/office/platform/suite -run RoutesAreDocumented -update
+	$(GO) test ./central/office/insight/suite -run ViewsAreDocumented -update
 	$(GO) test ./internal/format/sheet -run Reference -rewrite
 
 texts: ## add new texts to the catalogs in internal/web/lang/builtin, and remove unused ones

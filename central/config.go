@@ -20,7 +20,7 @@ import (
 	"meridian/central/core/orders"
 	"meridian/central/core/regions"
 	"meridian/central/database/cockroach"
-	"meridian/central/office/feature"
+	"meridian/central/office/kit/feature"
 	"meridian/internal/process/clockfile"
 	"meridian/internal/pure/money"
 	"meridian/ops/metrics"

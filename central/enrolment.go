@@ -15,7 +15,7 @@ import (
 
 	"meridian/central/core/accounts"
 	"meridian/central/core/regions/enrolment"
-	"meridian/central/office/network"
+	"meridian/central/office/network/live"
 	"meridian/internal/process/requests"
 	"meridian/internal/pure/feed"
 	"meridian/replication/identity"
@@ -105,7 +105,7 @@ func (s *Server) openEnrolment(ctx context.Context) (net.Listener, error) {
 	s.enrolment = &enrolment.Service{Deps: enrolment.Deps{
 		Runner: s.db, Stores: s.enrolmentStore, Registry: s.services.Registry, Audit: s.services.Access.Record,
 		Members: s.members, Now: time.Now, //meridian:wallclock
-		CA: ca, Centre: signer, Keys: s.keyDir, FetchKeys: s.fetchKeys, Validity: cfg.Validity, Revocations: network.Revocations,
+		CA: ca, Centre: signer, Keys: s.keyDir, FetchKeys: s.fetchKeys, Validity: cfg.Validity, Revocations: live.Revocations,
 		Cluster: s.cfg.Cluster, Address: advertised(cfg.Host, listener.Addr()), Link: advertised(cfg.Host, s.linkAddr),
 	}}
 	return tls.NewListener(listener, config), nil

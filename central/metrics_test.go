@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"meridian/central/office"
-	"meridian/central/office/feature"
+	"meridian/central/office/kit/feature"
 	"meridian/ops/metrics"
 )
 

@@ -8,8 +8,8 @@ import (
 	"meridian/central/core/feed"
 	"meridian/central/database/cockroach"
 	"meridian/central/office"
-	"meridian/central/office/console"
-	"meridian/central/office/feature"
+	"meridian/central/office/kit/console"
+	"meridian/central/office/kit/feature"
 )
 
 // openOffice registers the office's features and starts their loops.

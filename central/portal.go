@@ -7,8 +7,8 @@ import (
 	"net"
 	"net/http"
 
-	"meridian/central/office/feature"
-	"meridian/central/office/portal"
+	"meridian/central/office/kit/feature"
+	"meridian/central/office/selfcare/portal"
 	"meridian/ops/apicert"
 )
 

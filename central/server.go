@@ -27,13 +27,13 @@ import (
 	"meridian/central/database/cockroach"
 	"meridian/central/database/corerows"
 	"meridian/central/database/dbwatch"
-	"meridian/central/internal/help"
 	"meridian/central/office"
-	"meridian/central/office/feature"
-	"meridian/central/office/network"
-	"meridian/central/office/portal"
-	"meridian/central/office/reference"
-	"meridian/central/office/throttle"
+	"meridian/central/office/kit/feature"
+	"meridian/central/office/kit/throttle"
+	"meridian/central/office/network/live"
+	"meridian/central/office/platform/help"
+	"meridian/central/office/platform/help/reference"
+	"meridian/central/office/selfcare/portal"
 	"meridian/central/peers"
 	"meridian/internal/process/expiry"
 	"meridian/internal/process/requests"
@@ -310,7 +310,7 @@ func (s *Server) startPurging(ctx context.Context) (err error) {
 func (s *Server) serveLink(ctx context.Context, tlsConfig *tls.Config) (err error) {
 	cfg := s.cfg.Link
 	revoked := &revocationList{db: s.db}
-	s.watcher.Add(network.RevocationsChanged(), func() { revoked.changes.Add(1) })
+	s.watcher.Add(live.RevocationsChanged(), func() { revoked.changes.Add(1) })
 	cfg.Queries, cfg.Revoked = s.services.Regions, revoked
 	if s.link, err = link.NewServer(cfg, s.services.Recovery); err != nil {
 		return err

@@ -37,18 +37,18 @@ func (a *API) get(op Op, fn reader) {
 // replacedRoutes run only in a program that has the core without the office. In a centre, the office replaces their
 // handlers at start, with ReplaceGet and ReplacePost.
 func (a *API) replacedRoutes() {
-	// Replaced in central/office/customers/records.go.
+	// Replaced in central/office/customers/records/records.go.
 	a.post(Op{Path: "/v1/customers", Permission: access.CustomersWrite, Scope: Shared}, a.createCustomer)
 	a.post(Op{Path: "/v1/customers/change", Permission: access.CustomersWrite, Scope: ByRef,
 		Refs: Refs{"customer": CustomerRef}}, a.changeCustomer)
 	a.get(Op{Path: "/v1/customers/{id}", Permission: access.CustomersRead, Scope: ByRef, Refs: Refs{"id": CustomerRef}}, a.getCustomer)
 
-	// Replaced in central/office/customers/lists.go.
+	// Replaced in central/office/customers/records/lists.go.
 	a.get(Op{Path: "/v1/customers", Permission: access.CustomersRead, Scope: National}, a.listCustomers)
 	a.get(Op{Path: "/v1/accounts", Permission: access.CustomersRead, Scope: National}, a.listAccounts)
 	a.get(Op{Path: "/v1/subscriptions", Permission: access.CustomersRead, Scope: National}, a.listSubscriptions)
 
-	// Replaced in central/office/intake/routes.go.
+	// Replaced in central/office/payments/intake/routes.go.
 	a.post(Op{
 		Path: "/v1/deposits", Permission: access.PaymentsTake, Scope: ByRef, Refs: Refs{"account": AccountRef},
 		Amount: "amount",

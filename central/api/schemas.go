@@ -14,6 +14,15 @@ func newSchemas() huma.Registry { return huma.NewMapRegistry(schemaPrefix, schem
 
 var importPath = regexp.MustCompile(`[\w.]+/`)
 
+// schemaPrefixes keeps the published names of schemas whose package has another name than their prefix.
+var schemaPrefixes = strings.NewReplacer(
+	"office/billing/runs.", "billing.",
+	"office/customers/records.", "customers.",
+	"office/network/live.", "network.",
+	"office/platform/jobpages.", "platform.",
+	"office/sales/changes.", "sales.",
+)
+
 // schemaName prefixes a type's name with its package, so that two features may use the same name.
 func schemaName(t reflect.Type, hint string) string {
 	for t.Kind() == reflect.Pointer {
@@ -22,7 +31,8 @@ func schemaName(t reflect.Type, hint string) string {
 	if t.Name() == "" {
 		return hint
 	}
-	name := strings.ReplaceAll(importPath.ReplaceAllString(t.String(), ""), "api.", "")
+	name := schemaPrefixes.Replace(strings.TrimPrefix(t.PkgPath()+"."+t.Name(), "."))
+	name = strings.ReplaceAll(importPath.ReplaceAllString(name, ""), "api.", "")
 	if t.PkgPath() == reflect.TypeFor[API]().PkgPath() {
 		name = strings.ReplaceAll(name, "Body", "")
 	}

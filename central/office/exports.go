@@ -6,8 +6,8 @@ import (
 
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/office/console"
-	"meridian/central/office/feature"
+	"meridian/central/office/kit/console"
+	"meridian/central/office/kit/feature"
 )
 
 // auditExports records each list that the console hands over as a file, and counts customers' data

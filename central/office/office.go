@@ -6,109 +6,109 @@ import (
 	"time"
 
 	"meridian/central/base/store"
-	"meridian/central/office/advisor"
-	"meridian/central/office/alerts"
-	"meridian/central/office/analytics"
-	"meridian/central/office/assurance"
-	"meridian/central/office/auditlog"
-	"meridian/central/office/backups"
-	"meridian/central/office/bank"
-	bankpages "meridian/central/office/bank/pages"
-	"meridian/central/office/billing"
-	"meridian/central/office/books"
-	"meridian/central/office/branches"
-	branchpages "meridian/central/office/branches/pages"
-	"meridian/central/office/campaigns"
-	"meridian/central/office/care"
-	carepages "meridian/central/office/care/pages"
-	"meridian/central/office/cashdesk"
-	"meridian/central/office/cdrsources"
-	"meridian/central/office/churn"
-	"meridian/central/office/collections"
-	collectionpages "meridian/central/office/collections/pages"
-	"meridian/central/office/contracts"
-	"meridian/central/office/customers"
-	customerpages "meridian/central/office/customers/pages"
-	"meridian/central/office/dealers"
-	"meridian/central/office/entities"
-	"meridian/central/office/equipment"
-	"meridian/central/office/feature"
-	"meridian/central/office/gateways"
-	"meridian/central/office/housekeeping"
-	"meridian/central/office/inbox"
-	"meridian/central/office/intake"
-	"meridian/central/office/internal/billing/burst"
-	"meridian/central/office/internal/billing/monthend"
-	timelineview "meridian/central/office/internal/customers/timeline/view"
-	"meridian/central/office/internal/insight/setup"
-	"meridian/central/office/internal/insight/simulation"
-	"meridian/central/office/internal/insight/sitemap"
-	"meridian/central/office/internal/network/cgnat"
-	"meridian/central/office/internal/network/exporters"
-	"meridian/central/office/internal/payments/emergency"
-	"meridian/central/office/internal/platform/outbox"
-	"meridian/central/office/internal/platform/sandbox"
-	sandboxpages "meridian/central/office/internal/platform/sandbox/pages"
-	"meridian/central/office/internal/sales/launch"
-	"meridian/central/office/internal/sales/leaving"
-	"meridian/central/office/internal/sales/mass"
-	masspages "meridian/central/office/internal/sales/mass/pages"
-	"meridian/central/office/internal/sales/mass/retire"
-	"meridian/central/office/internal/support/partners"
-	"meridian/central/office/internal/takeover/merging"
-	mergingpages "meridian/central/office/internal/takeover/merging/pages"
-	"meridian/central/office/invoiceforms"
-	"meridian/central/office/invoices"
-	invoicepages "meridian/central/office/invoices/pages"
-	"meridian/central/office/leads"
-	"meridian/central/office/loginrules"
-	"meridian/central/office/mailbox"
-	"meridian/central/office/network"
-	"meridian/central/office/nocaccess"
-	"meridian/central/office/notify"
-	notifypages "meridian/central/office/notify/pages"
-	"meridian/central/office/offerings"
-	"meridian/central/office/outages"
-	"meridian/central/office/pauses"
-	"meridian/central/office/platform"
-	"meridian/central/office/pools"
-	"meridian/central/office/portal"
-	portalpages "meridian/central/office/portal/pages"
-	"meridian/central/office/postpaid"
-	"meridian/central/office/projection"
-	"meridian/central/office/realms"
-	"meridian/central/office/regionactions"
-	"meridian/central/office/regionsettings"
-	"meridian/central/office/replies"
-	"meridian/central/office/reports"
-	"meridian/central/office/restored"
-	"meridian/central/office/roles"
-	"meridian/central/office/sales"
-	salespages "meridian/central/office/sales/pages"
-	"meridian/central/office/screening"
+	"meridian/central/office/billing/burst"
+	"meridian/central/office/billing/collections"
+	collectionpages "meridian/central/office/billing/collections/pages"
+	"meridian/central/office/billing/entities"
+	"meridian/central/office/billing/invoiceforms"
+	"meridian/central/office/billing/invoices"
+	invoicepages "meridian/central/office/billing/invoices/pages"
+	"meridian/central/office/billing/postpaid"
+	"meridian/central/office/billing/runs"
+	"meridian/central/office/billing/runs/monthend"
+	"meridian/central/office/customers/care"
+	carepages "meridian/central/office/customers/care/pages"
+	"meridian/central/office/customers/offerings"
+	"meridian/central/office/customers/pauses"
+	"meridian/central/office/customers/records"
+	customerpages "meridian/central/office/customers/records/pages"
+	timelineview "meridian/central/office/customers/timeline/view"
+	"meridian/central/office/customers/warnings"
+	"meridian/central/office/insight/analytics"
+	"meridian/central/office/insight/assurance"
+	"meridian/central/office/insight/campaigns"
+	"meridian/central/office/insight/churn"
+	"meridian/central/office/insight/reports"
+	"meridian/central/office/insight/setup"
+	"meridian/central/office/insight/simulation"
+	"meridian/central/office/insight/sitemap"
+	"meridian/central/office/kit/feature"
+	"meridian/central/office/kit/throttle"
+	"meridian/central/office/network/alerts"
+	"meridian/central/office/network/cdrsources"
+	"meridian/central/office/network/cgnat"
+	"meridian/central/office/network/exporters"
+	"meridian/central/office/network/live"
+	"meridian/central/office/network/loginrules"
+	"meridian/central/office/network/nocaccess"
+	"meridian/central/office/network/pools"
+	"meridian/central/office/network/realms"
+	"meridian/central/office/network/replies"
+	"meridian/central/office/payments/bank"
+	bankpages "meridian/central/office/payments/bank/pages"
+	"meridian/central/office/payments/books"
+	"meridian/central/office/payments/cashdesk"
+	"meridian/central/office/payments/emergency"
+	"meridian/central/office/payments/gateways"
+	"meridian/central/office/payments/intake"
+	"meridian/central/office/payments/terminals"
+	terminalpages "meridian/central/office/payments/terminals/pages"
+	"meridian/central/office/payments/vouchers"
+	"meridian/central/office/platform/backups"
+	"meridian/central/office/platform/housekeeping"
+	"meridian/central/office/platform/jobpages"
+	"meridian/central/office/platform/outbox"
+	"meridian/central/office/platform/projection"
+	"meridian/central/office/platform/regionactions"
+	"meridian/central/office/platform/regionsettings"
+	"meridian/central/office/platform/restored"
+	"meridian/central/office/platform/sandbox"
+	sandboxpages "meridian/central/office/platform/sandbox/pages"
+	"meridian/central/office/sales/advisor"
+	"meridian/central/office/sales/changes"
+	salespages "meridian/central/office/sales/changes/pages"
+	"meridian/central/office/sales/contracts"
+	"meridian/central/office/sales/dealers"
+	"meridian/central/office/sales/equipment"
+	"meridian/central/office/sales/launch"
+	"meridian/central/office/sales/leads"
+	"meridian/central/office/sales/mass"
+	masspages "meridian/central/office/sales/mass/pages"
+	"meridian/central/office/sales/mass/retire"
+	"meridian/central/office/sales/screening"
+	"meridian/central/office/sales/termination"
+	"meridian/central/office/sales/termination/leaving"
 	"meridian/central/office/selfcare/help"
+	"meridian/central/office/selfcare/portal"
+	portalpages "meridian/central/office/selfcare/portal/pages"
 	"meridian/central/office/selfcare/profile"
 	"meridian/central/office/selfcare/services"
 	"meridian/central/office/selfcare/wallet"
-	"meridian/central/office/signin"
-	"meridian/central/office/terminals"
-	terminalpages "meridian/central/office/terminals/pages"
-	"meridian/central/office/termination"
-	"meridian/central/office/throttle"
-	"meridian/central/office/tickets"
-	ticketpages "meridian/central/office/tickets/pages"
-	"meridian/central/office/vouchers"
-	"meridian/central/office/warnings"
-	"meridian/central/office/webhooks"
-	webhookpages "meridian/central/office/webhooks/pages"
+	"meridian/central/office/staff/auditlog"
+	"meridian/central/office/staff/inbox"
+	"meridian/central/office/staff/roles"
+	"meridian/central/office/staff/signin"
+	"meridian/central/office/support/mailbox"
+	"meridian/central/office/support/notify"
+	notifypages "meridian/central/office/support/notify/pages"
+	"meridian/central/office/support/outages"
+	"meridian/central/office/support/partners"
+	"meridian/central/office/support/tickets"
+	ticketpages "meridian/central/office/support/tickets/pages"
+	"meridian/central/office/support/webhooks"
+	webhookpages "meridian/central/office/support/webhooks/pages"
+	"meridian/central/office/takeover/branches"
+	branchpages "meridian/central/office/takeover/branches/pages"
+	"meridian/central/office/takeover/merging"
+	mergingpages "meridian/central/office/takeover/merging/pages"
 )
 
 // Office is the registered features.
 type Office struct {
 	Env       *feature.Env
-	Customers *customers.Service
+	Customers *records.Service
 	Invoices  *invoices.Service
-	Billing   *billing.Service
+	Billing   *runs.Service
 	Dealers   *dealers.Service
 	Leads     *leads.Service
 	Intake    *intake.Service
@@ -159,12 +159,12 @@ type wiring struct {
 	holidays  *pauses.Service
 	forms     *invoiceforms.Service
 	debts     *collections.Service
-	flows     *sales.Flows
+	flows     *changes.Flows
 	waves     mass.Waves
 }
 
 func (o *wiring) platform(env *feature.Env) error {
-	platform.Register(env)
+	jobpages.Register(env)
 	o.projector = projection.Register(env)
 	o.Actions = regionactions.Register(env, o.projector)
 	regionsettings.Register(env)
@@ -186,7 +186,7 @@ func (o *wiring) staff(env *feature.Env) {
 }
 
 func (o *wiring) customers(env *feature.Env) {
-	o.Customers = customers.Register(env)
+	o.Customers = records.Register(env)
 	customerpages.Register(env.Console)
 	care.RegisterWithCheck(env, o.Customers, func(ctx context.Context, tx store.Tx, subscription, offering string, at time.Time) error {
 		return o.Billing.CheckCarriedValue(ctx, tx, subscription, offering, at) // billing is registered later
@@ -195,16 +195,16 @@ func (o *wiring) customers(env *feature.Env) {
 	o.holidays = pauses.Register(env)
 	timelineview.Register(env)
 	warnings.Register(env)
-	offerings.RegisterWithTax(env, billing.DefaultTaxCode)
+	offerings.RegisterWithTax(env, runs.DefaultTaxCode)
 }
 
 func (o *wiring) billing(env *feature.Env) {
-	postpaid.RegisterWithPayers(env, billing.PayerOf)
+	postpaid.RegisterWithPayers(env, runs.PayerOf)
 	entities.Register(env)
 	o.Invoices = invoices.Register(env, o.Customers)
 	o.projector.OnMovements(o.Invoices.ObserveMovements)
 	invoicepages.Register(env.Console)
-	o.Billing = billing.Register(env, o.Invoices)
+	o.Billing = runs.Register(env, o.Invoices)
 	o.projector.OnRefunds(o.Billing.ObserveRefunds)
 	burst.Register(env, o.projector, o.Billing)
 	o.forms = invoiceforms.Register(env, o.Invoices)
@@ -230,7 +230,7 @@ func (o *wiring) payments(env *feature.Env) {
 }
 
 func (o *wiring) network(env *feature.Env) {
-	network.Register(env)
+	live.Register(env)
 	loginrules.Register(env)
 	loginrules.HoldIdentifiers(env, o.Customers)
 	alerts.Register(env)
@@ -267,7 +267,7 @@ func (o *wiring) sales(env *feature.Env) {
 	o.Dealers = dealers.Register(env)
 	vouchers.RegisterHotspots(env, o.Actions, o.Dealers.CardsSold) // of payments, but dealers sell the cards
 	o.Leads = leads.Register(env, o.Customers, o.guard)
-	o.flows = sales.RegisterFlows(env, sales.Deps{
+	o.flows = changes.RegisterFlows(env, changes.Deps{
 		Customers: o.Customers, Screening: o.Screening, Contracts: o.Contracts, Equipment: o.Equipment,
 		Termination: o.Termination, Leads: o.Leads, Dealers: o.Dealers, Notify: o.Notify, Tickets: o.Tickets,
 		Billing: o.Billing,

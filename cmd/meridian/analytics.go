@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/central/database/cockroach"
-	"meridian/central/office/analytics"
+	"meridian/central/office/insight/analytics"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"
 	"meridian/cmd/meridian/plant"

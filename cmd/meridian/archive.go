@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/central/base/datakey"
-	"meridian/central/office/jobs"
+	"meridian/central/office/kit/jobs"
 	"meridian/cmd/meridian/backup"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"

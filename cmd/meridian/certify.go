@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/office/network"
+	"meridian/central/office/network/live"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"
 )
@@ -44,7 +44,7 @@ func certifyCommand() *cobra.Command {
 }
 
 func (c *ctl) revokeCertificate() *cobra.Command {
-	var in network.CertificateRevocation
+	var in live.CertificateRevocation
 	cmd := &cobra.Command{
 		Use: "revoke-certificate", Short: "Revoke the certificate of a node, or of all nodes of a region", Args: cobra.NoArgs,
 		Long: "Revokes every certificate that the node has been given so far. The centre ends its link and renews nothing, and the\n" +
@@ -56,7 +56,7 @@ func (c *ctl) revokeCertificate() *cobra.Command {
 	f.StringVar(&in.Region, "region", "", "the region's `name`")
 	f.StringVar(&in.Node, "node", "", "the node's `name`, or \"all\"")
 	f.StringVar(&in.Reason, "reason", "", "`text` for the audit log")
-	c.write(cmd, network.RevokePath, func() any { return in })
+	c.write(cmd, live.RevokePath, func() any { return in })
 	for _, name := range []string{"region", "node", "reason"} {
 		mustMark(cmd, name)
 	}

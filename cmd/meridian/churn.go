@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/office/churn/logit"
-	"meridian/central/office/churn/logit/dataset"
+	"meridian/central/office/insight/churn/logit"
+	"meridian/central/office/insight/churn/logit/dataset"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/render"
 	"meridian/internal/format/tabular"

@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"meridian/central/office/alerts"
+	"meridian/central/office/network/alerts"
 	"meridian/internal/setting/alerting"
 )
 

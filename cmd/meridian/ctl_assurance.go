@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/office/assurance"
+	"meridian/central/office/insight/assurance"
 	"meridian/cmd/meridian/exitcode"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/office/bank"
-	"meridian/central/office/jobs"
+	"meridian/central/office/kit/jobs"
+	"meridian/central/office/payments/bank"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/render"
 	"meridian/internal/format/bankfile"

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/central/api"
-	"meridian/central/office/bank"
+	"meridian/central/office/payments/bank"
 	"meridian/cmd/meridian/exitcode"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"meridian/central/office/billing"
+	"meridian/central/office/billing/runs"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/exitcode"
 )
@@ -99,9 +99,9 @@ func (c *ctl) billingRun() *cobra.Command {
 
 // awaitRun follows a run from the response that started it, and prints its result.
 func (c *ctl) awaitRun(cmd *cobra.Command, client *apiclient.Client, answer string) error {
-	var run billing.Run
+	var run runs.Run
 	for heard, told := time.Now(), time.Now(); ; {
-		run = billing.Run{}
+		run = runs.Run{}
 		if err := json.Unmarshal([]byte(answer), &run); err != nil {
 			return exitcode.Check("the response is not a billing run: %w", err)
 		}
@@ -130,7 +130,7 @@ func (c *ctl) awaitRun(cmd *cobra.Command, client *apiclient.Client, answer stri
 		cmd.PrintErrf("list the accounts and amounts with: meridian ctl billing accounts %s\n", run.ID)
 	}
 	switch {
-	case run.State == billing.Stopped:
+	case run.State == runs.Stopped:
 		return exitcode.Check("the run has stopped early: %q", run.Problem)
 	case run.Failed > 0:
 		return exitcode.Check("%d accounts could not be billed: see meridian ctl billing exceptions %s", run.Failed, run.ID)

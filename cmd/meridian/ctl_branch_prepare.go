@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/office/branches"
+	"meridian/central/office/takeover/branches"
 	"meridian/cmd/meridian/branchclient"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/render"

@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/office/branches"
-	"meridian/central/office/branches/nextstep"
+	"meridian/central/office/takeover/branches"
+	"meridian/central/office/takeover/branches/nextstep"
 	"meridian/cmd/meridian/branchclient"
 	"meridian/cmd/meridian/exitcode"
 )

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/office/cdrsources"
+	"meridian/central/office/network/cdrsources"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/internal/format/cdr"
 )

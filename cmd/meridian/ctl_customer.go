@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/office/customers"
+	"meridian/central/office/customers/records"
 )
 
 func (c *ctl) customer() *cobra.Command {
@@ -24,7 +24,7 @@ func (c *ctl) createCustomer() *cobra.Command {
 		Kind    string `json:"kind"`
 		Name    string `json:"name"`
 		Segment string `json:"segment,omitempty"`
-		customers.Fields
+		records.Fields
 	}
 	cmd := &cobra.Command{
 		Use: "create", Aliases: []string{"add"}, Short: "Create a customer", Args: cobra.NoArgs,
@@ -68,7 +68,7 @@ func (c *ctl) changeCustomer() *cobra.Command {
 	segment := f.String("segment", "", "the new market `segment`; '' removes it")
 	fields := detailFlags(f)
 	c.write(cmd, "/v1/customers/change", func() any {
-		return customers.Change{Customer: *id, Name: ifGiven(f, name, "name"), Segment: ifGiven(f, segment, "segment"), Fields: fields()}
+		return records.Change{Customer: *id, Name: ifGiven(f, name, "name"), Segment: ifGiven(f, segment, "segment"), Fields: fields()}
 	})
 	mustMark(cmd, "customer")
 	cmd.MarkFlagsOneRequired("name", "segment", "phone", "email", "tag", "street", "city", "postcode", "country", "document", "tax-number",

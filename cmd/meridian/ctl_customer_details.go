@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"meridian/central/office/customers"
+	"meridian/central/office/customers/records"
 	"meridian/cmd/meridian/exitcode"
 )
 
@@ -30,18 +30,18 @@ func (c consentFlag) Set(text string) (err error) {
 }
 
 // detailFlags adds the flags of a customer's profile. fields returns those that were given.
-func detailFlags(f *pflag.FlagSet) (fields func() customers.Fields) {
+func detailFlags(f *pflag.FlagSet) (fields func() records.Fields) {
 	phones := f.StringArray("phone", nil, "a phone `number`; repeat the flag for several")
 	emails := f.StringArray("email", nil, "an e-mail `address`; repeat the flag for several")
 	tags := f.StringArray("tag", nil, "a `tag`; repeat the flag for several")
-	var address customers.Address
+	var address records.Address
 	f.StringVar(&address.Street, "street", "", "postal address: street, house and `flat`")
 	f.StringVar(&address.City, "city", "", "postal address: the `city`")
 	f.StringVar(&address.Postcode, "postcode", "", "postal address: the `postcode`")
 	f.StringVar(&address.Country, "country", "", "postal address: the `country`")
-	var document customers.Document
+	var document records.Document
 	f.StringVar(&document.Number, "document", "", "the `number` of the identity document")
-	f.StringVar(&document.Kind, "document-kind", "passport", "`kind` of that document: "+strings.Join(customers.DocumentKinds(), ", "))
+	f.StringVar(&document.Kind, "document-kind", "passport", "`kind` of that document: "+strings.Join(records.DocumentKinds(), ", "))
 	taxNumber := f.String("tax-number", "", "the tax `number`")
 	taxBranchCode := f.String("tax-branch-code", "", "the Russian `KPP`")
 	language := f.String("language", "", "the customer's language, as a `code` such as en")
@@ -50,11 +50,11 @@ func detailFlags(f *pflag.FlagSet) (fields func() customers.Fields) {
 	unit := f.String("unit", "", "`kind` of unit: branch (the default with --parent) or department")
 	own := f.StringToString("field", nil, "an own field, as `key=value`; repeat the flag for several")
 	consents := consentFlag{}
-	f.Var(consents, "consent", "a `purpose` that the customer agrees to, or purpose=false: "+strings.Join(customers.Purposes(), ", "))
-	return func() customers.Fields {
-		return customers.Fields{
+	f.Var(consents, "consent", "a `purpose` that the customer agrees to, or purpose=false: "+strings.Join(records.Purposes(), ", "))
+	return func() records.Fields {
+		return records.Fields{
 			Phones: ifGiven(f, phones, "phone"), Emails: ifGiven(f, emails, "email"), Tags: ifGiven(f, tags, "tag"),
-			Addresses: ifGiven(f, &[]customers.Address{address}, "street", "city", "postcode", "country"), Document: ifGiven(f, &document, "document"),
+			Addresses: ifGiven(f, &[]records.Address{address}, "street", "city", "postcode", "country"), Document: ifGiven(f, &document, "document"),
 			TaxNumber: ifGiven(f, taxNumber, "tax-number"), Language: ifGiven(f, language, "language"), CreditClass: ifGiven(f, creditClass, "credit-class"),
 			Parent: ifGiven(f, parent, "parent"), Unit: ifGiven(f, unit, "unit"), Consents: consents,
 			TaxBranchCode: ifGiven(f, taxBranchCode, "tax-branch-code"),

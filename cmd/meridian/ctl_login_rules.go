@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"meridian/central/office/loginrules"
+	"meridian/central/office/network/loginrules"
 	"meridian/internal/pure/region/loginrule"
 )
 

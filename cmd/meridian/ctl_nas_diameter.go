@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/office/network"
+	"meridian/central/office/network/live"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/internal/setting/diameter/peer"
 )
@@ -16,8 +16,8 @@ import (
 func diameterPath(nas string) string { return "/v1/nas/" + url.PathEscape(nas) + "/diameter" }
 
 // diameterFlags adds the flags of a peer, and returns what reads them.
-func diameterFlags(cmd *cobra.Command) func() (network.DiameterPeer, error) {
-	var p network.DiameterPeer
+func diameterFlags(cmd *cobra.Command) func() (live.DiameterPeer, error) {
+	var p live.DiameterPeer
 	groups := cmd.Flags().StringSlice("rating-group", nil, "a Diameter rating `group` and its service, such as 100=voice; repeat it for each")
 	cmd.Flags().StringVar(&p.Events, "events", "", "the `service` of Diameter events, such as SMS, whose rating group is not listed")
 	cmd.Flags().BoolVar(&p.TLSOnly, "tls-only", false, "accept Diameter from it only over TLS")
@@ -25,7 +25,7 @@ func diameterFlags(cmd *cobra.Command) func() (network.DiameterPeer, error) {
 		"the Diameter `realm` in which it is answered, or * for its own (default for a new peer: *)")
 	apns := cmd.Flags().StringSlice("apn", nil,
 		"an `APN` and its service, such as iot=m2m; repeat it for each (default for a new peer: ims=exempt,sos=exempt)")
-	return func() (network.DiameterPeer, error) {
+	return func() (live.DiameterPeer, error) {
 		out := p
 		for _, text := range *groups {
 			g, ok := peer.ParseRatingGroup(text)
@@ -83,7 +83,7 @@ func (c *ctl) nasDiameter() *cobra.Command {
 	return cmd
 }
 
-func (c *ctl) setDiameter(cmd *cobra.Command, nas, key string, p network.DiameterPeer) error {
+func (c *ctl) setDiameter(cmd *cobra.Command, nas, key string, p live.DiameterPeer) error {
 	client, err := c.client()
 	if err != nil {
 		return err
@@ -97,7 +97,7 @@ func (c *ctl) orDiameter(cmd *cobra.Command, id, secret *string) {
 	diameter, read := cmd.Flags().Bool("diameter", false, "it is a Diameter peer: --vendor is not needed, and no secret is read"), diameterFlags(cmd)
 	cmd.MarkFlagsOneRequired("vendor", "diameter", "no-radius")
 	readSecret, register := cmd.PreRunE, cmd.RunE
-	var p network.DiameterPeer
+	var p live.DiameterPeer
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) (err error) {
 		if !*diameter && diameterChanged(cmd) {
 			return exitcode.Misuse("--rating-group, --apn, --realm, --events and --tls-only are for a Diameter peer: add --diameter")

@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/office/pauses"
+	"meridian/central/office/customers/pauses"
 )
 
 func (c *ctl) pause() *cobra.Command {

@@ -11,9 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/office/gateways"
-	"meridian/central/office/restored"
-	"meridian/central/office/vouchers"
+	"meridian/central/office/payments/gateways"
+	"meridian/central/office/payments/vouchers"
+	"meridian/central/office/platform/restored"
 	"meridian/cmd/meridian/exitcode"
 )
 

@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"meridian/central/office/regionactions"
+	"meridian/central/office/platform/regionactions"
 )
 
 // regionActions list and review what the regions did without the centre.

@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"meridian/central/office/nocaccess"
+	"meridian/central/office/network/nocaccess"
 )
 
 // regionalCredential manages the caller's access to the consoles of the edge nodes.

@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/central/api"
-	"meridian/central/office/replies"
+	"meridian/central/office/network/replies"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/internal/setting/reply"
 	"meridian/radius/dictionary"

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/office/reports"
+	"meridian/central/office/insight/reports"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/render"
 )

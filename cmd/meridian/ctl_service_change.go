@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/office/sales"
-	"meridian/central/office/termination"
+	"meridian/central/office/sales/changes"
+	"meridian/central/office/sales/termination"
 )
 
 const serviceChanges = "/v1/service-changes"
@@ -21,7 +21,7 @@ func (c *ctl) serviceChange() *cobra.Command {
 }
 
 func (c *ctl) connectService() *cobra.Command {
-	in := sales.ChangeRequest{Process: sales.NewConnection}
+	in := changes.ChangeRequest{Process: changes.NewConnection}
 	cmd := &cobra.Command{
 		Use: "connect CUSTOMER", Short: "Sell a customer a new service", Args: cobra.ExactArgs(1),
 		Example: examples("ctl service-change connect CUSTOMER --dir .demo --offering home --region north --login anna --preview"),
@@ -37,7 +37,7 @@ func (c *ctl) connectService() *cobra.Command {
 }
 
 func (c *ctl) changePlan() *cobra.Command {
-	in := sales.ChangeRequest{Process: sales.PlanChange}
+	in := changes.ChangeRequest{Process: changes.PlanChange}
 	cmd := &cobra.Command{
 		Use: "change-plan [SUBSCRIPTION_ID]", Short: "Change a service's plan, now or on a date",
 		Long: "Without --date, the change starts at once. A plan that costs no more per day waits for the end of a paid period\n" +
@@ -51,7 +51,7 @@ func (c *ctl) changePlan() *cobra.Command {
 }
 
 func (c *ctl) handOverService() *cobra.Command {
-	in := sales.ChangeRequest{Process: "handover"}
+	in := changes.ChangeRequest{Process: "handover"}
 	cmd := &cobra.Command{
 		Use: "hand-over [SUBSCRIPTION_ID]", Short: "Give a service to another customer",
 		Example: examples("ctl service-change hand-over SUBSCRIPTION_ID --dir .demo --customer CUSTOMER --preview"),
@@ -67,7 +67,7 @@ func (c *ctl) handOverService() *cobra.Command {
 }
 
 func (c *ctl) terminateService() *cobra.Command {
-	in := sales.ChangeRequest{Process: sales.Termination}
+	in := changes.ChangeRequest{Process: changes.Termination}
 	cmd := &cobra.Command{
 		Use: "terminate [SUBSCRIPTION_ID]", Short: "Terminate a service, with its final settlement",
 		Example: examples("ctl service-change terminate SUBSCRIPTION_ID --dir .demo --reason moving --date period_end"),
@@ -82,7 +82,7 @@ func (c *ctl) terminateService() *cobra.Command {
 }
 
 // offerFlags declares the flags that say what is sold.
-func offerFlags(cmd *cobra.Command, in *sales.ChangeRequest) {
+func offerFlags(cmd *cobra.Command, in *changes.ChangeRequest) {
 	f := cmd.Flags()
 	f.StringVar(&in.Offering, "offering", "", "the plan's `id`")
 	f.StringVar(&in.PromoCode, "promo-code", "", "a promotion's `code` (default: the best promotion that needs none)")
@@ -91,7 +91,7 @@ func offerFlags(cmd *cobra.Command, in *sales.ChangeRequest) {
 }
 
 // holderFlags asks for the account and the password of a service's new holder.
-func holderFlags(cmd *cobra.Command, in *sales.ChangeRequest) {
+func holderFlags(cmd *cobra.Command, in *changes.ChangeRequest) {
 	cmd.Flags().StringVar(&in.Account, "account", "", "the `id` of the customer's account (default: open an account)")
 	cmd.Long = cmd.Short + ". The password is read from standard input, so that it does not show in the\n" +
 		"process list. A preview needs none."
@@ -104,7 +104,7 @@ func holderFlags(cmd *cobra.Command, in *sales.ChangeRequest) {
 }
 
 // sendChange makes cmd post a change, or preview it. The command's argument fills the field subject.
-func (c *ctl) sendChange(cmd *cobra.Command, in *sales.ChangeRequest, subject *string) {
+func (c *ctl) sendChange(cmd *cobra.Command, in *changes.ChangeRequest, subject *string) {
 	preview := cmd.Flags().Bool("preview", false, "show the charges and refunds, and change nothing")
 	key := cmd.Flags().String("key", "", keyUsage)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/office/signin"
+	"meridian/central/office/staff/signin"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/render"
 )

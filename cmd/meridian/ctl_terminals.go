@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/central/office/terminals"
+	"meridian/central/office/payments/terminals"
 )
 
 const terminalAgents = "/v1/terminals/agents"

@@ -18,7 +18,7 @@ import (
 	"meridian/central/database/cockroach"
 	"meridian/central/database/storetest"
 	"meridian/central/database/testdb"
-	"meridian/central/office/restored"
+	"meridian/central/office/platform/restored"
 	"meridian/cmd/meridian/audit"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/internal/verified"

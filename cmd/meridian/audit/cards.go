@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"meridian/central/office/vouchers"
+	"meridian/central/office/payments/vouchers"
 	"meridian/internal/pure/verify"
 )
 

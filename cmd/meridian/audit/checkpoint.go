@@ -7,7 +7,7 @@ import (
 	"log/slog"
 
 	"meridian/central/base/store"
-	"meridian/central/office/restored"
+	"meridian/central/office/platform/restored"
 	"meridian/cmd/meridian/internal/verified"
 	"meridian/internal/pure/verify"
 )

@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"meridian/central/office/assurance"
-	"meridian/central/office/invoices"
+	"meridian/central/office/billing/invoices"
+	"meridian/central/office/insight/assurance"
 	"meridian/internal/pure/verify"
 )
 

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 
-	"meridian/central/office/projection"
-	"meridian/central/office/reports"
+	"meridian/central/office/insight/reports"
+	"meridian/central/office/platform/projection"
 	"meridian/internal/pure/verify"
 )
 

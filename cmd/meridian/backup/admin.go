@@ -9,9 +9,9 @@ import (
 
 	"meridian/central/base/store"
 	"meridian/central/database/cockroach"
-	"meridian/central/office/restored"
-	"meridian/central/office/roles"
-	"meridian/central/office/signin"
+	"meridian/central/office/platform/restored"
+	"meridian/central/office/staff/roles"
+	"meridian/central/office/staff/signin"
 	"meridian/cmd/meridian/install"
 	"meridian/cmd/meridian/internal/detach"
 	"meridian/cmd/meridian/settings"

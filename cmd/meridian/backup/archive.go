@@ -24,7 +24,7 @@ import (
 	"filippo.io/age"
 
 	"meridian/central/database/cockroach"
-	"meridian/central/office/backups"
+	"meridian/central/office/platform/backups"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"
 )

@@ -12,7 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"meridian/central/office/backups"
+	"meridian/central/office/platform/backups"
 	"meridian/cmd/meridian/install"
 	"meridian/cmd/meridian/settings"
 )

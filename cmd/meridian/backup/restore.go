@@ -15,7 +15,7 @@ import (
 
 	"meridian/central/database/cockroach"
 	"meridian/central/database/embedded"
-	"meridian/central/office/backups"
+	"meridian/central/office/platform/backups"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"
 	"meridian/cmd/meridian/settings"

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"meridian/central/database/embedded"
-	"meridian/central/office/backups"
+	"meridian/central/office/platform/backups"
 	"meridian/cmd/meridian/install"
 	"meridian/cmd/meridian/settings"
 )

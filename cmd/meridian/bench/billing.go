@@ -12,10 +12,10 @@ import (
 	"meridian/central/base/datakey"
 	"meridian/central/base/store"
 	"meridian/central/database/cockroach"
-	"meridian/central/office/billing"
-	"meridian/central/office/billing/workload"
-	"meridian/central/office/invoiceforms"
-	"meridian/central/office/invoices"
+	"meridian/central/office/billing/invoiceforms"
+	"meridian/central/office/billing/invoices"
+	"meridian/central/office/billing/runs"
+	"meridian/central/office/billing/runs/workload"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/plant"
 )
@@ -111,7 +111,7 @@ func (m *monthEnds) measure(ctx context.Context, size int) ([]Result, error) {
 func runBilling(ctx context.Context, p *plant.Plant, cfg *Config, until string, size int) error {
 	text, err := p.Centre.Send(ctx, "/v1/billing/runs", rand.Text(), map[string]string{"until": until})
 	for told := time.Now(); err == nil; {
-		var run billing.Run
+		var run runs.Run
 		if err := json.Unmarshal([]byte(text), &run); err != nil {
 			return err
 		}

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/branches"
+	"meridian/central/office/takeover/branches"
 	"meridian/cmd/meridian/branchclient"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/plant"

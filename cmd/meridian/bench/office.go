@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/office/customers"
+	"meridian/central/office/customers/records"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/plant"
 )
@@ -188,7 +188,7 @@ func (c *clerk) search(ctx context.Context, kind *searchKind, r *resident, numbe
 	if err != nil {
 		return "", err
 	}
-	var found customers.Page
+	var found records.Page
 	if err := json.Unmarshal([]byte(text), &found); err != nil {
 		return "", err
 	}

@@ -17,8 +17,8 @@ import (
 	books "meridian/central/core/ledger"
 	"meridian/central/database/cockroach"
 	"meridian/central/database/db"
-	"meridian/central/office/customers"
-	"meridian/central/office/feature"
+	"meridian/central/office/customers/records"
+	"meridian/central/office/kit/feature"
 	"meridian/cmd/meridian/plant"
 	"meridian/replication/seal"
 )
@@ -102,7 +102,7 @@ func newOfficeSeeder(ctx context.Context, p *plant.Plant) (*officeSeeder, error)
 	s.imports = central.NewServices(s.db, central.Deps{
 		Sealer: central.Rings{plant.Region: ring}, Now: time.Now, NewID: rand.Text, Feed: feed.DefaultConfig(),
 	}).Imports
-	s.imports.Base = customers.ImportBase(&feature.Env{DB: s.db, DataKey: key})
+	s.imports.Base = records.ImportBase(&feature.Env{DB: s.db, DataKey: key})
 	return s, nil
 }
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"meridian/central/database/cockroach"
-	"meridian/central/office/reports/workload"
+	"meridian/central/office/insight/reports/workload"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/plant"
 	"meridian/internal/process/clockfile"

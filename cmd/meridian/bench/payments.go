@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"meridian/central/database/cockroach"
-	"meridian/central/office/intake/baresql"
+	"meridian/central/office/payments/intake/baresql"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/plant"
 )

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"meridian/central/database/cockroach"
-	"meridian/central/office/reports"
-	"meridian/central/office/reports/workload"
+	"meridian/central/office/insight/reports"
+	"meridian/central/office/insight/reports/workload"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/plant"
 )

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"meridian/central/office/reports/workload"
+	"meridian/central/office/insight/reports/workload"
 	"meridian/radius/attr"
 	"meridian/radius/radtest"
 	"meridian/radius/vendor"

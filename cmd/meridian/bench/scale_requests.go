@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/office/reports"
+	"meridian/central/office/insight/reports"
 	"meridian/cmd/meridian/plant"
 	"meridian/internal/pure/journal"
 )

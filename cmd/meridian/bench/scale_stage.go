@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"meridian/central/database/cockroach"
-	"meridian/central/office/reports/workload"
+	"meridian/central/office/insight/reports/workload"
 	"meridian/cmd/meridian/plant"
 )
 

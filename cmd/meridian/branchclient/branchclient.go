@@ -14,8 +14,8 @@ import (
 	"net/url"
 	"time"
 
-	"meridian/central/office/branches"
-	"meridian/central/office/branches/nextstep"
+	"meridian/central/office/takeover/branches"
+	"meridian/central/office/takeover/branches/nextstep"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/exitcode"
 )

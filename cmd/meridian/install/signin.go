@@ -9,7 +9,7 @@ import (
 	"os"
 	"strings"
 
-	"meridian/central/office/signin"
+	"meridian/central/office/staff/signin"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/settings"
 )

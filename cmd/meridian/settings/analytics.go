@@ -1,6 +1,6 @@
 package settings
 
-import "meridian/central/office/feature"
+import "meridian/central/office/kit/feature"
 
 // Analytics is the part of the centre's configuration for reports and the data warehouse.
 type Analytics struct {

@@ -3,7 +3,7 @@ package settings
 import (
 	"time"
 
-	"meridian/central/office/feature"
+	"meridian/central/office/kit/feature"
 )
 
 // Archive is the part of the centre's configuration that moves old usage to files.

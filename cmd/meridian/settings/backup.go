@@ -3,7 +3,7 @@ package settings
 import (
 	"time"
 
-	"meridian/central/office/feature"
+	"meridian/central/office/kit/feature"
 )
 
 // Backup is the part of the centre's configuration that schedules and watches backups.

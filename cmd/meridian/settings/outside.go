@@ -4,7 +4,7 @@ import (
 	"net/netip"
 	"strings"
 
-	"meridian/central/office/feature"
+	"meridian/central/office/kit/feature"
 )
 
 func (l *loader) outside(s Central) feature.Outside {

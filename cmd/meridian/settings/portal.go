@@ -3,7 +3,7 @@ package settings
 import (
 	"strings"
 
-	"meridian/central/office/feature"
+	"meridian/central/office/kit/feature"
 )
 
 // Portal gives self-care an address of its own.

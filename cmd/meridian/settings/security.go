@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/office/feature"
+	"meridian/central/office/kit/feature"
 )
 
 // Console is the part of the centre's configuration that concerns staff users' browsers.

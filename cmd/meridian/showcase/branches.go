@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/branches"
-	"meridian/central/office/branches/nextstep"
+	"meridian/central/office/takeover/branches"
+	"meridian/central/office/takeover/branches/nextstep"
 	"meridian/cmd/meridian/branchclient"
 	"meridian/cmd/meridian/plant"
 	"meridian/internal/takeover/sample"

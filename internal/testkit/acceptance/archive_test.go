@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/office/officetest"
+	"meridian/central/office/testkit"
 )
 
 // TestDeepArchiveKeepsVerifyAndBackupsWhole archives what a real node has charged, and restores it.
@@ -15,7 +15,7 @@ func TestDeepArchiveKeepsVerifyAndBackupsWhole(t *testing.T) {
 	h.env = "export MERIDIAN_CENTRAL_ARCHIVE_DIR=archive"
 	h.serve("meridian up --dir billing --currency EUR --zone UTC")
 	h.env += " MERIDIAN_DIR=billing"
-	h.write("plans.yaml", officetest.Offerings)
+	h.write("plans.yaml", testkit.Offerings)
 	h.write("people.csv", "name,login,password,offering,balance\nAnna,anna,secret,metered,50.00\n")
 	h.run("meridian ctl catalog publish plans.yaml && meridian ctl import subscribers people.csv")
 	h.run("echo my-radius-secret | meridian ctl nas create --id nas1 --address 127.0.0.1 --vendor generic")

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/backups"
-	"meridian/central/office/officetest"
+	"meridian/central/office/platform/backups"
+	"meridian/central/office/testkit"
 )
 
 // newBilling starts an installation in the directory billing, with a NAS and two subscribers.
@@ -179,7 +179,7 @@ func TestDefaultBackupsSurviveTheMachine(t *testing.T) {
 		"--passphrase-file passphrase")
 	up = h.serve("meridian up --dir new")
 	base, admin := h.expose("8080"), h.client("new", "8080")
-	dismissed := officetest.NewClient(t, base, clerk)
+	dismissed := testkit.NewClient(t, base, clerk)
 	dismissed.Refused(http.StatusForbidden, http.MethodGet, "/v1/customers", nil)
 	api.Refused(http.StatusUnauthorized, http.MethodGet, "/v1/customers", nil) // the backup's token may have leaked
 	var state backups.BackupState

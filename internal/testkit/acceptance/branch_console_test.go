@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/office/branches"
-	"meridian/central/office/customers"
+	"meridian/central/office/customers/records"
+	"meridian/central/office/takeover/branches"
 	"meridian/internal/web/webtest"
 	"meridian/radius/radtest"
 )
@@ -87,9 +87,9 @@ func (x *consoleTakeover) rollBack() (file string) {
 }
 
 // service waits for a subscription that matches the filters of the list.
-func (x *consoleTakeover) service(query string, closed bool) customers.Subscription {
+func (x *consoleTakeover) service(query string, closed bool) records.Subscription {
 	x.t.Helper()
-	var found api.List[customers.Subscription]
+	var found api.List[records.Subscription]
 	eventually(x.t, patience, func() error {
 		if x.Get("/v1/subscriptions?"+query, &found); len(found.Items) == 0 || closed && found.Items[0].ClosedAt == nil {
 			return fmt.Errorf("%s gives %+v", query, found.Items)

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/office/branches"
-	"meridian/central/office/realms"
+	"meridian/central/office/network/realms"
+	"meridian/central/office/takeover/branches"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/dictionary"

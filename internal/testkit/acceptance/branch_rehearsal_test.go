@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/branches"
+	"meridian/central/office/takeover/branches"
 )
 
 // TestDeepBranchIsRehearsedInASandbox follows docs/admin/migration.md from a backup to the list of outcomes. It then

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/branches"
+	"meridian/central/office/takeover/branches"
 	"meridian/internal/takeover/mariadbtest"
 	"meridian/internal/takeover/sample"
 )

@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/care"
-	"meridian/central/office/care/status"
-	"meridian/central/office/officetest"
+	"meridian/central/office/customers/care"
+	"meridian/central/office/customers/care/status"
+	"meridian/central/office/testkit"
 	amounts "meridian/internal/pure/money"
 	"meridian/internal/web/webtest"
 )
@@ -54,7 +54,7 @@ overrun: owed
 // careDesk is a real installation, with its console in a browser and a NAS.
 type careDesk struct {
 	*host
-	api *officetest.Client
+	api *testkit.Client
 	b   *webtest.Browser
 	coa net.PacketConn
 
@@ -91,9 +91,9 @@ func TestCustomerCare(t *testing.T) {
 	})
 	t.Cleanup(func() { _ = d.coa.Close() })
 	base := d.expose("8080")
-	d.api, d.b = officetest.NewClient(t, base, readFile(t, d.dir, "billing", "keys", "admin.token")), webtest.New(t, base)
+	d.api, d.b = testkit.NewClient(t, base, readFile(t, d.dir, "billing", "keys", "admin.token")), webtest.New(t, base)
 
-	var made struct{ Subscribers []officetest.Subscriber }
+	var made struct{ Subscribers []testkit.Subscriber }
 	d.api.Post("/v1/subscribers",
 		`{"subscribers":[{"name":"Anna Petrova","login":"anna","password":"first","home":"main","offering":"home","deposit":"4.00"}]}`, &made)
 	d.customer, d.account, d.subscription = made.Subscribers[0].Customer, made.Subscribers[0].Account, made.Subscribers[0].Subscription

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"meridian/central/core/access"
-	"meridian/central/office/officetest"
+	"meridian/central/office/testkit"
 	"meridian/internal/format/cdr"
 	"meridian/internal/send/mail/mailtest"
 	"meridian/internal/send/telegram/telegramtest"
@@ -109,7 +109,7 @@ func TestDeepAnIsolatedRegionChargesCDRsAndDeliversAlarms(t *testing.T) {
 	leader := leaderOf(t, net)
 	other := s.nodeURL(leader%nodes + 1)
 	var status cdr.Status
-	officetest.NewClient(t, s.nodeURL(leader), s.token).Get("/v1/cdr", &status)
+	testkit.NewClient(t, s.nodeURL(leader), s.token).Get("/v1/cdr", &status)
 	file, at := filepath.Join(status.Sources[0].Folder, "Master.csv"), time.Now()
 	var lines []byte
 	for n := range calls {

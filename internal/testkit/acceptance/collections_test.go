@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/bank"
-	"meridian/central/office/billing"
-	"meridian/central/office/collections"
-	"meridian/central/office/officetest"
+	"meridian/central/office/billing/collections"
+	"meridian/central/office/billing/runs"
+	"meridian/central/office/payments/bank"
+	"meridian/central/office/testkit"
 	"meridian/internal/send/mail/mailtest"
 	"meridian/radius"
 	"meridian/radius/attr"
@@ -24,8 +24,8 @@ import (
 // debtorSite is a real installation with one postpaid customer, a mail server and a NAS.
 type debtorSite struct {
 	*host
-	officetest.Subscriber
-	api   *officetest.Client
+	testkit.Subscriber
+	api   *testkit.Client
 	mail  *mailtest.Server
 	steps []string // of the policy
 
@@ -70,7 +70,7 @@ func newDebtorSite(t *testing.T) *debtorSite {
 	d := &debtorSite{host: newHost(t)}
 	d.serve("meridian up --dir billing")
 	d.env = "export MERIDIAN_DIR=billing"
-	d.api = officetest.NewClient(t, d.expose("8080"), readFile(t, d.dir, "billing", "keys", "admin.token"))
+	d.api = testkit.NewClient(t, d.expose("8080"), readFile(t, d.dir, "billing", "keys", "admin.token"))
 	d.write("plans.yaml", carePlans)
 	d.run("meridian ctl catalog publish plans.yaml")
 
@@ -100,8 +100,8 @@ func newDebtorSite(t *testing.T) *debtorSite {
 }
 
 // invoice bills the first monthly fee, which is due at once.
-func (d *debtorSite) invoice() (v billing.Billed) {
-	var p billing.InvoicePreview
+func (d *debtorSite) invoice() (v runs.Billed) {
+	var p runs.InvoicePreview
 	eventually(d.t, patience, func() error {
 		if d.api.Post("/v1/accounts/"+d.Account+"/invoice-preview", nil, &p); p.Total != "20.00" {
 			return fmt.Errorf("the preview is %+v", p)

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/office/billing"
-	"meridian/central/office/care/status"
-	"meridian/central/office/invoices"
-	"meridian/central/office/officetest"
+	"meridian/central/office/billing/invoices"
+	"meridian/central/office/billing/runs"
+	"meridian/central/office/customers/care/status"
+	"meridian/central/office/testkit"
 )
 
 // A fee that the region has refunded cannot be credited again, by an open dispute or by a new one.
@@ -19,8 +19,8 @@ func TestDeepARefundedFeeIsNotCreditedAgain(t *testing.T) {
 	d.serve("meridian up --dir billing")
 	d.write("plans.yaml", strings.Replace(leaverPlan, "cancel: none", "cancel: full", 1))
 	d.run("meridian ctl catalog publish --dir billing plans.yaml")
-	d.api = officetest.NewClient(t, d.expose("8080"), readFile(t, d.dir, "billing", "keys", "admin.token"))
-	var made struct{ Subscribers []officetest.Subscriber }
+	d.api = testkit.NewClient(t, d.expose("8080"), readFile(t, d.dir, "billing", "keys", "admin.token"))
+	var made struct{ Subscribers []testkit.Subscriber }
 	d.api.Post("/v1/subscribers",
 		`{"subscribers":[{"name":"Anna","login":"anna","password":"first","home":"main","offering":"fixed","deposit":"25.00"}]}`, &made)
 	anna := made.Subscribers[0]
@@ -50,7 +50,7 @@ func TestDeepARefundedFeeIsNotCreditedAgain(t *testing.T) {
 	}
 }
 
-func (d *careDesk) awaitUnbilled(total string) (p billing.InvoicePreview) {
+func (d *careDesk) awaitUnbilled(total string) (p runs.InvoicePreview) {
 	d.t.Helper()
 	eventually(d.t, patience, func() error {
 		if d.api.Post("/v1/accounts/"+d.account+"/invoice-preview", nil, &p); p.Total != total {
@@ -62,7 +62,7 @@ func (d *careDesk) awaitUnbilled(total string) (p billing.InvoicePreview) {
 }
 
 // bill issues an invoice as soon as the unbilled charges have a total.
-func (d *careDesk) bill(total string) (v billing.Billed) {
+func (d *careDesk) bill(total string) (v runs.Billed) {
 	d.t.Helper()
 	d.api.Post("/v1/accounts/"+d.account+"/invoices", map[string]any{"until": d.awaitUnbilled(total).Until}, &v)
 	return v

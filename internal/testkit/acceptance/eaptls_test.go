@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/office/realms"
+	"meridian/central/office/network/realms"
 )
 
 // testEAPTLS follows the manual: the CA goes to the centre, and its revocation list into the node's data directory.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/office/officetest"
+	"meridian/central/office/testkit"
 	"meridian/internal/web/webtest"
 )
 
@@ -23,7 +23,7 @@ func newFounder(t *testing.T, flags string) *founder {
 	f := &founder{careDesk: &careDesk{host: newHost(t)}}
 	f.serve("env MERIDIAN_CENTRAL_BACKUP_TRIAL=false meridian up --dir billing " + flags)
 	base := f.expose("8080")
-	f.api, f.b = officetest.NewClient(t, base, readFile(t, f.dir, "billing", "keys", "admin.token")), webtest.New(t, base)
+	f.api, f.b = testkit.NewClient(t, base, readFile(t, f.dir, "billing", "keys", "admin.token")), webtest.New(t, base)
 	var link struct{ Path string }
 	f.api.Post("/v1/users/admin/sign-in/link", "{}", &link)
 	f.b.Open(link.Path)

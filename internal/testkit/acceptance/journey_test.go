@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/care/status"
-	"meridian/central/office/officetest"
+	"meridian/central/office/customers/care/status"
+	"meridian/central/office/testkit"
 	"meridian/internal/send/mail/mailtest"
 	"meridian/internal/web/webtest"
 )
@@ -91,7 +91,7 @@ func newJourney(t *testing.T) *journey {
 	})
 
 	base, token := j.expose("8080"), readFile(t, j.dir, "billing", "keys", "admin.token")
-	j.api, j.b, j.phone = officetest.NewClient(t, base, token), webtest.New(t, base), webtest.New(t, j.portal)
+	j.api, j.b, j.phone = testkit.NewClient(t, base, token), webtest.New(t, base), webtest.New(t, j.portal)
 	j.phone.Resize(375, 740)
 	j.api.Post("/v1/notification-channels/email", map[string]any{"enabled": true, "server": j.mail.Addr, "security": "none", "from": "care@example.net"}, nil)
 	j.api.Post("/v1/card-gateways", `{"id":"test","kind":"test","name":"Test gateway"}`, nil)

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"testing"
 
-	"meridian/central/office/officetest"
+	"meridian/central/office/testkit"
 	"meridian/internal/format/bounded/boundedtest"
 )
 
@@ -26,7 +26,7 @@ const (
 type capped struct {
 	*host
 	base            string
-	staff, customer *officetest.Client
+	staff, customer *testkit.Client
 }
 
 // TestDeepSmallInputsStayUnderAMemoryCap judges by the peak of resident memory, which needs no cgroup that the test may
@@ -82,17 +82,17 @@ func (c *capped) signIn() {
 	c.write("plans.yaml", carePlans)
 	c.run("meridian ctl catalog publish plans.yaml")
 	c.base = c.expose("8080")
-	c.staff = officetest.NewClient(c.t, c.base, readFile(c.t, c.dir, "billing", "keys", "admin.token"))
-	var made struct{ Subscribers []officetest.Subscriber }
+	c.staff = testkit.NewClient(c.t, c.base, readFile(c.t, c.dir, "billing", "keys", "admin.token"))
+	var made struct{ Subscribers []testkit.Subscriber }
 	c.staff.Post("/v1/subscribers", `{"subscribers":[{"name":"Anna","login":"anna","password":"first","home":"main","offering":"home"}]}`, &made)
 	var entry struct{ Login, Code, Token string }
 	c.staff.Post("/v1/customers/"+made.Subscribers[0].Customer+"/portal/access-code", "{}", &entry)
-	officetest.NewClient(c.t, c.base, "").Post("/my/api/sign-in", map[string]string{"login": entry.Login, "code": entry.Code}, &entry)
-	c.customer = officetest.NewClient(c.t, c.base, entry.Token)
+	testkit.NewClient(c.t, c.base, "").Post("/my/api/sign-in", map[string]string{"login": entry.Login, "code": entry.Code}, &entry)
+	c.customer = testkit.NewClient(c.t, c.base, entry.Token)
 }
 
 // refused requires a client error that names a limit.
-func (c *capped) refused(who *officetest.Client, path string, in boundedtest.Case) {
+func (c *capped) refused(who *testkit.Client, path string, in boundedtest.Case) {
 	c.t.Helper()
 	if got := who.Do(http.MethodPost, path, "", in.Data); got.Status/100 != 4 || !strings.Contains(got.Body, in.Limit) {
 		c.t.Errorf("%s to %s: got %d %.300s, want %q", in.Name, path, got.Status, got.Body, in.Limit)
@@ -190,7 +190,7 @@ func (c *capped) sendForms() {
 // sendTogether sends inputs that are just within the limits, many at once. Each is refused for its content, or as busy.
 func (c *capped) sendTogether() {
 	var wg sync.WaitGroup
-	send := func(n int, who *officetest.Client, path, body string) {
+	send := func(n int, who *testkit.Client, path, body string) {
 		for range n {
 			wg.Go(func() {
 				if got := who.Do(http.MethodPost, path, "", body); got.Status/100 != 4 && got.Status != http.StatusServiceUnavailable {

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/officetest"
-	"meridian/central/office/projection"
+	"meridian/central/office/platform/projection"
+	"meridian/central/office/testkit"
 	"meridian/internal/testkit/flowtest"
 )
 
@@ -19,7 +19,7 @@ func TestDeepWhoWasBehindTheNAT(t *testing.T) {
 	h := newHost(t)
 	h.serve("meridian up --sandbox --dir billing --currency EUR --zone UTC")
 	h.env = "export MERIDIAN_DIR=billing"
-	h.write("plans.yaml", officetest.Offerings)
+	h.write("plans.yaml", testkit.Offerings)
 	h.write("people.csv", "name,login,password,offering,balance,customer_id\nAnna,anna,secret,home,50.00,anna\n")
 	h.run("meridian ctl catalog publish plans.yaml && meridian ctl import subscribers people.csv")
 	h.run("echo my-radius-secret | meridian ctl nas create --id nas1 --address 127.0.0.1 --vendor generic && meridian ctl nas flows set --nas nas1")

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/officetest"
+	"meridian/central/office/testkit"
 	"meridian/internal/web/webtest"
 )
 
@@ -18,7 +18,7 @@ func TestNetworkPagesShowARealRegion(t *testing.T) {
 	demo := start(t, "demo", "--no-story", "--sandbox=false", "--dir", dir, "--network", net, "--subscribers", "20")
 	demo.prints(t, "goes on running", 3*time.Minute)
 	centre := (&stopped{net: net}).url("")
-	admin := officetest.NewClient(t, centre, readFile(t, dir, "keys", "admin.token"))
+	admin := testkit.NewClient(t, centre, readFile(t, dir, "keys", "admin.token"))
 
 	began := time.Now().Add(-time.Minute).Unix()
 	for n := 1; n <= nodes; n++ {

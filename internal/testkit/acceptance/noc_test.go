@@ -20,8 +20,8 @@ import (
 	"time"
 
 	"meridian/central/core/access"
-	"meridian/central/office/nocaccess"
-	"meridian/central/office/officetest"
+	"meridian/central/office/network/nocaccess"
+	"meridian/central/office/testkit"
 	"meridian/edge/console"
 	"meridian/internal/web/webtest"
 	"meridian/radius"
@@ -36,10 +36,10 @@ func (s *stopped) newUser(role access.Role, regions ...string) staffUser {
 	s.t.Helper()
 	u := staffUser{login: string(role) + "-" + strings.ToLower(rand.Text()[:4])}
 	var out struct{ Token, Credential string }
-	officetest.NewClient(s.t, s.url(""), s.token).
+	testkit.NewClient(s.t, s.url(""), s.token).
 		Post("/v1/users", map[string]any{"login": u.login, "role": role, "regions": append([]string{}, regions...),
 			"new_token": true}, &out)
-	got := officetest.NewClient(s.t, s.url(""), out.Token).Do("POST", nocaccess.Path, "", nocaccess.CredentialRequest{Region: "north"})
+	got := testkit.NewClient(s.t, s.url(""), out.Token).Do("POST", nocaccess.Path, "", nocaccess.CredentialRequest{Region: "north"})
 	if err := json.Unmarshal([]byte(got.Body), &out); err != nil {
 		s.t.Fatal(err)
 	}
@@ -54,7 +54,7 @@ func (s *stopped) nodeURL(n int) string { return fmt.Sprintf("http://%s.1.%d:809
 func (s *stopped) fed() {
 	s.t.Helper()
 	token := rand.Text()
-	admin := officetest.NewClient(s.t, s.url(""), s.token)
+	admin := testkit.NewClient(s.t, s.url(""), s.token)
 	admin.Post("/v1/operators", map[string]string{"login": "last-" + token[:6], "role": "auditor", "token": token}, nil)
 	eventually(s.t, time.Minute, func() error {
 		var regions struct {
@@ -100,7 +100,7 @@ func TestNOCAndRolesAtTheEdge(t *testing.T) {
 	copy(s.region[:], startRegion(t, net, dir))
 	load := start(t, "load", "--dir", dir, "--witness", s.witness, "--seconds", "0", "--sessions", "12")
 
-	admin := officetest.NewClient(t, s.url(""), s.token)
+	admin := testkit.NewClient(t, s.url(""), s.token)
 	admin.Post("/v1/regions", `{"name":"elsewhere"}`, nil)
 	nas := s.newNAS()
 	s.beforeRepairs()
@@ -154,7 +154,7 @@ func may(who string, role access.Role) bool {
 }
 
 func (s *stopped) walkRoutes(role access.Role, u staffUser) {
-	node := officetest.NewClient(s.t, s.nodeURL(1), u.token)
+	node := testkit.NewClient(s.t, s.nodeURL(1), u.token)
 	for who, routes := range map[string][]string{
 		"": {"POST /v1/members", "DELETE /v1/members/none", "POST /v1/transfer", "POST /v1/confirm-time",
 			"POST /v1/keys/reload", "POST /v1/keys/rotate", "PUT /v1/policy"},
@@ -259,7 +259,7 @@ func (s *stopped) newNAS() testNAS {
 		s.t.Fatal(err)
 	}
 	s.t.Cleanup(func() { server.Close() })
-	officetest.NewClient(s.t, s.url(""), s.token).Post("/v1/nas", map[string]string{
+	testkit.NewClient(s.t, s.url(""), s.token).Post("/v1/nas", map[string]string{
 		"id": "bng-7", "region": "north", "address": nas.address, "vendor": "generic", "secret": secret, "coa": server.Addr().String()}, nil)
 	return nas
 }

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/officetest"
-	"meridian/central/office/projection"
+	"meridian/central/office/platform/projection"
+	"meridian/central/office/testkit"
 )
 
 // TestAddressesAndUnpaidFeesReachTheCentre follows a dual-stack session that costs nothing, and a
@@ -17,7 +17,7 @@ func TestAddressesAndUnpaidFeesReachTheCentre(t *testing.T) {
 	h := newHost(t)
 	h.serve("meridian up --dir billing --currency EUR --zone UTC")
 	h.env = "export MERIDIAN_DIR=billing"
-	h.write("plans.yaml", officetest.Offerings)
+	h.write("plans.yaml", testkit.Offerings)
 	h.write("people.csv", "name,login,password,offering,balance,customer_id,paid until\n"+
 		"Anna,anna,secret,home,50.00,anna,\nOmar,omar,secret,home,0,omar,2020-01-31\n")
 	h.run("meridian ctl catalog publish plans.yaml && meridian ctl import subscribers people.csv")

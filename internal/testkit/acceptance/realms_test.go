@@ -23,8 +23,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/officetest"
-	"meridian/central/office/realms"
+	"meridian/central/office/network/realms"
+	"meridian/central/office/testkit"
 )
 
 const (
@@ -43,7 +43,7 @@ overrun: owed
 
 // realmSite is an installation with one node, on a loopback address of its own. Each login's password is LOGIN-password.
 type realmSite struct {
-	*officetest.Client
+	*testkit.Client
 	t       *testing.T
 	ip, dir string
 	up      *process
@@ -62,7 +62,7 @@ func newRealmSite(t *testing.T, ip, nasAddress, nasSecret string, logins ...stri
 // connect starts a new installation, and makes its client.
 func (s *realmSite) connect() {
 	s.start()
-	s.Client = officetest.NewClient(s.t, "http://"+s.ip+":8080", readFile(s.t, s.dir, "keys", "admin.token"))
+	s.Client = testkit.NewClient(s.t, "http://"+s.ip+":8080", readFile(s.t, s.dir, "keys", "admin.token"))
 }
 
 func (s *realmSite) start() {

@@ -18,7 +18,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"meridian/central/office/officetest"
+	"meridian/central/office/testkit"
 )
 
 // databaseMachine runs etcd, Patroni and PostgreSQL as the user postgres, with the shipped configuration.
@@ -184,7 +184,7 @@ func (m *databaseMachine) text(database, sql string) (out string) {
 }
 
 // startBilling charges and invoices one account after another, and repeats each request until it is acknowledged.
-func startBilling(t *testing.T, api *officetest.Client) (issued *atomic.Int64, stop func()) {
+func startBilling(t *testing.T, api *testkit.Client) (issued *atomic.Int64, stop func()) {
 	var stopping atomic.Bool
 	var wg sync.WaitGroup
 	issued = new(atomic.Int64)
@@ -244,7 +244,7 @@ func TestReleasePatroni(t *testing.T) {
 	witness := filepath.Join(dir, "witness.jsonl")
 	load := start(t, "load", "--dir", dir, "--witness", witness, "--seconds", "0", "--sessions", "12")
 	acks, cashiers := &ackCounter{path: witness}, startCashiers(t, servers, token)
-	issued, stopBilling := startBilling(t, officetest.NewClient(t, "http://"+servers[0]+":8080", token))
+	issued, stopBilling := startBilling(t, testkit.NewClient(t, "http://"+servers[0]+":8080", token))
 	advance := func(payments, invoices int64, packets int) {
 		payments, invoices, packets = cashiers.paid.Load()+payments, issued.Load()+invoices, acks.count(t)+packets
 		eventually(t, 3*time.Minute, func() error {

@@ -19,7 +19,7 @@ import (
 
 	"meridian/central/database/cockroach"
 	"meridian/central/database/embedded"
-	"meridian/central/office/officetest"
+	"meridian/central/office/testkit"
 )
 
 // startPgBouncer returns the URL of a pooler with default settings. It has fewer connections than the centre.
@@ -76,7 +76,7 @@ func TestReleasePgBouncer(t *testing.T) {
 			if n := cashiers.retried.Load(); n > 0 {
 				t.Errorf("%d payments had to be repeated", n)
 			}
-			api := officetest.NewClient(t, "http://"+net+".0.1:8080", token)
+			api := testkit.NewClient(t, "http://"+net+".0.1:8080", token)
 			api.Get("/v1/reports/revenue", nil)
 			wantLockTimeout(t, db, api)
 			if log := parts[0].output(); strings.Contains(log, "level=WARN") {
@@ -88,7 +88,7 @@ func TestReleasePgBouncer(t *testing.T) {
 }
 
 // wantLockTimeout holds a row. Without its lock timeout, a payment would wait until the request's own time is over.
-func wantLockTimeout(t *testing.T, db *embedded.Store, api *officetest.Client) {
+func wantLockTimeout(t *testing.T, db *embedded.Store, api *testkit.Client) {
 	t.Helper()
 	conn, err := pgx.Connect(t.Context(), db.URL())
 	if err == nil {

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/office/termination"
+	"meridian/central/office/sales/termination"
 )
 
 const (

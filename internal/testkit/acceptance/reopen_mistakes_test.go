@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"meridian/central/api"
-	"meridian/central/office/assurance"
-	"meridian/central/office/bank"
+	"meridian/central/office/insight/assurance"
+	"meridian/central/office/payments/bank"
 )
 
 const meteredPlan = `{id: metered, name: Metered, currency: EUR, service: internet, overrun: owed,

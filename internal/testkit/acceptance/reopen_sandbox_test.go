@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/officetest"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/zones"
 )
 
@@ -59,7 +59,7 @@ func earlierSandbox(t *testing.T) *reopenedSandbox {
 	h.env = "export MERIDIAN_DIR=billing PATH=$PWD/earlier:$PATH"
 	s := &reopenedSandbox{sandboxSite: &sandboxSite{host: h, zone: zone}}
 	s.up = h.serve("meridian up --dir billing --sandbox --zone Europe/Berlin --start '2027-12-31 10:00'")
-	s.api = officetest.NewClient(t, h.expose("8080"), readFile(t, h.dir, "billing", "keys", "admin.token"))
+	s.api = testkit.NewClient(t, h.expose("8080"), readFile(t, h.dir, "billing", "keys", "admin.token"))
 	return s
 }
 

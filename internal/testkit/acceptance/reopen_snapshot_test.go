@@ -14,8 +14,8 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central/office/collections"
-	"meridian/central/office/officetest"
+	"meridian/central/office/billing/collections"
+	"meridian/central/office/testkit"
 )
 
 // fromMinor selects the differences that later releases have announced. No other difference is allowed.
@@ -69,7 +69,7 @@ type snapshot map[string]any
 
 // takeSnapshot reads every GET route that needs no query and at most one id. The ids come from the list above the
 // route, such as /v1/invoices, and from ids, which is keyed by that list's path.
-func takeSnapshot(t *testing.T, api *officetest.Client, ids map[string][]string) snapshot {
+func takeSnapshot(t *testing.T, api *testkit.Client, ids map[string][]string) snapshot {
 	t.Helper()
 	s := snapshot{}
 	for _, route := range routesOf(api) { // sorted, so a list comes before its items
@@ -88,7 +88,7 @@ func takeSnapshot(t *testing.T, api *officetest.Client, ids map[string][]string)
 	return s
 }
 
-func routesOf(api *officetest.Client) (routes []string) {
+func routesOf(api *testkit.Client) (routes []string) {
 	if api.Do(http.MethodGet, "/openapi.json", "", nil).Status == http.StatusNotFound {
 		return firstRoutes
 	}
@@ -103,7 +103,7 @@ func routesOf(api *officetest.Client) (routes []string) {
 }
 
 // read stores every page of a path, unless the request does not suit the route.
-func (s snapshot) read(t *testing.T, api *officetest.Client, path string) {
+func (s snapshot) read(t *testing.T, api *testkit.Client, path string) {
 	t.Helper()
 	for page := path; s[page] == nil; {
 		got := getStored(api, page)
@@ -126,7 +126,7 @@ func (s snapshot) read(t *testing.T, api *officetest.Client, path string) {
 var hasMonthEnd = regexp.MustCompile(`^/v1/books/(branches|journal|summary|trial-balance)\b`)
 
 // getStored leaves out the month-end entries if the earlier release has none. That release may refuse the parameter.
-func getStored(api *officetest.Client, path string) officetest.Response {
+func getStored(api *testkit.Client, path string) testkit.Response {
 	if route, query, _ := strings.Cut(path, "?"); *fromMinor < 4 && hasMonthEnd.MatchString(route) {
 		if got := api.Do(http.MethodGet, route+"?without_month_end=true&"+query, "", nil); got.Status == http.StatusOK {
 			return got
@@ -150,7 +150,7 @@ func idsIn(list any, field string) (ids []string) {
 }
 
 // differences reads the snapshot's paths again, and lists what is lost or changed.
-func (s snapshot) differences(api *officetest.Client) (found []string) {
+func (s snapshot) differences(api *testkit.Client) (found []string) {
 	for _, path := range slices.Sorted(maps.Keys(s)) {
 		got := getStored(api, path)
 		if got.Status != http.StatusOK {
@@ -229,7 +229,7 @@ func dropNewItems(path string, before, after any) {
 }
 
 // refilled reads a longer page if new items have pushed old ones off a full one.
-func refilled(api *officetest.Client, path string, before, after any) any {
+func refilled(api *testkit.Client, path string, before, after any) any {
 	was, _ := before.(map[string]any)
 	is, _ := after.(map[string]any)
 	old, _ := was["items"].([]any)
@@ -243,7 +243,7 @@ func refilled(api *officetest.Client, path string, before, after any) any {
 }
 
 // settledSnapshot returns a snapshot that the centre's background work no longer changes.
-func settledSnapshot(t *testing.T, api *officetest.Client, ids map[string][]string) (s snapshot) {
+func settledSnapshot(t *testing.T, api *testkit.Client, ids map[string][]string) (s snapshot) {
 	t.Helper()
 	eventually(t, patience, func() error {
 		s = takeSnapshot(t, api, ids)
@@ -341,7 +341,7 @@ func (s snapshot) announced(difference string) bool {
 }
 
 // requireKept requires the same responses from another build, apart from corrected results.
-func (s snapshot) requireKept(t *testing.T, api *officetest.Client) {
+func (s snapshot) requireKept(t *testing.T, api *testkit.Client) {
 	t.Helper()
 	eventually(t, patience, func() error { // regions reconnect first
 		return listed(slices.DeleteFunc(s.differences(api), s.announced))

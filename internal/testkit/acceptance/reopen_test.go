@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/care/status"
-	"meridian/central/office/officetest"
+	"meridian/central/office/customers/care/status"
+	"meridian/central/office/testkit"
 	"meridian/internal/web/webtest"
 )
 
@@ -65,7 +65,7 @@ func TestReopenDemo(t *testing.T) {
 	if run := regexp.MustCompile(`parent-(\w+)`).FindStringSubmatch(first.output()); run != nil {
 		ids["/v1/accounts"] = append(ids["/v1/accounts"], "family-"+run[1])
 	}
-	api := officetest.NewClient(t, base, readFile(t, dir, "keys", "admin.token"))
+	api := testkit.NewClient(t, base, readFile(t, dir, "keys", "admin.token"))
 	p := serve(old, oldIdle...)
 	before := settledSnapshot(t, api, ids)
 	before.requireCovers(t, covers...)
@@ -98,7 +98,7 @@ func TestReopenDemo(t *testing.T) {
 func TestReopenInstallation(t *testing.T) {
 	d := &careDesk{host: newHost(t)}
 	up := d.serve("'" + earlierBuild(t) + "' up --dir billing")
-	d.api = officetest.NewClient(t, d.expose("8080"), readFile(t, d.dir, "billing", "keys", "admin.token"))
+	d.api = testkit.NewClient(t, d.expose("8080"), readFile(t, d.dir, "billing", "keys", "admin.token"))
 	d.write("plans.yaml", strings.Replace(leaverPlan, "actual-days", "none", 1))
 	d.run(fmt.Sprintf(`'%[1]s' ctl catalog publish --dir billing plans.yaml
 		echo my-radius-secret | '%[1]s' ctl nas create --dir billing --id nas1 --address 127.0.0.1 --vendor generic`, *earlier))
@@ -125,10 +125,10 @@ func TestReopenInstallation(t *testing.T) {
 type begunWork struct {
 	invoice, ticket string
 	cards           []struct{ Serial, Code string } // the first is used
-	payment         officetest.Response
+	payment         testkit.Response
 }
 
-func (d *careDesk) payOnce() officetest.Response {
+func (d *careDesk) payOnce() testkit.Response {
 	return d.api.Do(http.MethodPost, "/v1/deposits", "transfer-1",
 		map[string]string{"account": d.account, "amount": "7.00", "currency": "EUR", "method": "bank"})
 }
@@ -139,7 +139,7 @@ func (d *careDesk) redemption(code string) map[string]string {
 
 // beginWork creates a customer with usage, an invoice, a credit note, payments, tickets and vouchers.
 func (d *careDesk) beginWork() (w begunWork) {
-	var made struct{ Subscribers []officetest.Subscriber }
+	var made struct{ Subscribers []testkit.Subscriber }
 	d.api.Post("/v1/subscribers", `{"subscribers":[{"name":"Anna","login":"anna","password":"anna-password",
 		"home":"main","offering":"fixed","deposit":"25.00"}]}`, &made)
 	d.customer, d.account = made.Subscribers[0].Customer, made.Subscribers[0].Account

@@ -7,13 +7,13 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/office/officetest"
+	"meridian/central/office/testkit"
 	"meridian/internal/web/webtest"
 )
 
 // beforeRepairs has the centre bar one subscriber and bind another.
 func (s *stopped) beforeRepairs() {
-	admin := officetest.NewClient(s.t, s.url(""), s.token)
+	admin := testkit.NewClient(s.t, s.url(""), s.token)
 	admin.Post("/v1/orders", `{"subscription":"sub000035","action":"bar"}`, nil)
 	admin.Post("/v1/subscriptions/sub000036/binding", `{"mac":"02:00:00:00:00:01"}`, nil)
 }
@@ -88,7 +88,7 @@ func (s *stopped) repairsWithoutTheCentre(noc staffUser) {
 		}
 	}
 	s.startCentre()
-	admin := officetest.NewClient(t, s.url(""), s.token)
+	admin := testkit.NewClient(t, s.url(""), s.token)
 	admin.Post("/v1/subscriptions/password", map[string]string{"subscription": "sub000034", "password": centres}, nil)
 	copy(s.region[:], startRegion(t, s.net, s.dir))
 	eventually(t, time.Minute, func() error {

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/nocaccess"
-	"meridian/central/office/officetest"
+	"meridian/central/office/network/nocaccess"
+	"meridian/central/office/testkit"
 	"meridian/internal/web/webtest"
 )
 
@@ -27,7 +27,7 @@ func TestBrowserRepliesAndWalledGarden(t *testing.T) {
 	})
 	t.Cleanup(func() { _ = d.coa.Close() })
 	base := d.expose("8080")
-	d.api, d.b = officetest.NewClient(t, base, readFile(t, d.dir, "billing", "keys", "admin.token")), webtest.New(t, base)
+	d.api, d.b = testkit.NewClient(t, base, readFile(t, d.dir, "billing", "keys", "admin.token")), webtest.New(t, base)
 	var access struct{ Credential, Login string }
 	d.api.Post(nocaccess.Path, nocaccess.CredentialRequest{Region: "main"}, &access)
 	d.api.Post("/v1/subscribers", `{"subscribers":[{"name":"Anna","login":"anna","password":"first","home":"main","offering":"home","deposit":"4.00"}]}`, nil)

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/officetest"
+	"meridian/central/office/testkit"
 )
 
 const (
@@ -34,8 +34,8 @@ overrun: owed
 )
 
 // client returns a client of the installation in dir, whose API is at this port of 127.0.0.1.
-func (h *host) client(dir, port string) *officetest.Client {
-	return officetest.NewClient(h.t, h.expose(port), readFile(h.t, h.dir, dir, "keys", "admin.token"))
+func (h *host) client(dir, port string) *testkit.Client {
+	return testkit.NewClient(h.t, h.expose(port), readFile(h.t, h.dir, dir, "keys", "admin.token"))
 }
 
 // accepts waits until a node accepts a subscriber's login.
@@ -52,7 +52,7 @@ func (h *host) acceptsWith(login, password, radius string) {
 
 // addPostpaid adds a customer with every kind of personal data, and issues their first invoice. Their fee is daily,
 // so the next billing cycle has charges whatever today's date is.
-func addPostpaid(t *testing.T, api *officetest.Client) {
+func addPostpaid(t *testing.T, api *testkit.Client) {
 	api.Post("/v1/billing/settings", `{"scheduled":true,"outlier_factor":0,"term_days":90}`, nil)
 	api.Post("/v1/customers", `{"id":"c1","kind":"individual","name":"Zelda Quimby","phones":["+15550107733"],
 		"emails":["zquimby@example.org"],"addresses":[{"street":"9 Wombat Walk","city":"Gorseham","country":"DE"}],
@@ -74,7 +74,7 @@ func addPostpaid(t *testing.T, api *officetest.Client) {
 }
 
 // invoiceCount counts the issued invoices of the postpaid customer.
-func invoiceCount(api *officetest.Client) (n int) {
+func invoiceCount(api *testkit.Client) (n int) {
 	var list struct{ Items []struct{ Number string } }
 	api.Get("/v1/invoices?account=a1&kind=invoice", &list)
 	for _, v := range list.Items {
@@ -170,7 +170,7 @@ func TestRestoreAsSandbox(t *testing.T) {
 	h.run("meridian verify --dir again")
 }
 
-func readAll(t *testing.T, api *officetest.Client, paths []string) (text string) {
+func readAll(t *testing.T, api *testkit.Client, paths []string) (text string) {
 	t.Helper()
 	for _, path := range paths {
 		r := api.Do(http.MethodGet, path, "", nil)

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/collections"
-	"meridian/central/office/officetest"
+	"meridian/central/office/billing/collections"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/zones"
 )
 
@@ -55,7 +55,7 @@ overrun: owed
 type sandboxSite struct {
 	*host
 	up   *process
-	api  *officetest.Client
+	api  *testkit.Client
 	zone *time.Location
 }
 
@@ -68,7 +68,7 @@ func openSandbox(h *host, flags string) *sandboxSite {
 	}
 	h.env = "export MERIDIAN_DIR=billing"
 	s := &sandboxSite{host: h, up: h.serve("meridian up --dir billing " + flags), zone: zone}
-	s.api = officetest.NewClient(h.t, h.expose("8080"), readFile(h.t, h.dir, "billing", "keys", "admin.token"))
+	s.api = testkit.NewClient(h.t, h.expose("8080"), readFile(h.t, h.dir, "billing", "keys", "admin.token"))
 	return s
 }
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"testing"
 
-	"meridian/central/office/care/status"
-	"meridian/central/office/officetest"
+	"meridian/central/office/customers/care/status"
 	"meridian/central/office/selfcare/services"
+	"meridian/central/office/testkit"
 )
 
 // TestDeepSelfCareServices has a real region execute what a customer orders, on the demo's plans.
@@ -20,8 +20,8 @@ func TestDeepSelfCareServices(t *testing.T) {
 	d.write("plans.yaml", readFile(t, "..", "..", "cmd", "meridian", "showcase", "plans.yaml"))
 	d.run("meridian ctl catalog publish plans.yaml; echo my-radius-secret | meridian ctl nas create --id bng-1 --address 127.0.0.1 --vendor generic")
 	base := d.expose("8080")
-	d.api = officetest.NewClient(t, base, readFile(t, d.dir, "billing", "keys", "admin.token"))
-	var made struct{ Subscribers []officetest.Subscriber }
+	d.api = testkit.NewClient(t, base, readFile(t, d.dir, "billing", "keys", "admin.token"))
+	var made struct{ Subscribers []testkit.Subscriber }
 	d.api.Post("/v1/subscribers",
 		`{"subscribers":[{"name":"Anna","login":"anna","password":"first","home":"main","offering":"wireless-200","deposit":"25.00"}]}`, &made)
 	d.customer = made.Subscribers[0].Customer
@@ -29,8 +29,8 @@ func TestDeepSelfCareServices(t *testing.T) {
 
 	var entry struct{ Login, Code, Token string }
 	d.api.Post("/v1/customers/"+d.customer+"/portal/access-code", body{}, &entry)
-	officetest.NewClient(t, base, "").Post("/my/api/sign-in", body{"login": entry.Login, "code": entry.Code}, &entry)
-	me, route := officetest.NewClient(t, base, entry.Token), "/my/api/services/"+made.Subscribers[0].Subscription
+	testkit.NewClient(t, base, "").Post("/my/api/sign-in", body{"login": entry.Login, "code": entry.Code}, &entry)
+	me, route := testkit.NewClient(t, base, entry.Token), "/my/api/services/"+made.Subscribers[0].Subscription
 	order := func(path string, in body, want string) {
 		t.Helper()
 		var o services.ServiceOrder

@@ -9,12 +9,12 @@ import (
 	"testing"
 
 	"meridian/central/database/embedded"
-	"meridian/central/office/officetest"
+	"meridian/central/office/testkit"
 )
 
 // replicatedCentre is a centre without regions, on a primary and a synchronous standby.
 type replicatedCentre struct {
-	*officetest.Client
+	*testkit.Client
 	t                *testing.T
 	dir              string
 	primary, standby *embedded.Store
@@ -29,7 +29,7 @@ func startReplicatedCentre(t *testing.T, n int) *replicatedCentre {
 	both.Host = fmt.Sprintf("127.0.0.1:%d,127.0.0.1:%d", c.primary.Port(), c.standby.Port())
 	mustRun(t, patience, binary, "init", "--dir", c.dir, "--host", ip, "--api", ip, "--store-url", both.String())
 	c.start("MERIDIAN_CENTRAL_REQUEST_TIMEOUT=30s")
-	c.Client = officetest.NewClient(t, "http://"+ip+":8080", readFile(t, c.dir, "keys", "admin.token"))
+	c.Client = testkit.NewClient(t, "http://"+ip+":8080", readFile(t, c.dir, "keys", "admin.token"))
 	for _, id := range []string{"a", "b"} {
 		c.Post("/v1/customers", map[string]string{"id": id, "kind": "individual", "name": id}, nil)
 		c.Post("/v1/accounts", map[string]string{"id": id, "customer": id, "currency": "EUR"}, nil)
@@ -65,9 +65,9 @@ func (c *replicatedCentre) receive(on bool) {
 }
 
 // await repeats a request until its response has a status and contains a text.
-func (c *replicatedCentre) await(method, path, key string, body any, status int, text string) officetest.Response {
+func (c *replicatedCentre) await(method, path, key string, body any, status int, text string) testkit.Response {
 	c.t.Helper()
-	var got officetest.Response
+	var got testkit.Response
 	eventually(c.t, patience, func() error {
 		if got = c.Do(method, path, key, body); got.Status != status || !strings.Contains(got.Body, text) {
 			return fmt.Errorf("%s %s: %d %.300s, want %d and %q", method, path, got.Status, got.Body, status, text)

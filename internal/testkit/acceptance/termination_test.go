@@ -8,11 +8,11 @@ import (
 	"syscall"
 	"testing"
 
-	"meridian/central/office/cashdesk"
-	"meridian/central/office/equipment"
-	"meridian/central/office/officetest"
-	"meridian/central/office/postpaid"
-	"meridian/central/office/termination"
+	"meridian/central/office/billing/postpaid"
+	"meridian/central/office/payments/cashdesk"
+	"meridian/central/office/sales/equipment"
+	"meridian/central/office/sales/termination"
+	"meridian/central/office/testkit"
 )
 
 const leaverPlan = `
@@ -30,7 +30,7 @@ overrun: owed
 // leaverSite is a real installation whose customers leave.
 type leaverSite struct {
 	*host
-	api *officetest.Client
+	api *testkit.Client
 }
 
 // TestDeepTerminationSettlesAccounts follows the money of a prepaid and a postpaid customer through an offline region,
@@ -40,7 +40,7 @@ func TestDeepTerminationSettlesAccounts(t *testing.T) {
 	d := &leaverSite{host: newHost(t)}
 	up := d.serve("meridian up --dir billing")
 	d.env = "export MERIDIAN_DIR=billing"
-	d.api = officetest.NewClient(t, d.expose("8080"), readFile(t, d.dir, "billing", "keys", "admin.token"))
+	d.api = testkit.NewClient(t, d.expose("8080"), readFile(t, d.dir, "billing", "keys", "admin.token"))
 	d.write("plans.yaml", leaverPlan)
 	d.run("meridian ctl catalog publish plans.yaml; echo '" + secret + "' | meridian ctl nas create --id bng-1 --address 127.0.0.1 --vendor generic")
 	for _, id := range []string{"anna", "boris"} {

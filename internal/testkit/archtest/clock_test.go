@@ -30,11 +30,11 @@ func businessCode() []string {
 func realTimeCode() []string {
 	return []string{
 		// Test support and benchmarks.
-		"central/database/cockroach/peersql", "central/office/billing/workload", "central/office/intake/baresql",
-		"central/office/internal/fixture", "central/office/officetest", "central/office/reports/workload",
+		"central/database/cockroach/peersql", "central/office/billing/runs/workload", "central/office/payments/intake/baresql",
+		"central/office/testkit/fixture", "central/office/testkit", "central/office/insight/reports/workload",
 		// Mechanisms.
-		"central/office/backups", "central/office/internal/platform/loop", "central/office/jobs/long",
-		"central/office/internal/platform/roster",
+		"central/office/platform/backups", "central/office/kit/loop", "central/office/kit/jobs/long",
+		"central/office/kit/roster",
 		// The first release's files, which have timers, deadlines and certificates.
 		"central/alarms.go", "central/database/cockroach/db.go", "central/database/cockroach/migrate.go",
 		"central/metrics.go", "edge/aaa/effects.go", "edge/aaa/effects_queue.go",
@@ -60,10 +60,10 @@ func TestClockReadsAreFound(t *testing.T) {
 			var d = "SELECT a FROM t WHERE b < now()"
 			var e = "SELECT a FROM t WHERE b < $1"
 			var f = env.Now()`),
-		"central/a/a_test.go":         file(`package a; import "time"; var a = time.Now()`),
-		"central/a/1.sql":             file("-- not now()\nCREATE TABLE t (a DATE DEFAULT CURRENT_DATE)"),
-		"central/office/backups/b.go": file(`package b; import "time"; var a = time.Now()`),
-		"radius/r.go":                 file(`package r; import "time"; var a = time.Now()`),
+		"central/a/a_test.go":                  file(`package a; import "time"; var a = time.Now()`),
+		"central/a/1.sql":                      file("-- not now()\nCREATE TABLE t (a DATE DEFAULT CURRENT_DATE)"),
+		"central/office/platform/backups/b.go": file(`package b; import "time"; var a = time.Now()`),
+		"radius/r.go":                          file(`package r; import "time"; var a = time.Now()`),
 	})
 	want := []string{"central/a/1.sql:2", "central/a/a.go:3", "central/a/a.go:5", "central/a/a.go:6"}
 	if !slices.Equal(got, want) {

@@ -50,27 +50,27 @@ func TestOfficeWalls(t *testing.T) {
 		"central/database/cockroach/migrations/2.sql": "CREATE TABLE IF NOT EXISTS tickets (id TEXT)",
 		"central/database/cockroach/migrations/3.sql": "CREATE OR REPLACE VIEW open_invoices AS SELECT id FROM invoices",
 	}
-	const tickets = "central/office/tickets/a.go"
+	const tickets = "central/office/support/tickets/a.go"
 	for name, c := range map[string]struct {
 		file, text, crossReads string
 		want                   string // a part of the one violation; empty for none
 	}{
-		"an earlier area": {file: tickets, text: `import "meridian/central/office/invoices"`},
-		"the same area":   {file: tickets, text: `import "meridian/central/office/notify/pages"`},
-		"a later area":    {file: tickets, text: `import "meridian/central/office/portal"`, want: "must not import central/office/portal (selfcare)"},
-		"from internal": {file: "central/office/internal/platform/loop/a.go", text: `import "meridian/central/office/roles"`,
+		"an earlier area": {file: tickets, text: `import "meridian/central/office/billing/invoices"`},
+		"the same area":   {file: tickets, text: `import "meridian/central/office/support/notify/pages"`},
+		"a later area":    {file: tickets, text: `import "meridian/central/office/selfcare/portal"`, want: "must not import central/office/selfcare/portal (selfcare)"},
+		"from internal": {file: "central/office/kit/loop/a.go", text: `import "meridian/central/office/staff/roles"`,
 			want: "(platform) must not import"},
-		"the released one": {file: "central/office/leads/form.go", text: `import "meridian/central/office/portal"`},
-		"a second one":     {file: "central/office/leads/a.go", text: `import "meridian/central/office/portal"`, want: "must not import"},
+		"the released one": {file: "central/office/sales/leads/form.go", text: `import "meridian/central/office/selfcare/portal"`},
+		"a second one":     {file: "central/office/sales/leads/a.go", text: `import "meridian/central/office/selfcare/portal"`, want: "must not import"},
 		"in no area":       {file: "central/office/internal/loyalty/a.go", want: "loyalty is in no area"},
-		"a lone binary":    {file: "central/office/bank/a_test.go", text: `import "meridian/central/office/officetest"`, want: "belongs in"},
-		"a suite":          {file: "central/office/internal/suite/payments/a_test.go", text: `import "meridian/central"`},
+		"a lone binary":    {file: "central/office/payments/bank/a_test.go", text: `import "meridian/central/office/testkit"`, want: "belongs in"},
+		"a suite":          {file: "central/office/payments/suite/a_test.go", text: `import "meridian/central"`},
 
 		"an own table":  {file: tickets, text: `const q = "UPDATE tickets SET a = 1"`},
 		"a view":        {file: tickets, text: `const q = "SELECT id FROM open_invoices"`},
 		"a read":        {file: tickets, text: `const q = "SELECT t.id FROM tickets t JOIN " + "invoices i ON true"`, want: "tickets reads invoices"},
 		"a listed read": {file: tickets, text: `const q = "SELECT id FROM invoices"`, crossReads: "tickets: invoices"},
-		"against the order": {file: "central/office/invoices/a.go", text: `const q = "SELECT id FROM tickets"`,
+		"against the order": {file: "central/office/billing/invoices/a.go", text: `const q = "SELECT id FROM tickets"`,
 			crossReads: "invoices: tickets", want: "of a later area"},
 		"a stale entry": {file: tickets, crossReads: "tickets: invoices", want: "no longer reads invoices"},
 		"a write": {file: tickets, text: `const q = "DELETE FROM invoices WHERE id IN (SELECT id FROM invoices)"`,

@@ -24,15 +24,15 @@ var connects = regexp.MustCompile(`^(` +
 
 // mayConnect lists the files that have such a name, and how each keeps a sandbox from sending.
 var mayConnect = map[string]string{
-	"central/office/internal/platform/outbox/outbox.go": "it makes the guard, which refuses every address",
-	"central/office/notify/senders.go":                  "it writes to the outbox, and secretToConnect refuses",
-	"central/office/signin/oidc.go":                     "newProvider returns none",
-	"central/office/alerts/receivers.go":                "it only validates settings",
-	"central/office/alerts/centre.go":                   "startCentre starts no delivery",
-	"edge/watch/notifier.go":                            "startMonitors starts no delivery",
-	"edge/aaa/realms.go":                                "openRoutes opens no pool",
-	"edge/radius.go":                                    "CoA needs a NAS's CoA address, which a restore as a sandbox clears",
-	"edge/revoked.go":                                   "it dials only the other nodes of its own region, for Raft and forwarding",
+	"central/office/platform/outbox/outbox.go":   "it makes the guard, which refuses every address",
+	"central/office/support/notify/senders.go":   "it writes to the outbox, and secretToConnect refuses",
+	"central/office/staff/signin/oidc.go":        "newProvider returns none",
+	"central/office/network/alerts/receivers.go": "it only validates settings",
+	"central/office/network/alerts/centre.go":    "startCentre starts no delivery",
+	"edge/watch/notifier.go":                     "startMonitors starts no delivery",
+	"edge/aaa/realms.go":                         "openRoutes opens no pool",
+	"edge/radius.go":                             "CoA needs a NAS's CoA address, which a restore as a sandbox clears",
+	"edge/revoked.go":                            "it dials only the other nodes of its own region, for Raft and forwarding",
 }
 
 // uses returns the names in a file that match, as import path and name. The type of a field or parameter is no use, and a

@@ -55,12 +55,12 @@ func importTable() []importRule {
 		{"internal/web/...", []string{"internal/web/lang", "internal/format/bounded", "internal/process/requests", "internal/web/...", "internal/pure/invariant", "internal/pure/money", "internal/pure/zones"}, "the page kit shows amounts, and knows no billing"},
 		{"internal/format/pdf/...", []string{"internal/format/bounded", "internal/pure/invariant"}, "it lays out text and knows no billing"},
 		{"internal/format/taxdoc", []string{"internal/pure/money"}, "it knows the countries' rules, and no stored document"},
-		{"central/office/invoiceforms/layout", []string{"internal/format/taxdoc", "internal/pure/money", "internal/format/pdf", "internal/web"}, "it is given a document's amounts and texts"},
+		{"central/office/billing/invoiceforms/layout", []string{"internal/format/taxdoc", "internal/pure/money", "internal/format/pdf", "internal/web"}, "it is given a document's amounts and texts"},
 		{"internal/process/clockfile", nil, "it tells the time of a sandbox to the centre and the nodes"},
 		{"internal/setting/simtraffic", nil, "the centre of a sandbox invents sessions, and its nodes run them"},
 		{"internal/format/parquetfile", nil, "it writes typed columns and does not know what they mean"},
-		{"central/office/churn/logit", nil, "it fits numbers to outcomes, and knows no customers"},
-		{"central/office/churn/logit/dataset", []string{"central/office/churn/logit", "internal/format/tabular"}, "it turns any table into training data"},
+		{"central/office/insight/churn/logit", nil, "it fits numbers to outcomes, and knows no customers"},
+		{"central/office/insight/churn/logit/dataset", []string{"central/office/insight/churn/logit", "internal/format/tabular"}, "it turns any table into training data"},
 		{"internal/send/webhook", []string{"internal/send"}, "it signs and posts bytes, and knows no billing"},
 		{"internal/format/mailin/...", nil, "it reads e-mail and knows no billing"},
 		{"internal/send/...", []string{"internal/format/bounded", "internal/send/..."}, "senders deliver text and know no billing"},
@@ -130,16 +130,16 @@ func importTable() []importRule {
 		{"central/core/regions/recovery", with(domains(), "replication/link", "internal/setting/grant"), "it stands between the link and central/core/regions"},
 		{"central/core/regions/enrolment", with(domains(), "replication/identity", "replication/seal", "replication/gossip"), "it issues the certificates and keys that nodes use"},
 		{"central/api", with(domains(), "central/core/access/author", "internal/format/taxdoc", "internal/process/requests", "central/core/regions", "radius/vendor", "radius/nasprofile", "replication/identity", "proto/..."), "it speaks to services, not to SQL"},
-		{"central/office/officetest", with(sharedCore, "central/...", "internal/process/requests", "internal/web/...", "replication/...", "ops/..."), "it starts a whole centre for tests"},
-		{"central/office/internal/fixture", with(sharedCore, "central/...", "internal/process/clockfile", "internal/web/..."), "it starts a whole centre for tests"},
-		{"central/internal/help/...", []string{"central/core/access", "central/office/console", "internal/web/lang", "internal/web"}, "it is given the manual, so that editing a page does not compile the centre again"},
+		{"central/office/testkit", with(sharedCore, "central/...", "internal/process/requests", "internal/web/...", "replication/...", "ops/..."), "it starts a whole centre for tests"},
+		{"central/office/testkit/fixture", with(sharedCore, "central/...", "internal/process/clockfile", "internal/web/..."), "it starts a whole centre for tests"},
+		{"central/office/platform/help/...", []string{"central/core/access", "central/office/kit/console", "internal/web/lang", "internal/web"}, "it is given the manual, so that editing a page does not compile the centre again"},
 		{"central/database/dbwatch", []string{"internal/process/expiry"}, "it examines the database server, and knows no table"},
 		{"central/core/orders/cause", nil, "one table of rules for the core and the office"},
 		{"central/core/access/author", []string{"central/core/access"}, "the API and the features share it, and it knows neither"},
 		{"central/peers", []string{"central/*", "central/database/corerows", "internal/format/bounded"}, "servers share keys and addresses, and know no feature"},
 		{"central/database/corerows", []string{"central/*", "central/database/db"}, "it writes the core's tables for the office, and knows no feature"},
-		{"central/office/portal/portaltest", []string{"central/...", "internal/web/..."}, "it signs customers in for tests"},
-		{"central/office/branches/internal/parity", with(office(), "radius/attr"), "it builds the replies that a region would send"},
+		{"central/office/testkit/portaltest", []string{"central/...", "internal/web/..."}, "it signs customers in for tests"},
+		{"central/office/takeover/branches/internal/parity", with(office(), "radius/attr"), "it builds the replies that a region would send"},
 		{"central/database/db", []string{"central/database/cockroach", "central/base/store", "central/base/fault", "internal/pure/invariant"}, "it runs statements and knows no feature"},
 		{"central/office/...", with(office(), "replication/identity"), "features stand on the core, which never imports them"},
 		{"central/*", domains(), "a domain declares the Store it needs and never sees SQL"},
@@ -175,7 +175,7 @@ func domains() []string {
 // office is what a feature may use. It reaches SQL through central/database/db.
 func office() []string {
 	return with(sharedCore, "internal/format/bounded", "internal/process/requests", "internal/web/lang", "internal/process/clockfile", "internal/setting/simtraffic", "internal/setting/realm", "internal/setting/alerting/...", "internal/format/cdr", "internal/takeover/...", "internal/format/tabular", "internal/format/sheet", "internal/pure/replay", "internal/pure/why", "internal/trial", "internal/format/bankfile", "central/core/accounts/imports/importer", "deploy/catalog", "internal/web/nocwords", "internal/send/webhook", "internal/format/parquetfile", "internal/format/pdf", "internal/format/taxdoc/...", "internal/format/mailin", "internal/send/...", "internal/web/...", "!internal/web/webtest",
-		"central/*", "central/office/...", "!central/office/officetest", "!central/office/internal/fixture", "central/core/access/author", "central/core/orders/cause", "central/database/corerows", "central/base/isolation", "central/base/readahead", "central/core/regions/repairs", "internal/setting/fleet", "internal/setting/flowrule", "internal/setting/diameter/peer", "central/office/churn/logit", "!central/database/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/format/passhash", "internal/setting/reply", "internal/setting/entitlement", "internal/process/expiry", "internal/setting/fleet", "internal/web/radiusview", "replication/seal", "internal/setting/grant", "ops/...")
+		"central/*", "central/office/...", "!central/office/testkit", "!central/office/testkit/fixture", "central/core/access/author", "central/core/orders/cause", "central/database/corerows", "central/base/isolation", "central/base/readahead", "central/core/regions/repairs", "internal/setting/fleet", "internal/setting/flowrule", "internal/setting/diameter/peer", "central/office/insight/churn/logit", "!central/database/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/format/passhash", "internal/setting/reply", "internal/setting/entitlement", "internal/process/expiry", "internal/setting/fleet", "internal/web/radiusview", "replication/seal", "internal/setting/grant", "ops/...")
 }
 
 // walls hold for tests too: no test may make two sides depend on each other.
@@ -216,7 +216,7 @@ func foreignTable() []foreignRule {
 		{"github.com/wneessen/go-mail", []string{"internal/send/mail"}, "e-mail is composed in one place"},
 		{"github.com/emersion", []string{"internal/format/mailin/..."}, "e-mail is read in one place"},
 		{"github.com/leonelquinteros/gotext", []string{"internal/web/lang"}, "only its plural rules are used"},
-		{"github.com/yuin/goldmark", []string{"central/internal/help"}, "Markdown is rendered in one place, with raw HTML off"},
+		{"github.com/yuin/goldmark", []string{"central/office/platform/help"}, "Markdown is rendered in one place, with raw HTML off"},
 		{"github.com/netsampler/goflow2", []string{"edge/internal/collector"}, "flows are decoded in one place, with bounds"},
 		{"layeh.com/radius", []string{"radius/..."}, "package radius wraps it, with bounds"},
 		{"github.com/fiorix/go-diameter", []string{"edge/internal/creditcontrol", "cmd/meridian/bench", "internal/testkit/acceptance/..."}, "only its AVP codes are used: its dictionaries would slow the start of every command"},

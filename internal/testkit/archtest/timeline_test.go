@@ -39,7 +39,7 @@ func TestOnlyTheTimelineBuildsContractsInTheOffice(t *testing.T) {
 			if found := ownPricing(f.syntax); featureOf(p.dir) == "timeline" {
 				inTimeline += len(found)
 			} else if len(found) > 0 {
-				t.Errorf("%s uses %s: ask central/office/internal/customers/timeline, which knows all that decides a fee",
+				t.Errorf("%s uses %s: ask central/office/customers/timeline, which knows all that decides a fee",
 					f.path, strings.Join(found, ", "))
 			}
 		}

@@ -148,7 +148,7 @@ func TestNamedPagesExist(t *testing.T) {
 		case d.IsDir() && (file != "." && file != ".ci" && d.Name()[0] == '.' ||
 			slices.Contains([]string{"bin", "testdata", "third_party", "node_modules", "migrations"}, d.Name())):
 			return fs.SkipDir
-		case !d.Type().IsRegular() || file == "internal/testkit/doctest/links_test.go" || file == "central/internal/help/help_test.go":
+		case !d.Type().IsRegular() || file == "internal/testkit/doctest/links_test.go" || file == "central/office/platform/help/help_test.go":
 			return nil
 		}
 		text, err := fs.ReadFile(tree, file)

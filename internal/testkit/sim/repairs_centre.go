@@ -19,7 +19,7 @@ import (
 	"meridian/internal/setting"
 )
 
-// settings stands in for central/office/regionsettings, which needs SQL. It reads a setting back from the feed.
+// settings stands in for central/office/platform/regionsettings, which needs SQL. It reads a setting back from the feed.
 type settings struct{ o *office }
 
 func bindingOf(subscription string) setting.Ref {

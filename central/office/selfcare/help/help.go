@@ -12,12 +12,12 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/database/db"
-	"meridian/central/office/feature"
-	"meridian/central/office/internal/platform/readtx"
-	"meridian/central/office/invoices"
-	"meridian/central/office/outages"
-	"meridian/central/office/portal"
-	"meridian/central/office/tickets"
+	"meridian/central/office/billing/invoices"
+	"meridian/central/office/kit/feature"
+	"meridian/central/office/kit/readtx"
+	"meridian/central/office/selfcare/portal"
+	"meridian/central/office/support/outages"
+	"meridian/central/office/support/tickets"
 )
 
 // Limits on what a customer and their branches post, besides those of package tickets.

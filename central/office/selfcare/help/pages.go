@@ -10,9 +10,9 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/api"
-	"meridian/central/office/outages"
-	"meridian/central/office/portal"
-	"meridian/central/office/tickets"
+	"meridian/central/office/selfcare/portal"
+	"meridian/central/office/support/outages"
+	"meridian/central/office/support/tickets"
 	"meridian/internal/web"
 )
 

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/office/outages"
-	"meridian/central/office/portal"
-	"meridian/central/office/tickets"
+	"meridian/central/office/selfcare/portal"
+	"meridian/central/office/support/outages"
+	"meridian/central/office/support/tickets"
 	"meridian/internal/web"
 )
 

@@ -7,9 +7,9 @@ import (
 
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
-	"meridian/central/office/mailbox/token"
-	"meridian/central/office/portal"
-	"meridian/central/office/tickets"
+	"meridian/central/office/selfcare/portal"
+	"meridian/central/office/support/mailbox/token"
+	"meridian/central/office/support/tickets"
 	"meridian/internal/web"
 )
 

@@ -14,10 +14,10 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/office/customers"
-	"meridian/central/office/invoices"
-	"meridian/central/office/portal"
-	"meridian/central/office/throttle"
+	"meridian/central/office/billing/invoices"
+	"meridian/central/office/customers/records"
+	"meridian/central/office/kit/throttle"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/web"
 )
 
@@ -112,7 +112,7 @@ func (s *service) gather(ctx context.Context, customer string) ([]byte, error) {
 	case <-ctx.Done():
 		return nil, fault.New(fault.Throttled, "", "", web.Mark("too many downloads were requested"), web.Mark("try again later"))
 	}
-	export, err := store.Read(ctx, s.DB, "profile.export", func(ctx context.Context, tx store.Tx) (customers.Export, error) {
+	export, err := store.Read(ctx, s.DB, "profile.export", func(ctx context.Context, tx store.Tx) (records.Export, error) {
 		return s.people.OwnExport(ctx, tx, customer, slices.Collect(maps.Keys(staffParts()))...)
 	})
 	if err != nil {

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"meridian/central/base/fault"
-	"meridian/central/office/customers"
-	"meridian/central/office/notify"
-	"meridian/central/office/portal"
+	"meridian/central/office/customers/records"
+	"meridian/central/office/selfcare/portal"
+	"meridian/central/office/support/notify"
 	"meridian/internal/web"
 )
 
@@ -69,7 +69,7 @@ func (s *service) setNotifications(ctx context.Context, c *portal.Call, in Notif
 		}
 	}
 	if err = c.Post(ctx, staffRoute(c, preferencesPath), change, nil); err == nil && in.Language != "" {
-		err = c.Post(ctx, "/v1/customers/change", customers.Change{Customer: c.Customer, Fields: customers.Fields{Language: &in.Language}}, nil)
+		err = c.Post(ctx, "/v1/customers/change", records.Change{Customer: c.Customer, Fields: records.Fields{Language: &in.Language}}, nil)
 	}
 	if err != nil {
 		return out, err

@@ -8,8 +8,8 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/database/db"
-	"meridian/central/office/customers"
-	"meridian/central/office/portal"
+	"meridian/central/office/customers/records"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/web"
 )
 
@@ -147,7 +147,7 @@ func unlinkPage(r *portal.Request) error {
 }
 
 func consentsPage(r *portal.Request) error {
-	if r.Submitted() && r.Submit(consentsRoute, ConsentsChange{ticked(r.Form, "consents", customers.Purposes())}, nil) {
+	if r.Submitted() && r.Submit(consentsRoute, ConsentsChange{ticked(r.Form, "consents", records.Purposes())}, nil) {
 		return r.Redirect(consentsPath, web.T(r, "Your choices are saved."))
 	}
 	var list api.List[OwnConsent]

@@ -10,7 +10,7 @@ import "github.com/a-h/templ"
 import templruntime "github.com/a-h/templ/runtime"
 
 import (
-	"meridian/central/office/portal"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/web"
 )
 

@@ -13,11 +13,11 @@ import (
 	"meridian/central/api"
 	"meridian/central/base/store"
 	"meridian/central/database/db"
-	"meridian/central/office/customers"
-	"meridian/central/office/dealers"
-	"meridian/central/office/feature"
-	"meridian/central/office/portal"
-	"meridian/central/office/throttle"
+	"meridian/central/office/customers/records"
+	"meridian/central/office/kit/feature"
+	"meridian/central/office/kit/throttle"
+	"meridian/central/office/sales/dealers"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/web"
 )
 
@@ -32,13 +32,13 @@ const (
 
 type service struct {
 	*feature.Env
-	people    *customers.Service
+	people    *records.Service
 	guard     *throttle.Guard
 	exporting chan struct{} // one download is gathered at a time
 }
 
 // Register adds the routes and pages.
-func Register(env *feature.Env, p *portal.Portal, people *customers.Service, guard *throttle.Guard) {
+func Register(env *feature.Env, p *portal.Portal, people *records.Service, guard *throttle.Guard) {
 	s := &service{env, people, guard, make(chan struct{}, 1)}
 	op := func(path, id, summary string, need portal.Capability) portal.Op {
 		return portal.Op{Path: path, ID: id, Summary: summary, Tag: "Profile", Capability: need}
@@ -61,10 +61,10 @@ func Register(env *feature.Env, p *portal.Portal, people *customers.Service, gua
 }
 
 // record is masked for an agent who looks on.
-func (s *service) record(ctx context.Context, tx store.Tx, c *portal.Call) (customers.Record, error) {
+func (s *service) record(ctx context.Context, tx store.Tx, c *portal.Call) (records.Record, error) {
 	found, err := s.people.Unmasked(ctx, tx, []string{c.Customer})
 	if err != nil {
-		return customers.Record{}, err
+		return records.Record{}, err
 	}
 	if r := found[c.Customer]; r != nil && !c.Viewing {
 		return *r, nil
@@ -72,13 +72,13 @@ func (s *service) record(ctx context.Context, tx store.Tx, c *portal.Call) (cust
 	return s.people.Masked(ctx, tx, c.Customer)
 }
 
-func (s *service) read(ctx context.Context, c *portal.Call) (customers.Record, error) {
-	return store.Read(ctx, s.DB, "profile.read", func(ctx context.Context, tx store.Tx) (customers.Record, error) { return s.record(ctx, tx, c) })
+func (s *service) read(ctx context.Context, c *portal.Call) (records.Record, error) {
+	return store.Read(ctx, s.DB, "profile.read", func(ctx context.Context, tx store.Tx) (records.Record, error) { return s.record(ctx, tx, c) })
 }
 
-func (s *service) change(ctx context.Context, tx store.Tx, c *portal.Call, f customers.Fields) (customers.Record, error) {
+func (s *service) change(ctx context.Context, tx store.Tx, c *portal.Call, f records.Fields) (records.Record, error) {
 	c.Object = "customer/" + c.Customer
-	return s.people.Change(ctx, tx, &api.Call{User: c.User, Key: c.Key}, customers.Change{Customer: c.Customer, Fields: f})
+	return s.people.Change(ctx, tx, &api.Call{User: c.User, Key: c.Key}, records.Change{Customer: c.Customer, Fields: f})
 }
 
 // OwnContacts is how a customer is reached. The first of each list is the main one.
@@ -104,9 +104,9 @@ func (s *service) changeContact(ctx context.Context, tx store.Tx, c *portal.Call
 		return OwnContacts{}, err
 	}
 	replace := func(list []string) *[]string { return new(append([]string{in.Contact}, list[min(len(list), 1):]...)) }
-	fields, changed := customers.Fields{Phones: replace(r.Phones)}, "phones"
+	fields, changed := records.Fields{Phones: replace(r.Phones)}, "phones"
 	if strings.Contains(in.Contact, "@") {
-		fields, changed = customers.Fields{Emails: replace(r.Emails)}, "emails"
+		fields, changed = records.Fields{Emails: replace(r.Emails)}, "emails"
 	}
 	if _, err := s.change(ctx, tx, c, fields); err != nil {
 		return OwnContacts{}, err
@@ -123,9 +123,9 @@ type OwnConsent struct {
 	At      time.Time `doc:"Absent if they have never decided." json:"at,omitzero"`
 }
 
-func consentsOf(r *customers.Record) api.List[OwnConsent] {
-	return api.List[OwnConsent]{Items: db.Column(customers.Purposes(), func(purpose string) OwnConsent {
-		if i := slices.IndexFunc(r.Consents, func(c customers.Consent) bool { return c.Purpose == purpose }); i >= 0 {
+func consentsOf(r *records.Record) api.List[OwnConsent] {
+	return api.List[OwnConsent]{Items: db.Column(records.Purposes(), func(purpose string) OwnConsent {
+		if i := slices.IndexFunc(r.Consents, func(c records.Consent) bool { return c.Purpose == purpose }); i >= 0 {
 			return OwnConsent{purpose, r.Consents[i].Given, r.Consents[i].At}
 		}
 		return OwnConsent{Purpose: purpose}
@@ -143,7 +143,7 @@ type ConsentsChange struct {
 }
 
 func (s *service) setConsents(ctx context.Context, tx store.Tx, c *portal.Call, in ConsentsChange) (api.List[OwnConsent], error) {
-	r, err := s.change(ctx, tx, c, customers.Fields{Consents: in.Consents})
+	r, err := s.change(ctx, tx, c, records.Fields{Consents: in.Consents})
 	c.After = in
 	return consentsOf(&r), err
 }
@@ -158,11 +158,11 @@ type OwnReferral struct {
 
 func getReferral(ctx context.Context, c *portal.Call, _ struct{}) (OwnReferral, error) {
 	all, err := c.Subscriptions(ctx)
-	all = slices.DeleteFunc(all, func(s customers.Subscription) bool { return s.Customer != c.Customer || s.Terminated })
+	all = slices.DeleteFunc(all, func(s records.Subscription) bool { return s.Customer != c.Customer || s.Terminated })
 	if err != nil || len(all) == 0 {
 		return OwnReferral{}, err
 	}
-	oldest := slices.MinFunc(all, func(a, b customers.Subscription) int { return a.CreatedAt.Compare(b.CreatedAt) })
+	oldest := slices.MinFunc(all, func(a, b records.Subscription) int { return a.CreatedAt.Compare(b.CreatedAt) })
 	var r dealers.Referral
 	err = c.Get(ctx, web.Path("/v1/accounts", oldest.Account, "referral"), &r)
 	return OwnReferral{r.Code, r.Link, r.Joined, r.Rewarded}, err

@@ -6,8 +6,8 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/base/store"
-	"meridian/central/office/internal/customers/bundles"
-	"meridian/central/office/portal"
+	"meridian/central/office/customers/addons/bundles"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )

@@ -9,7 +9,7 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/orders"
-	"meridian/central/office/portal"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/rating"

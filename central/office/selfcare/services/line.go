@@ -11,11 +11,11 @@ import (
 	"meridian/central/core/accounts"
 	"meridian/central/core/orders"
 	"meridian/central/database/db"
-	"meridian/central/office/billing"
-	"meridian/central/office/internal/customers/naming"
-	"meridian/central/office/internal/customers/timeline"
-	"meridian/central/office/pauses"
-	"meridian/central/office/sales"
+	"meridian/central/office/billing/runs"
+	"meridian/central/office/customers/offerings/naming"
+	"meridian/central/office/customers/pauses"
+	"meridian/central/office/customers/timeline"
+	"meridian/central/office/sales/changes"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
@@ -48,9 +48,9 @@ type line struct {
 	ordered int64          // in the last 24 hours
 	offline bool
 
-	term       sales.Term // zero without one
-	nextChange time.Time  // zero if the customer may change the plan now
-	inTerm     bool       // nextChange is the end of a contract's minimum term
+	term       changes.Term // zero without one
+	nextChange time.Time    // zero if the customer may change the plan now
+	inTerm     bool         // nextChange is the end of a contract's minimum term
 }
 
 func readLine[T any](ctx context.Context, s *service, id string, use func(context.Context, store.Tx, *line) (T, error)) (T, error) {
@@ -86,7 +86,7 @@ func (s *service) line(ctx context.Context, tx store.Tx, id string) (_ *line, er
 	if next := time.UnixMicro(row.ChangedHere).Add(changeGap); next.After(now) {
 		l.nextChange = next.UTC()
 	}
-	terms, err := sales.Terms(ctx, tx, row.Customer, id, now)
+	terms, err := changes.Terms(ctx, tx, row.Customer, id, now)
 	if err != nil {
 		return nil, err
 	}
@@ -103,7 +103,7 @@ func (s *service) line(ctx context.Context, tx store.Tx, id string) (_ *line, er
 	if l.plan, err = s.held(ctx, tx, &l.Subscription); err != nil {
 		return nil, err
 	}
-	if l.net, err = billing.NetOfferings(ctx, tx); err != nil {
+	if l.net, err = runs.NetOfferings(ctx, tx); err != nil {
 		return nil, err
 	}
 	if l.pauses, err = s.pauses.Of(ctx, tx, id); err != nil {

@@ -11,8 +11,8 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/orders"
 	"meridian/central/database/db"
-	"meridian/central/office/internal/customers/naming"
-	"meridian/central/office/portal"
+	"meridian/central/office/customers/offerings/naming"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/feed"
 )
 

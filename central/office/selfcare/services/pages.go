@@ -8,8 +8,8 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/database/db"
-	"meridian/central/office/portal"
-	"meridian/central/office/sales"
+	"meridian/central/office/sales/changes"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/web"
 )
 
@@ -253,7 +253,7 @@ func passwordPage(p *page) error {
 // dateForm asks for the cost of a plan change on another day.
 func dateForm(p *page) *web.Form {
 	date := p.Query("date")
-	return web.NewForm("offering", p.Query("offering"), "promo_code", p.Query("promo_code"), "date", only(date != sales.PeriodEnd && date != sales.Now, date))
+	return web.NewForm("offering", p.Query("offering"), "promo_code", p.Query("promo_code"), "date", only(date != changes.PeriodEnd && date != changes.Now, date))
 }
 
 // codeForm asks for the cost of a plan change with a promo code.

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"meridian/central/core/orders"
-	"meridian/central/office/care/frame"
-	"meridian/central/office/portal"
-	"meridian/central/office/sales"
+	"meridian/central/office/customers/care/frame"
+	"meridian/central/office/sales/changes"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/web"
 )
 
@@ -499,9 +499,9 @@ func previewView(p *page, v *PlanPreview) templ.Component {
 			}
 			ctx = templ.InitializeContext(ctx)
 			templ_7745c5c3_Err = web.Tabs(web.T(ctx, "When"),
-				web.NavLink{Label: web.T(ctx, "Now"), Href: web.Here(ctx, "date", sales.Now), Current: v.At.IsZero()},
+				web.NavLink{Label: web.T(ctx, "Now"), Href: web.Here(ctx, "date", changes.Now), Current: v.At.IsZero()},
 				web.NavLink{Label: web.T(ctx, "At the end of the paid period"),
-					Href: web.Here(ctx, "date", sales.PeriodEnd), Current: v.Waits || p.Query("date") == sales.PeriodEnd}).Render(ctx, templ_7745c5c3_Buffer)
+					Href: web.Here(ctx, "date", changes.PeriodEnd), Current: v.Waits || p.Query("date") == changes.PeriodEnd}).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

@@ -8,8 +8,8 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/orders"
-	"meridian/central/office/pauses"
-	"meridian/central/office/portal"
+	"meridian/central/office/customers/pauses"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/feed"
 	"meridian/internal/web"
 )

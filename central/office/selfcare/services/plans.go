@@ -11,13 +11,13 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
 	"meridian/central/database/db"
-	"meridian/central/office/advisor"
-	"meridian/central/office/care"
-	"meridian/central/office/care/status"
-	"meridian/central/office/internal/customers/minterm"
-	"meridian/central/office/internal/customers/timeline"
-	"meridian/central/office/portal"
-	"meridian/central/office/sales"
+	"meridian/central/office/customers/care"
+	"meridian/central/office/customers/care/status"
+	"meridian/central/office/customers/offerings/minterm"
+	"meridian/central/office/customers/timeline"
+	"meridian/central/office/sales/advisor"
+	"meridian/central/office/sales/changes"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
@@ -376,9 +376,9 @@ func (s *service) changePlan(ctx context.Context, tx store.Tx, c *portal.Call, i
 	return orderOf(&o, plan.Name), err
 }
 
-func planChange(subscription, offering, date string) sales.ChangeRequest {
-	return sales.ChangeRequest{
-		Process: sales.PlanChange, Subscription: subscription, Offering: offering, Date: date, Channel: Channel,
+func planChange(subscription, offering, date string) changes.ChangeRequest {
+	return changes.ChangeRequest{
+		Process: changes.PlanChange, Subscription: subscription, Offering: offering, Date: date, Channel: Channel,
 		CommandNote: orderReason,
 	}
 }

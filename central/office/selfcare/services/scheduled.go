@@ -12,8 +12,8 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/database/db"
-	"meridian/central/office/portal"
-	"meridian/central/office/sales"
+	"meridian/central/office/sales/changes"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/web"
 )
 
@@ -31,7 +31,7 @@ type ScheduledChange struct {
 	CanCancel    bool      `json:"can_cancel"`
 }
 
-func scheduledOf(x sales.Scheduled) ScheduledChange {
+func scheduledOf(x changes.Scheduled) ScheduledChange {
 	return ScheduledChange{x.Number, string(x.Process), x.Account, x.Subscription, x.Login, x.Plan, x.At, !x.StaffOnly}
 }
 
@@ -47,7 +47,9 @@ type scheduledRef struct {
 
 func (s *service) cancelScheduled(ctx context.Context, tx store.Tx, c *portal.Call, in scheduledRef) (ScheduledChange, error) {
 	list, err := s.flows.Scheduled(ctx, tx, c.Units)
-	i := slices.IndexFunc(list, func(x sales.Scheduled) bool { return x.Account == in.Account && x.Number == in.Number && !x.StaffOnly })
+	i := slices.IndexFunc(list, func(x changes.Scheduled) bool {
+		return x.Account == in.Account && x.Number == in.Number && !x.StaffOnly
+	})
 	if err != nil {
 		return ScheduledChange{}, err
 	}
@@ -60,10 +62,10 @@ func (s *service) cancelScheduled(ctx context.Context, tx store.Tx, c *portal.Ca
 }
 
 func scheduledItem(ctx context.Context, x *ScheduledChange) portal.Item {
-	title := map[sales.Process]string{
-		sales.NewConnection: web.Mark("New service: {name}"), sales.PlanChange: web.Mark("New plan: {name}"),
-		sales.Termination: web.Mark("End of service: {name}"),
-	}[sales.Process(x.Kind)]
+	title := map[changes.Process]string{
+		changes.NewConnection: web.Mark("New service: {name}"), changes.PlanChange: web.Mark("New plan: {name}"),
+		changes.Termination: web.Mark("End of service: {name}"),
+	}[changes.Process(x.Kind)]
 	return portal.Item{Title: web.T(ctx, title, x.Plan), Note: web.Join(ctx, x.Login, web.DateTime(ctx, x.At)), Tag: web.Tag(web.Info, web.T(ctx, "Scheduled"))}
 }
 

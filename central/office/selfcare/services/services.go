@@ -15,11 +15,11 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
 	"meridian/central/database/db"
-	"meridian/central/office/feature"
-	"meridian/central/office/internal/billing/burst"
-	"meridian/central/office/pauses"
-	"meridian/central/office/portal"
-	"meridian/central/office/sales"
+	"meridian/central/office/billing/burst"
+	"meridian/central/office/customers/pauses"
+	"meridian/central/office/kit/feature"
+	"meridian/central/office/sales/changes"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
@@ -40,7 +40,7 @@ const (
 type service struct {
 	*feature.Env
 	pauses *pauses.Service
-	flows  *sales.Flows
+	flows  *changes.Flows
 }
 
 // Register is RegisterWithFlows for a program without orders, in which plans cannot be changed.
@@ -51,7 +51,7 @@ func Register(env *feature.Env, p *portal.Portal, holidays *pauses.Service) {
 }
 
 // RegisterWithFlows adds the routes and pages.
-func RegisterWithFlows(env *feature.Env, p *portal.Portal, holidays *pauses.Service, flows *sales.Flows) {
+func RegisterWithFlows(env *feature.Env, p *portal.Portal, holidays *pauses.Service, flows *changes.Flows) {
 	s := &service{env, holidays, flows}
 	op := func(path, id, summary string, need portal.Capability) portal.Op {
 		return portal.Op{Path: path, ID: id, Summary: summary, Tag: "Services", Capability: need}

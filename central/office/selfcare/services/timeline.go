@@ -7,8 +7,8 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/api"
-	"meridian/central/office/internal/customers/timeline/view"
-	"meridian/central/office/portal"
+	"meridian/central/office/customers/timeline/view"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/web"
 )
 

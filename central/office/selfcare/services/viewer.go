@@ -7,8 +7,8 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/base/store"
-	"meridian/central/office/internal/support/partners"
-	"meridian/central/office/portal"
+	"meridian/central/office/selfcare/portal"
+	"meridian/central/office/support/partners"
 )
 
 func (s *service) listViewerTokens(ctx context.Context, tx store.Tx, c *portal.Call, in serviceRef) (api.List[partners.ViewerToken], error) {

@@ -10,7 +10,7 @@ import "github.com/a-h/templ"
 import templruntime "github.com/a-h/templ/runtime"
 
 import (
-	"meridian/central/office/internal/support/partners"
+	"meridian/central/office/support/partners"
 	"meridian/internal/web"
 )
 

@@ -7,11 +7,11 @@ import (
 
 	"meridian/central/core/orders"
 	"meridian/central/database/db"
-	"meridian/central/office/care/frame"
-	"meridian/central/office/internal/customers/addons"
-	"meridian/central/office/internal/customers/bundles"
-	"meridian/central/office/internal/customers/naming"
-	"meridian/central/office/portal"
+	"meridian/central/office/customers/addons"
+	"meridian/central/office/customers/addons/bundles"
+	"meridian/central/office/customers/care/frame"
+	"meridian/central/office/customers/offerings/naming"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )

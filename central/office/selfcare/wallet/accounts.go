@@ -8,7 +8,7 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/database/db"
-	"meridian/central/office/portal"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/money"
 )
 

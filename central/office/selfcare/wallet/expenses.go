@@ -12,8 +12,8 @@ import (
 	"meridian/central/api"
 	"meridian/central/base/fault"
 	"meridian/central/database/db"
-	"meridian/central/office/care"
-	"meridian/central/office/portal"
+	"meridian/central/office/customers/care"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )

@@ -10,8 +10,8 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/database/db"
-	"meridian/central/office/invoices"
-	"meridian/central/office/portal"
+	"meridian/central/office/billing/invoices"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/money"
 )
 

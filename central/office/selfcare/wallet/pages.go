@@ -10,7 +10,7 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/database/db"
-	"meridian/central/office/portal"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )

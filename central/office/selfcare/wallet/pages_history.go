@@ -7,9 +7,9 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/database/db"
-	"meridian/central/office/internal/customers/naming"
-	"meridian/central/office/invoices"
-	"meridian/central/office/portal"
+	"meridian/central/office/billing/invoices"
+	"meridian/central/office/customers/offerings/naming"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/format/taxdoc"
 	"meridian/internal/web"
 )

@@ -10,9 +10,9 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/database/db"
-	"meridian/central/office/care/frame"
-	"meridian/central/office/invoices"
-	"meridian/central/office/portal"
+	"meridian/central/office/billing/invoices"
+	"meridian/central/office/customers/care/frame"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"

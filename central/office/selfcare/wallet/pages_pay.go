@@ -11,8 +11,8 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/database/db"
-	"meridian/central/office/invoices"
-	"meridian/central/office/portal"
+	"meridian/central/office/billing/invoices"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )

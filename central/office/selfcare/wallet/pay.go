@@ -8,9 +8,9 @@ import (
 
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
-	"meridian/central/office/gateways"
-	"meridian/central/office/portal"
-	"meridian/central/office/vouchers"
+	"meridian/central/office/payments/gateways"
+	"meridian/central/office/payments/vouchers"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )

@@ -6,8 +6,8 @@ import (
 
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
-	"meridian/central/office/portal"
-	"meridian/central/office/postpaid"
+	"meridian/central/office/billing/postpaid"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/money"
 )
 

@@ -11,8 +11,8 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/database/db"
-	"meridian/central/office/cashdesk"
-	"meridian/central/office/portal"
+	"meridian/central/office/payments/cashdesk"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )

@@ -9,8 +9,8 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/database/db"
-	"meridian/central/office/portal"
-	"meridian/central/office/projection"
+	"meridian/central/office/platform/projection"
+	"meridian/central/office/selfcare/portal"
 )
 
 // Connection is a network session, as far as its usage has been recorded.

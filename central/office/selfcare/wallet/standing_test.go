@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/care/status"
+	"meridian/central/office/customers/care/status"
 	"meridian/central/office/selfcare/wallet"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"

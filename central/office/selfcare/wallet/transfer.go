@@ -11,8 +11,8 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/orders"
 	"meridian/central/database/db"
-	"meridian/central/office/customers/normal"
-	"meridian/central/office/portal"
+	"meridian/central/office/customers/records/normal"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
 )

@@ -13,14 +13,14 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/core/access"
 	"meridian/central/database/db"
-	"meridian/central/office/customers"
-	"meridian/central/office/feature"
-	"meridian/central/office/gateways"
-	"meridian/central/office/internal/platform/readtx"
-	"meridian/central/office/internal/platform/tz"
-	"meridian/central/office/invoiceforms"
-	"meridian/central/office/invoices"
-	"meridian/central/office/portal"
+	"meridian/central/office/billing/invoiceforms"
+	"meridian/central/office/billing/invoices"
+	"meridian/central/office/customers/records"
+	"meridian/central/office/kit/feature"
+	"meridian/central/office/kit/readtx"
+	"meridian/central/office/kit/tz"
+	"meridian/central/office/payments/gateways"
+	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
@@ -54,7 +54,7 @@ func Register(env *feature.Env, p *portal.Portal, documents *invoices.Service, f
 }
 
 // RegisterWithCustomers adds the routes and pages.
-func RegisterWithCustomers(env *feature.Env, p *portal.Portal, people *customers.Service, documents *invoices.Service, forms *invoiceforms.Service) {
+func RegisterWithCustomers(env *feature.Env, p *portal.Portal, people *records.Service, documents *invoices.Service, forms *invoiceforms.Service) {
 	s := &service{Env: env, invoices: documents, forms: forms, cards: gateways.NewSelfCare(env).WithCustomers(people),
 		zone: tz.Of(env.Installation), catalog: web.MustCatalog(textContext)}
 	p.KindSQL("card_payment", `SELECT a.customer FROM card_links AS l JOIN published.accounts AS a ON a.id = l.account WHERE l.id = $1`)

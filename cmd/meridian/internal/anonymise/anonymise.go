@@ -14,8 +14,8 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/database/cockroach"
 	"meridian/central/database/db"
-	"meridian/central/office/customers"
-	"meridian/central/office/invoices"
+	"meridian/central/office/billing/invoices"
+	"meridian/central/office/customers/records"
 	"meridian/cmd/meridian/invented"
 	"meridian/internal/pure/journal"
 )
@@ -82,7 +82,7 @@ func replacePage(ctx context.Context, tx store.Tx, key *datakey.Key, after strin
 	if err != nil {
 		return nil, err
 	}
-	records, err := customers.ReplacePersonal(ctx, tx, key, ids, func(r *customers.Record) {
+	records, err := records.ReplacePersonal(ctx, tx, key, ids, func(r *records.Record) {
 		invent(r, n)
 		n++
 	})
@@ -94,9 +94,9 @@ func replacePage(ctx context.Context, tx store.Tx, key *datakey.Key, after strin
 
 // invent makes r the n-th invented person. It gets only the kinds of data that it had, so the same customers receive
 // mail and SMS. Countries stay, because electronic invoices need them.
-func invent(r *customers.Record, n int) {
+func invent(r *records.Record, n int) {
 	p, old := invented.Nth(n), r.Personal
-	r.Name, r.Personal = p.Name, customers.Personal{}
+	r.Name, r.Personal = p.Name, records.Personal{}
 	if r.Kind == "company" {
 		r.Name += " Ltd"
 	}
@@ -108,10 +108,10 @@ func invent(r *customers.Record, n int) {
 	}
 	for _, a := range old.Addresses {
 		r.Addresses = append(r.Addresses,
-			customers.Address{Kind: a.Kind, Street: p.Address, City: "Northgate", Postcode: "00000", Country: a.Country})
+			records.Address{Kind: a.Kind, Street: p.Address, City: "Northgate", Postcode: "00000", Country: a.Country})
 	}
 	if old.Document != nil {
-		r.Document = &customers.Document{Kind: old.Document.Kind, Number: fmt.Sprintf("SAMPLE%08d", n)}
+		r.Document = &records.Document{Kind: old.Document.Kind, Number: fmt.Sprintf("SAMPLE%08d", n)}
 	}
 	if old.TaxNumber != "" {
 		r.TaxNumber = fmt.Sprintf("XX%09d", n)

@@ -10,7 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"meridian/central/database/cockroach"
-	"meridian/central/office/analytics"
+	"meridian/central/office/insight/analytics"
 )
 
 // followerLag is more than the age of what a BI login reads on CockroachDB. Until then it may not see its own grants.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/office/branches"
+	"meridian/central/office/takeover/branches"
 	"meridian/internal/format/passhash"
 	"meridian/internal/takeover/pack"
 	"meridian/internal/takeover/shadow"

@@ -17,7 +17,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"meridian/central/office/branches"
+	"meridian/central/office/takeover/branches"
 	"meridian/internal/format/tabular"
 	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/takeover/pack"

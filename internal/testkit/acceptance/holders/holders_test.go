@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"meridian/central/database/storetest"
-	"meridian/central/office/officetest"
-	"meridian/central/office/projection"
+	"meridian/central/office/platform/projection"
+	"meridian/central/office/testkit"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/pure/feed"
@@ -18,7 +18,7 @@ import (
 	"meridian/internal/pure/tariff"
 )
 
-func TestMain(m *testing.M) { officetest.Main(m) }
+func TestMain(m *testing.M) { testkit.Main(m) }
 
 // addressWorld is a region whose lines change addresses, with the true holder of each address in each minute.
 type addressWorld struct {
@@ -32,7 +32,7 @@ type addressWorld struct {
 }
 
 type movingLine struct {
-	officetest.Subscriber
+	testkit.Subscriber
 	login   string
 	last    command.Accounting // its SessionID is empty while it is offline
 	address string
@@ -106,7 +106,7 @@ func (w *addressWorld) playMinute(now int64) {
 }
 
 // settle has the centre ingest a region's whole ledger up to an instant.
-func settle(t *testing.T, c *officetest.Centre, region string, until time.Time, entries []journal.Entry) {
+func settle(t *testing.T, c *testkit.Centre, region string, until time.Time, entries []journal.Entry) {
 	edge := storetest.NewEdge(region)
 	edge.Add(storetest.Epoch())
 	edge.Add(entries...)
@@ -117,7 +117,7 @@ func settle(t *testing.T, c *officetest.Centre, region string, until time.Time, 
 	}
 }
 
-func lookUp(c *officetest.Centre, address string, at time.Time) (out projection.Lookup) {
+func lookUp(c *testkit.Centre, address string, at time.Time) (out projection.Lookup) {
 	c.Get("/v1/ip-lookup?"+url.Values{"ip": {address}, "at": {at.Format(time.RFC3339)}, "reason": {"a case"}}.Encode(), &out)
 	return out
 }
@@ -125,7 +125,7 @@ func lookUp(c *officetest.Centre, address string, at time.Time) (out projection.
 func TestTheLookupAgreesWithTheTrueHolders(t *testing.T) {
 	t.Parallel()
 	const minutes = 360
-	c := officetest.Start(t)
+	c := testkit.Start(t)
 	start := time.Date(2026, time.March, 10, 20, 0, 0, 0, time.UTC)                 // it runs past midnight, when daily records close
 	w := &addressWorld{t: t, dice: rand.New(rand.NewPCG(80, 1)), region: fsm.New()} //nolint:gosec // a test
 	w.apply(&command.Configure{Region: "north", Policy: command.DefaultPolicy(), Level: command.Level})
@@ -170,7 +170,7 @@ func TestTheLookupAgreesWithTheTrueHolders(t *testing.T) {
 	end := start.AddDate(0, 0, 9)
 	settle(t, c, "north", end, w.ledger)
 	settle(t, c, "south", end, nil)
-	officetest.Eventually(t, "the ledgers are projected", func() bool { return lookUp(c, "10.2.0.1", end.Add(-time.Hour)).Complete })
+	testkit.Eventually(t, "the ledgers are projected", func() bool { return lookUp(c, "10.2.0.1", end.Add(-time.Hour)).Complete })
 
 	answers := map[projection.Match]int{}
 	for minute := 0; minute < minutes; minute += 5 {

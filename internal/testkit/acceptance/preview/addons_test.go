@@ -7,10 +7,10 @@ import (
 
 	"meridian/central/core/access"
 	"meridian/central/core/accounts"
-	"meridian/central/office/care"
-	"meridian/central/office/portal/portaltest"
-	"meridian/central/office/sales"
-	"meridian/central/office/termination"
+	"meridian/central/office/customers/care"
+	"meridian/central/office/sales/changes"
+	"meridian/central/office/sales/termination"
+	"meridian/central/office/testkit/portaltest"
 	"meridian/edge/command"
 )
 
@@ -95,12 +95,12 @@ func addOnEndsWithAChange(w *feeWorld) {
 func addOnEndsWithATermination(w *feeWorld) {
 	w.withTV("bob")
 	request := object{"process": "termination", "subscription": "line-bob", "reason": "moving"}
-	var p sales.Preview
+	var p changes.Preview
 	w.c.Post("/v1/service-changes/preview", request, &p)
 	last := p.Termination.Services[len(p.Termination.Services)-1]
 	w.want("the preview", []any{last.Plan, last.AddOn, last.Change, p.Termination.Final, p.Termination.Refund},
 		"[Television true 4.00 true 13.00]")
-	var made sales.Change
+	var made changes.Change
 	w.c.Post("/v1/service-changes", request, &made)
 	ids, _ := w.endsOf("line-bob")
 	w.execute(ids[0])
@@ -134,8 +134,8 @@ func cheaperPlanWaits(w *feeWorld) {
 	for _, c := range []struct {
 		offering, date string
 		at             time.Time
-	}{{"daily", "", end}, {"daily", sales.PeriodEnd, end}, {"daily", sales.Now, time.Time{}}, {"line", "", time.Time{}}} {
-		var p sales.Preview
+	}{{"daily", "", end}, {"daily", changes.PeriodEnd, end}, {"daily", changes.Now, time.Time{}}, {"line", "", time.Time{}}} {
+		var p changes.Preview
 		w.c.Post("/v1/service-changes/preview", object{"process": "plan_change", "subscription": "line-kim",
 			"offering": c.offering, "date": c.date}, &p)
 		w.want(c.offering+" on "+c.date, fmt.Sprint(p.At, p.Waits), fmt.Sprint(c.at, c.date == "" && !c.at.IsZero()))

@@ -16,11 +16,11 @@ import (
 	"meridian/central/core/accounts"
 	"meridian/central/core/payments"
 	"meridian/central/database/storetest"
-	"meridian/central/office/billing"
-	"meridian/central/office/care"
-	"meridian/central/office/care/status"
-	"meridian/central/office/officetest"
+	"meridian/central/office/billing/runs"
+	"meridian/central/office/customers/care"
+	"meridian/central/office/customers/care/status"
 	"meridian/central/office/selfcare/wallet"
+	"meridian/central/office/testkit"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/pure/journal"
@@ -53,7 +53,7 @@ type feeWorld struct {
 func startFees(t *testing.T) *feeWorld {
 	w := &feeWorld{clock: &atomic.Int64{}, newYear: time.Date(time.Now().Year()+3, time.January, 1, 0, 0, 0, 0, time.UTC)}
 	w.clock.Store(w.newYear.Add(-105 * time.Hour).Unix())
-	c := officetest.Start(t, func(cfg *central.Config) { cfg.OfficeClock = w.now })
+	c := testkit.Start(t, func(cfg *central.Config) { cfg.OfficeClock = w.now })
 	w.region = &region{t: t, c: c, state: fsm.New(), ledger: storetest.NewEdge("north")}
 	c.Post("/v1/offerings", feePlans, nil)
 	policy := command.DefaultPolicy()
@@ -193,9 +193,9 @@ func TestAFeeIsTheSameFigureEverywhere(t *testing.T) {
 	w.passTo(w.newYear.Add(24 * time.Hour))
 	w.want("why, with the refund of four days", w.explained("prepaid"), "[20.00 4.82 3.86]")
 	w.want("why, with a discount", w.explained("less"), "[9.99]")
-	var run billing.Run
+	var run runs.Run
 	w.c.Post("/v1/billing/runs", map[string]any{"until": w.newYear.Add(-time.Hour)}, &run)
-	officetest.Eventually(t, "the run ends", func() bool {
+	testkit.Eventually(t, "the run ends", func() bool {
 		w.c.Get("/v1/billing/runs/"+run.ID, &run)
 		return run.Finished()
 	})

@@ -17,15 +17,15 @@ import (
 	"meridian/central/core/payments"
 	"meridian/central/database/db"
 	"meridian/central/database/storetest"
-	"meridian/central/office/offerings"
-	"meridian/central/office/officetest"
+	"meridian/central/office/customers/offerings"
+	"meridian/central/office/testkit"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 )
 
-func TestMain(m *testing.M) { officetest.Main(m) }
+func TestMain(m *testing.M) { testkit.Main(m) }
 
 const common = `currency: EUR, valid_from: "2020-01-01T00:00:00Z", service: internet, profile: {session_limit: 1, interim: 60s},
    reservation: {quota: 10MB, ttl: 600s}, overrun: owed`
@@ -61,7 +61,7 @@ type line struct {
 // region runs the edge's state machine on the centre's feed.
 type region struct {
 	t      *testing.T
-	c      *officetest.Centre
+	c      *testkit.Centre
 	state  *fsm.State
 	ledger *storetest.Edge
 	fed    uint64
@@ -85,7 +85,7 @@ func (r *region) tick(at time.Time) { r.do(&command.Tick{Clocks: []int64{at.Unix
 
 // feed applies the centre's rows up to one that has this text in its id.
 func (r *region) feed(id string) {
-	officetest.Eventually(r.t, "the feed has "+id, func() (found bool) {
+	testkit.Eventually(r.t, "the feed has "+id, func() (found bool) {
 		rows, err := r.c.Server.Services().Sequencer.Rows(r.t.Context(), "north", r.fed, 1000)
 		r.must(nil, err)
 		for _, row := range rows {
@@ -114,7 +114,7 @@ func (r *region) join(l *line, at time.Time) {
 }
 
 // live runs the lines until the end of last month, each with one session a day, and sends the ledger to the centre.
-func live(t *testing.T, c *officetest.Centre, lines []*line) {
+func live(t *testing.T, c *testkit.Centre, lines []*line) {
 	now := time.Now().UTC()
 	until := time.Date(now.Year(), now.Month(), 1, 0, 0, 0, 0, time.UTC)
 	from, rng := until.AddDate(0, -1, 0), rand.New(rand.NewPCG(1, 2))
@@ -164,7 +164,7 @@ func live(t *testing.T, c *officetest.Centre, lines []*line) {
 
 //meridian:deep
 func TestPreviewOnARegionsLedger(t *testing.T) {
-	c := officetest.Start(t)
+	c := testkit.Start(t)
 	c.Post("/v1/offerings", plans, nil)
 	var lines []*line
 	for _, plan := range []string{"calendar", "rolling", "flat"} {
@@ -180,7 +180,7 @@ func TestPreviewOnARegionsLedger(t *testing.T) {
 	debtor := &line{id: "line-debtor", account: "line-debtor", plan: "rolling", joins: -70, deposit: 16, idle: true}
 	live(t, c, append(lines[:len(lines):len(lines)], debtor))
 	mona := c.User("mona", access.Marketer)
-	preview := func(user officetest.User, in offerings.PreviewRequest) (out offerings.Preview) {
+	preview := func(user testkit.User, in offerings.PreviewRequest) (out offerings.Preview) {
 		user.Post("/v1/catalog/preview", in, &out)
 		return out
 	}

@@ -8,10 +8,10 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/core/access"
-	"meridian/central/office/billing"
-	"meridian/central/office/care/status"
-	"meridian/central/office/officetest"
-	"meridian/central/office/portal/portaltest"
+	"meridian/central/office/billing/runs"
+	"meridian/central/office/customers/care/status"
+	"meridian/central/office/testkit"
+	"meridian/central/office/testkit/portaltest"
 )
 
 type object = map[string]any
@@ -93,7 +93,7 @@ func TestAPromotionKeepsToItsAudienceAndItsBudget(t *testing.T) {
 	var later, cancelled struct{ Order string }
 	tomorrow := w.now().AddDate(0, 0, 1).Format(time.DateOnly)
 	w.c.Post("/v1/service-changes", w.connection("ben", object{"offering": "fast", "date": tomorrow}), &cancelled)
-	officetest.Eventually(t, "the first discount is projected", func() bool { return w.progress(id) == "{sold_out 2 90.00 10.00}" })
+	testkit.Eventually(t, "the first discount is projected", func() bool { return w.progress(id) == "{sold_out 2 90.00 10.00}" })
 	carl := w.connection("carl", object{"date": tomorrow, "promotion": id})
 	w.refused("/v1/service-changes", carl, "no longer on offer")
 	w.c.Post("/v1/service-changes/"+cancelled.Order+"/cancel", object{}, nil)
@@ -117,10 +117,10 @@ func TestAPromotionKeepsToItsAudienceAndItsBudget(t *testing.T) {
 			w.want(customer+"'s next fee", w.overview(customer).Services[0].NextFee, fee)
 		}
 	}
-	officetest.Eventually(t, "all discounts are projected", func() bool { return w.progress(id) == "{ended 2 60.00 60.00}" })
-	var run billing.Run
+	testkit.Eventually(t, "all discounts are projected", func() bool { return w.progress(id) == "{ended 2 60.00 60.00}" })
+	var run runs.Run
 	w.c.Post("/v1/billing/runs", object{"until": w.now().Add(-time.Hour)}, &run)
-	officetest.Eventually(t, "the run ends", func() bool {
+	testkit.Eventually(t, "the run ends", func() bool {
 		w.c.Get("/v1/billing/runs/"+run.ID, &run)
 		return run.Finished()
 	})

@@ -9,10 +9,10 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/payments"
 	"meridian/central/database/db"
-	"meridian/central/office/books"
-	"meridian/central/office/invoices"
-	"meridian/central/office/officetest"
-	"meridian/central/office/projection"
+	"meridian/central/office/billing/invoices"
+	"meridian/central/office/payments/books"
+	"meridian/central/office/platform/projection"
+	"meridian/central/office/testkit"
 	"meridian/edge/command"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
@@ -226,7 +226,7 @@ func (w *world) checkDocuments() {
 // closing returns the trial balance's closing debits less credits, by account.
 func (w *world) closing() map[string]money.Amount {
 	var report books.Report[books.TrialBalanceRow]
-	officetest.Eventually(w.t, "the books catch up", func() bool {
+	testkit.Eventually(w.t, "the books catch up", func() bool {
 		report = books.Report[books.TrialBalanceRow]{}
 		w.Get("/v1/books/trial-balance?without_month_end=true", &report)
 		return !report.Behind

@@ -9,7 +9,7 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/payments"
 	"meridian/central/core/rerating"
-	"meridian/central/office/invoices"
+	"meridian/central/office/billing/invoices"
 	"meridian/internal/pure/money"
 )
 

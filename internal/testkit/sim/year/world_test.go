@@ -14,7 +14,7 @@ import (
 	"meridian/central"
 	"meridian/central/base/store"
 	"meridian/central/database/db"
-	"meridian/central/office/officetest"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/money"
 )
 
@@ -95,7 +95,7 @@ func meteredAt(payg, business string) string {
 type fields = map[string]any
 
 type world struct {
-	*officetest.Centre
+	*testkit.Centre
 	t        *testing.T
 	rng      *rand.Rand
 	clock    atomic.Int64               // Unix microseconds
@@ -115,7 +115,7 @@ func newWorld(t *testing.T, start time.Time) *world {
 	t.Helper()
 	w := &world{t: t, rng: rand.New(rand.NewPCG(*seed, 21)), byID: map[string]*account{}, seen: map[string]int{}} //nolint:gosec // it must repeat
 	w.clock.Store(start.UnixMicro())
-	w.Centre = officetest.Start(t, func(cfg *central.Config) {
+	w.Centre = testkit.Start(t, func(cfg *central.Config) {
 		cfg.OfficeClock, cfg.CoreClock, cfg.Feed.Lead = w.now, w.now, 1<<30
 		cfg.Database.BeforeCommit = func(op string, _ int) error {
 			if hook := w.onCommit.Load(); hook != nil {
@@ -240,7 +240,7 @@ func (w *world) settle() {
 	w.t.Helper()
 	for before := -1; before != w.progress(); w.exchange() {
 		before = w.progress()
-		officetest.Eventually(w.t, "the projections and jobs catch up", func() bool {
+		testkit.Eventually(w.t, "the projections and jobs catch up", func() bool {
 			work := rows[struct {
 				Waiting int64
 				NextJob *time.Time

@@ -14,8 +14,8 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/payments"
 	"meridian/central/database/db"
-	"meridian/central/office/billing"
-	"meridian/central/office/officetest"
+	"meridian/central/office/billing/runs"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/journal"
 )
 
@@ -29,7 +29,7 @@ var (
 	firstDay = time.Date(2025, time.January, 1, 0, 0, 0, 0, time.UTC)
 )
 
-func TestMain(m *testing.M) { officetest.Main(m) }
+func TestMain(m *testing.M) { testkit.Main(m) }
 
 //meridian:deep
 func TestDeepBillingYear(t *testing.T) {
@@ -138,10 +138,10 @@ func (w *world) bill() {
 func (w *world) finishRun() {
 	w.settle()
 	w.schedule(false)
-	var runs struct{ Items []billing.Run }
-	w.Get("/v1/billing/runs?limit=1", &runs)
-	run := runs.Items[0]
-	if run.State != billing.Done || run.Failed > 0 || run.Done != int64(len(w.accounts)) {
+	var list struct{ Items []runs.Run }
+	w.Get("/v1/billing/runs?limit=1", &list)
+	run := list.Items[0]
+	if run.State != runs.Done || run.Failed > 0 || run.Done != int64(len(w.accounts)) {
 		w.t.Fatalf("the run ended as %+v: %v", run, rows[struct{ Problem string }](w, `SELECT problem FROM billing_run_items WHERE problem <> ''`))
 	}
 	for _, r := range w.regions {
@@ -185,7 +185,7 @@ func (w *world) killRun() {
 	w.onCommit.Store(&hook)
 	w.startRun()
 	const unfinished = `SELECT count(*) FROM billing_run_parts WHERE finished_at IS NULL`
-	officetest.Eventually(w.t, "the run is killed, or is too small for that", func() bool {
+	testkit.Eventually(w.t, "the run is killed, or is too small for that", func() bool {
 		return dead.Load() || w.number(issued) > before && w.number(unfinished) == 0
 	})
 	if w.number(unfinished) > 0 {
@@ -194,7 +194,7 @@ func (w *world) killRun() {
 	w.Server.Close()
 	w.onCommit.Store(nil)
 	w.wait(time.Minute) // past the jobs' leases
-	w.Centre = officetest.Serve(w.t, w.Config)
+	w.Centre = testkit.Serve(w.t, w.Config)
 	for _, r := range w.regions {
 		r.connect()
 	}
@@ -231,7 +231,7 @@ func (w *world) terminate() {
 func (w *world) closeMonths(last time.Month) {
 	for m := range int(last) {
 		path := "/v1/books/periods/" + firstDay.AddDate(0, m, 0).Format("2006-01") + "/close"
-		officetest.Eventually(w.t, "the month closes", func() bool { return w.try("closed month", path, fields{"without_waiting": true}, nil) })
+		testkit.Eventually(w.t, "the month closes", func() bool { return w.try("closed month", path, fields{"without_waiting": true}, nil) })
 	}
 }
 

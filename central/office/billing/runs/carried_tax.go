@@ -1,0 +1,98 @@
+package runs
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"meridian/central/base/fault"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/office/customers/timeline"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/web"
+)
+
+// CheckCarriedValue refuses a plan change whose unused days a region would carry over at a wrong value. The zero time
+// means now.
+func (s *Service) CheckCarriedValue(ctx context.Context, tx store.Tx, subscription, offering string, at time.Time) error {
+	net, err := NetOfferings(ctx, tx)
+	if err != nil {
+		return err
+	}
+	sub, err := s.env.Core.Accounts.Subscription(ctx, tx, "subscription", subscription)
+	if err != nil {
+		return err
+	}
+	paidElsewhere := sub.PaidUntil > max(at.Unix(), s.now().Unix())
+	if sub.Terminated || len(net) == 0 && !paidElsewhere {
+		return nil
+	}
+	carry, err := timeline.CarriedByChange(ctx, tx, s.env, &sub, offering, at)
+	if err != nil {
+		return err
+	}
+	refuse := func(why string) error {
+		return fault.New(fault.Conflict, "offering", offering, why, web.Mark("change the plan when the paid days have run out"))
+	}
+	if carry.Undervalued {
+		return refuse(web.Mark("days that were paid elsewhere would count only at the present plan's lower price"))
+	}
+	// Regions carry an amount as it stands, so between two tax bases the customer would pay its tax twice or not at all.
+	other := slices.DeleteFunc(carry.From, func(id string) bool { return slices.Contains(net, id) == slices.Contains(net, offering) })
+	if len(other) == 0 {
+		return nil
+	}
+	taxed, err := s.addsTax(ctx, tx, &sub, append(other, offering)...)
+	if !taxed {
+		return err
+	}
+	return refuse(web.Mark("unused days cannot be carried over between a net price and a price with tax"))
+}
+
+// addsTax reports whether a service's invoices would add tax to a fee of one of some offerings.
+func (s *Service) addsTax(ctx context.Context, tx store.Tx, sub *accounts.Subscription, offerings ...string) (bool, error) {
+	tax, err := s.AddedTax(ctx, tx, sub.Account, sub.Home)
+	if err != nil {
+		return false, err
+	}
+	var highest tariff.Percent
+	for _, id := range offerings {
+		plan, err := timeline.OnSale(ctx, tx, id, s.now())
+		if err != nil {
+			return false, err
+		}
+		for _, fee := range plan.BookedFees() {
+			rate, err := tax.Rate(id, fee.Tax, s.now())
+			if err != nil {
+				return false, err
+			}
+			highest = max(highest, rate)
+		}
+	}
+	return highest > 0, nil
+}
+
+// checkCarriedByOrders applies CheckCarriedValue to POST /v1/orders. Sales checks the orders that have a cause.
+func (s *Service) checkCarriedByOrders(ctx context.Context, tx store.Tx, changes []observe.Change) error {
+	for i := range changes {
+		c := &changes[i]
+		if c.Kind != observe.OrderPlaced || c.Action != string(feed.ActionChange) {
+			continue
+		}
+		placed, err := s.env.DB.Orders(tx).Get(ctx, []string{c.Order})
+		if err != nil {
+			return err
+		}
+		if len(placed) == 0 || placed[0].Cause != "" {
+			continue
+		}
+		o := &placed[0]
+		if err := s.CheckCarriedValue(ctx, tx, o.Subscription, o.Offering, time.Unix(o.NotBefore, 0)); err != nil {
+			return err
+		}
+	}
+	return nil
+}

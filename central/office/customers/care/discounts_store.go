@@ -1,0 +1,163 @@
+package care
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"meridian/central/base/fault"
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts"
+	"meridian/central/database/db"
+	"meridian/central/office/kit/feature"
+	"meridian/central/office/platform/regionsettings"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
+)
+
+// A service's discounts are a setting of its home region. So they outlast a new epoch, and a restored centre gets them
+// back from the region. Ended ones stay, because a fee in arrears that began in their time is charged later.
+
+const (
+	discountLevel = 8 // the feature level from which a region applies them
+	maxDiscounts  = 36
+	levelLife     = 2 * time.Second // for how long a region's response counts
+)
+
+type storedDiscount struct {
+	contract.Discount
+	Reason string `json:"reason"`
+	By     string `json:"by"`
+
+	ApprovedBy string `json:"approved_by,omitempty"`
+}
+
+func discountsRef(region, subscription string) regionsettings.Ref {
+	return regionsettings.Ref{Kind: contract.DiscountSetting, Region: region, Key: subscription}
+}
+
+func readDiscounts(ctx context.Context, tx store.Tx, region, subscription string) ([]storedDiscount, error) {
+	list, err := regionsettings.Get[[]storedDiscount](ctx, tx, discountsRef(region, subscription))
+	if list == nil {
+		return nil, err
+	}
+	return *list, err
+}
+
+// saveDiscounts sends them to the service's home, and to any region that its account is about to move to.
+func (s *service) saveDiscounts(ctx context.Context, tx store.Tx, sub *accounts.Subscription, list []storedDiscount) error {
+	all, err := s.DB.Accounts(tx).SubscriptionsOf(ctx, sub.Account)
+	if err != nil {
+		return err
+	}
+	open, err := s.DB.Orders(tx).OpenOf(ctx, db.Column(all, func(x accounts.Subscription) string { return x.ID }))
+	if err != nil {
+		return err
+	}
+	regions := []string{sub.Home, sub.MovingTo}
+	for i := range open {
+		if open[i].Action == feed.ActionMove {
+			regions = append(regions, open[i].To)
+		}
+	}
+	list = list[max(len(list)-maxDiscounts, 0):]
+	for _, region := range slices.DeleteFunc(regions, func(name string) bool { return name == "" }) {
+		if err := regionsettings.Put(ctx, s.Env, tx, discountsRef(region, sub.ID), list); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// ImportDiscount gives its discount to a service that the same transaction imports. A region gets settings before
+// subscriptions, so it applies to the first fee.
+func ImportDiscount(
+	ctx context.Context, tx store.Tx, env *feature.Env, region, subscription string, d contract.Discount, reason, by string,
+) error {
+	list := []storedDiscount{{Discount: d, Reason: reason, By: by}}
+	return regionsettings.Put(ctx, env, tx, discountsRef(region, subscription), list)
+}
+
+// ComingDiscounts gives discounts on a plan that a service will change to.
+type ComingDiscounts struct{ s *service }
+
+// NewComingDiscounts must be called while features register.
+func NewComingDiscounts(env *feature.Env) ComingDiscounts {
+	s := &service{Env: env, asker: newAsker(env.Core.Regions)}
+	env.Run(s.asker.probe)
+	return ComingDiscounts{s}
+}
+
+// Set replaces a service's discounts on an offering. It applies no amount limit.
+func (c ComingDiscounts) Set(
+	ctx context.Context, tx store.Tx, subscription, offering, reason string, steps []contract.Discount,
+) error {
+	s := c.s
+	x, err := s.readDiscounted(ctx, tx, subscription)
+	if err != nil {
+		return err
+	}
+	list := slices.DeleteFunc(x.list, func(d storedDiscount) bool { return d.Offering == offering && d.Until > x.now })
+	if len(list) == len(x.list) && len(steps) == 0 {
+		return nil
+	}
+	if len(steps) > 0 {
+		if err := s.checkRegion(ctx, x.sub.Home); err != nil {
+			return err
+		}
+	}
+	user, _ := access.PrincipalFrom(ctx)
+	for _, d := range steps {
+		list = append(list, storedDiscount{Discount: d, Reason: reason, By: user.Login})
+	}
+	return s.saveDiscounts(ctx, tx, &x.sub, list)
+}
+
+// sendDiscountsAhead gives an account's discounts to the region that it is ordered to move to.
+func (s *service) sendDiscountsAhead(ctx context.Context, tx store.Tx, changes []observe.Change) error {
+	for i := range changes {
+		c := &changes[i]
+		if c.Kind != observe.OrderPlaced || c.Action != string(feed.ActionMove) {
+			continue
+		}
+		subs, err := s.DB.Accounts(tx).SubscriptionsOf(ctx, c.Account)
+		if err != nil {
+			return err
+		}
+		for k := range subs {
+			list, err := readDiscounts(ctx, tx, subs[k].Home, subs[k].ID)
+			if err == nil && list != nil {
+				err = regionsettings.Put(ctx, s.Env, tx, discountsRef(c.To, subs[k].ID), list)
+			}
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+type regionLevel struct {
+	Level int `json:"feature_level"`
+	at    time.Time
+}
+
+// checkRegion refuses a region that would go on charging the full fee: one that is offline, or not upgraded.
+func (s *service) checkRegion(ctx context.Context, region string) error {
+	value, _ := s.levels.Load(region)
+	known, _ := value.(regionLevel)
+	if time.Since(known.at) > levelLife { //meridian:wallclock
+		if s.asker.ask(ctx, region, feed.QueryStatus, "", &known) == noReply {
+			return fault.New(fault.Unavailable, "region", region, "the region did not respond", "try again when it is online")
+		}
+		known.at = time.Now() //meridian:wallclock
+		s.levels.Store(region, known)
+	}
+	if known.Level < discountLevel {
+		return fault.New(fault.Conflict, "region", region, "the region's version has no personal discounts",
+			"upgrade the region")
+	}
+	return nil
+}

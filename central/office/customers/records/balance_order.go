@@ -1,0 +1,60 @@
+package records
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"meridian/central/api"
+	"meridian/central/base/isolation"
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
+	"meridian/central/office/kit/feature"
+	"meridian/central/office/kit/jobs"
+)
+
+// balancesJob compares balance_order with the general ledger. Earlier releases do not write that table, so each server
+// runs the job when it starts. The last server of an upgrade thus corrects what the old ones have changed.
+const balancesJob = "balances.compare"
+
+func scheduleBalanceOrder(env *feature.Env) {
+	started := env.Now()
+	env.Jobs.ScheduleChore(jobs.Kind{Name: balancesJob, Irrevocable: true, Run: func(ctx context.Context, r *jobs.Run) error {
+		return jobs.Steps(compareBalances)(isolation.Snapshot(ctx), r)
+	}}, func(time.Time) (start, end time.Time) { return started, started })
+}
+
+func compareBalances(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) error {
+	const batch = 1000
+	type row struct {
+		ID, Currency string
+		Difference   int64
+	}
+	rows, err := db.Rows[row](ctx, tx, "compare balances", `SELECT a.id, a.currency, `+balanceSQL+` - coalesce(
+			(SELECT o.balance FROM `+corerows.BalanceOrder+` AS o
+				WHERE o.account = a.id AND o.currency = a.currency), 0)::INT8 AS difference
+		FROM (SELECT id, currency FROM published.accounts WHERE id > $1 ORDER BY id LIMIT $2) AS a ORDER BY a.id`, p.Checkpoint, batch)
+	if p.Finished = len(rows) < batch; err != nil || len(rows) == 0 {
+		return err
+	}
+	p.Checkpoint, p.Done = rows[len(rows)-1].ID, p.Done+int64(len(rows))
+	rows = slices.DeleteFunc(rows, func(r row) bool { return r.Difference == 0 })
+	return corerows.CorrectBalanceOrder(ctx, tx, db.Column(rows, func(r row) string { return r.ID }),
+		db.Column(rows, func(r row) string { return r.Currency }), db.Column(rows, func(r row) int64 { return r.Difference }))
+}
+
+// pageByIndex lists the accounts whose balance comes before zero in the order. It lists none while balancesJob runs.
+func pageByIndex(ctx context.Context, tx store.Tx, accounts source[Account], q *query, o order, l *Listing,
+) (api.List[Account], error) {
+	if comparing, err := jobs.CountUnfinished(ctx, tx, balancesJob); err != nil || comparing > 0 {
+		return api.List[Account]{}, err
+	}
+	accounts.from += ` JOIN ` + corerows.BalanceOrder + ` AS o ON o.account = a.id AND o.currency = a.currency`
+	if o.key, o.id = "o.balance", "o.account"; o.descending {
+		q.And("o.balance > 0")
+	} else {
+		q.And("o.balance < 0")
+	}
+	return accounts.list(ctx, tx, q, o, l)
+}

@@ -1,0 +1,274 @@
+package reports
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"meridian/central/base/store"
+	"meridian/central/database/corerows"
+	"meridian/central/database/db"
+	"meridian/central/office/billing/invoices/charged"
+	"meridian/central/office/kit/loop"
+	"meridian/central/office/platform/projection/rollup"
+)
+
+// Limits of the monthly rows.
+const (
+	keptYears  = 10     // before the present one
+	monthBatch = 20_000 // accounts times months that are computed at once
+	staleBatch = 50_000 // notes that one refresh takes in
+)
+
+// monthSettings is what the monthly rows depend on besides their source.
+type monthSettings struct {
+	First, Last time.Time   // months
+	Always      string      // what all months depend on
+	Turns       []time.Time // when list prices have changed so far
+}
+
+// parseMonthSettings returns the zero value for a roll-up that has not begun.
+func parseMonthSettings(text string) (s monthSettings) {
+	_ = json.Unmarshal([]byte(text), &s)
+	return s
+}
+
+func (s *Service) monthSettings(
+	ctx context.Context, tx store.Tx, c catalog, tax taxSettings, services serviceSettings,
+) (monthSettings, error) {
+	turns := db.Column(services.Versions, func(us int64) time.Time { return time.UnixMicro(us).UTC() })
+	for _, span := range tax.Spans {
+		turns = append(turns, span.From, s.midnight(span.From).UTC().Truncate(time.Minute))
+	}
+	services.Versions = nil
+	out := monthSettings{Last: monthOf(s.today()), Always: jsonOf([]any{tax, services, c.feeCodes()[""]})}
+	oldest := time.Date(out.Last.Year()-keptYears, time.January, 1, 0, 0, 0, 0, time.UTC)
+	out.Turns = slices.DeleteFunc(turns, func(t time.Time) bool { return t.Before(oldest) || !t.Before(s.env.Now()) })
+	known := parameters{"zone": {"TEXT", s.zone.String()}, "oldest": {"DATE", oldest}, "last": {"DATE", out.Last}}
+	sql, args := known.bind(`SELECT greatest(@oldest, least(@last, ` + charged.FirstDay + `,
+		(SELECT ` + dayOfMicros(`min(created_at)`) + ` FROM published.accounts),
+		(SELECT ` + dayOfMicros(`min(created_at)`) + ` FROM published.subscriptions),
+		(SELECT ` + dayOf(`min(history_from)`) + ` FROM branch_list)))`)
+	first, err := db.Value[time.Time](ctx, tx, "find the first month", sql, args...)
+	out.First = monthOf(first)
+	return out, err
+}
+
+// A note's key and a walk's position are both a first month, a space and an account.
+func splitPosition(text string) (month time.Time, account string) {
+	name, account, _ := strings.Cut(text, " ")
+	month, _ = time.Parse(monthLayout, name) // anything else stands for all months
+	return later(month, time.Time{}), account
+}
+
+// startWalk returns the position before all accounts. It also covers the months of an unfinished walk.
+func startWalk(month time.Time, unfinished *string) *string {
+	if unfinished != nil {
+		other, _ := splitPosition(*unfinished)
+		month = earlier(month, other)
+	}
+	return new(month.Format(monthLayout) + " ")
+}
+
+// renewMonths restarts the roll-up. If only time has passed, the months before that stay as they are.
+func renewMonths(ctx context.Context, tx store.Tx, v rollup.View, settings string) error {
+	old := v.States[corerows.MonthsChanged]
+	was, now := parseMonthSettings(old.Settings()), parseMonthSettings(settings)
+	from := earlier(was.Last, now.Last)
+	for _, turn := range now.Turns {
+		if !slices.ContainsFunc(was.Turns, turn.Equal) {
+			from = earlier(from, turn.AddDate(0, 0, -1))
+		}
+	}
+	rebuilt := v.Outdated(old.Name, old.Settings()) // the projections have another generation
+	if rebuilt || was.Always != now.Always || now.First.Before(was.First) {
+		from = time.Time{}
+	}
+	state := v.Renewed(corerows.MonthsChanged, settings)
+	state.Walk = startWalk(from, old.Walk)
+	if !rebuilt {
+		state.Edition = old.Edition
+		return state.Save(ctx, tx)
+	}
+	if err := state.Save(ctx, tx); err != nil {
+		return err
+	}
+	// The totals count only the rows of the present edition, so this repairs any damage to either table.
+	_, err := db.Exec(ctx, tx, "clear the months' totals", `DELETE FROM rollup_month_totals WHERE month >= $1`, from)
+	return err
+}
+
+// refreshMonths walks over all accounts, for what changes without a note of the account: usage, traffic, tickets, lost
+// time, the centre's own charges, and the days that pass. Reports read none of those from the monthly rows.
+func (s *Service) refreshMonths(ctx context.Context) error {
+	if err := loop.Drain(s.rollMonths)(ctx); err != nil { // a long walk must not begin again
+		return err
+	}
+	if err := s.startRefresh(ctx); err != nil {
+		return err
+	}
+	return loop.Drain(s.rollMonths)(ctx)
+}
+
+func (s *Service) startRefresh(ctx context.Context) error {
+	s.roller.months.Lock()
+	defer s.roller.months.Unlock()
+	var state rollup.State
+	var stale []rollup.Change
+	err := s.env.DB.View(ctx, "reports.stale", func(ctx context.Context, tx store.Tx) error {
+		v, err := rollup.Read(ctx, tx)
+		if err != nil {
+			return err
+		}
+		state = v.States[corerows.MonthsChanged]
+		stale, err = rollup.Pending(ctx, tx, corerows.MonthsStale, staleBatch)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if state.Name == "" {
+		return nil
+	}
+	from := s.today().AddDate(0, 0, -1)
+	if len(stale) > 0 {
+		day, _ := time.Parse(time.DateOnly, stale[0].Key) // NoteDays wrote it
+		from = earlier(from, day)
+	}
+	state.Walk = startWalk(from, state.Walk)
+	return (&monthsBatch{state: state, changes: stale}).store(ctx, s.env.DB)
+}
+
+// monthsBatch is the work of one snapshot.
+type monthsBatch struct {
+	before   rollup.State // as it was read
+	state    rollup.State
+	changes  []rollup.Change
+	accounts []string
+	from     time.Time // the first month
+	full     bool      // more changes may wait
+
+	walksTurn bool
+	parts     []monthsPart
+}
+
+// size is how many accounts the batch may have.
+func (b *monthsBatch) size(kept monthSettings) int {
+	months := period{later(b.from, kept.First), kept.Last}.days()/30 + 1
+	return monthBatch / max(months, 1)
+}
+
+// choose takes the accounts with the oldest changes, or the next ones of a walk. If both wait, they take turns.
+func (b *monthsBatch) choose(ctx context.Context, tx store.Tx, kept monthSettings) error {
+	changes, err := rollup.Pending(ctx, tx, corerows.MonthsChanged, serviceBatch)
+	if err != nil {
+		return err
+	}
+	if b.state.Walk != nil && (len(changes) == 0 || b.walksTurn) {
+		return b.walk(ctx, tx, kept)
+	}
+	if len(changes) == 0 {
+		return nil
+	}
+	b.from, _ = splitPosition(changes[0].Key)
+	b.changes = changes[:min(len(changes), b.size(kept))]
+	b.full = len(changes) >= min(b.size(kept), serviceBatch)
+	for _, key := range rollup.Keys(b.changes) {
+		_, account := splitPosition(key)
+		b.accounts = append(b.accounts, account)
+	}
+	return nil
+}
+
+func (b *monthsBatch) walk(ctx context.Context, tx store.Tx, kept monthSettings) error {
+	var after string
+	b.from, after = splitPosition(*b.state.Walk)
+	next, err := accountsAfter(ctx, tx, after)
+	if err != nil {
+		return err
+	}
+	size := min(b.size(kept), serviceBatch)
+	if len(next) < size {
+		b.accounts = append(next, "")
+		b.state.Walk, b.state.Ready = nil, true
+		return nil
+	}
+	b.accounts = next[:size]
+	b.state.Walk = new(b.from.Format(monthLayout) + " " + next[size-1])
+	return nil
+}
+
+// rollMonths computes one batch in a snapshot, and stores the rows that differ.
+func (s *Service) rollMonths(ctx context.Context) (more bool, _ error) {
+	s.roller.months.Lock()
+	defer s.roller.months.Unlock()
+	var b monthsBatch
+	var outdated bool
+	s.roller.walksTurn = !s.roller.walksTurn
+	err := s.env.Reports.View(ctx, "reports.months", func(ctx context.Context, tx store.Tx) error {
+		v, err := rollup.Read(ctx, tx)
+		if err != nil {
+			return err
+		}
+		state := v.States[corerows.MonthsChanged]
+		b = monthsBatch{before: state, state: state, walksTurn: s.roller.walksTurn}
+		if b.state.Name == "" || v.Rebuilding() {
+			return nil
+		}
+		// The catalog is read after the snapshot began, so it has the plans of all its services.
+		c, err := store.Read(ctx, s.env.DB, "reports.catalog", s.readCatalog)
+		if err != nil {
+			return err
+		}
+		settings, err := s.settings(ctx, tx, c)
+		if err != nil {
+			return err
+		}
+		if outdated = v.Outdated(b.state.Name, settings[b.state.Name]); outdated {
+			return nil
+		}
+		return s.compareMonths(ctx, tx, c, &b)
+	})
+	switch {
+	case err != nil:
+		return false, err
+	case outdated:
+		return s.renew(ctx, true)
+	case len(b.accounts) == 0:
+		return false, nil
+	}
+	return b.state.Walk != nil || len(b.changes) == 0 || b.full, b.store(ctx, s.env.DB)
+}
+
+func (s *Service) compareMonths(ctx context.Context, tx store.Tx, c catalog, b *monthsBatch) (err error) {
+	kept := parseMonthSettings(b.state.Settings())
+	if err := b.choose(ctx, tx, kept); err != nil {
+		return err
+	}
+	if len(b.accounts) == 0 {
+		return nil
+	}
+	if b.accounts, err = ofSameCustomers(ctx, tx, b.accounts); err != nil {
+		return err
+	}
+	b.from = earlier(b.from, kept.Last)
+	p := monthsPlan(period{later(b.from, kept.First), kept.Last.AddDate(0, 1, 0)}, b.accounts)
+	known := s.parameters(p, c)
+	known["scope"], known["since"] = texts(p.scope), parameter{"DATE", b.from}
+	known["edition"] = parameter{"INT8", b.state.Edition}
+	if err := s.addDeferrals(ctx, tx, p, known); err != nil {
+		return err
+	}
+	sql, args := known.bind(`SELECT account, sum(sign) > 0 AS fresh,
+			to_jsonb(` + textArray(each(namesIn(monthColumns), `%s::TEXT`)) + `)::TEXT AS cells
+		FROM (SELECT ` + monthColumns + `, 1 AS sign FROM (` + p.selectMonths() + `) AS r
+			UNION ALL SELECT ` + monthColumns + `, -1 FROM rollup_months WHERE ` + inScope + ` AND month >= @since) AS u
+		GROUP BY ` + monthColumns + ` HAVING sum(sign) <> 0`)
+	differing, err := db.Rows[differingRow](ctx, tx, "compute monthly rows", sql, args...)
+	if err != nil {
+		return err
+	}
+	return b.divide(ctx, tx, differing)
+}

@@ -1,3 +1,0 @@
-// Package billing tests the billing area on a running centre: entities, invoices, invoiceforms, billing, postpaid and
-// collections.
-package billing

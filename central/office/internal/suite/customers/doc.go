@@ -1,2 +1,0 @@
-// Package customers holds the tests of customers, care, pauses, warnings and offerings that run a whole centre.
-package customers

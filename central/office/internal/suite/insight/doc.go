@@ -1,3 +1,0 @@
-// Package insight tests the insight area on a running centre:
-// reports, analytics, revenue assurance, churn and campaigns.
-package insight

@@ -1,3 +1,0 @@
-// Package payments tests the payments area on a running centre: intake, cashdesk, vouchers, bank, terminals, gateways and
-// books.
-package payments

@@ -1,3 +1,0 @@
-// Package sales holds the tests of the sales area that need a running centre: leads, dealers, the plan advisor,
-// orders, applicant checks, contracts, equipment and terminations.
-package sales

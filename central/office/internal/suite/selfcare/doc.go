@@ -1,2 +1,0 @@
-// Package selfcare holds the tests of the portal and of its features that run a whole centre.
-package selfcare

@@ -1,3 +1,0 @@
-// Package support tests the support area on a running centre:
-// notifications, tickets and webhooks.
-package support

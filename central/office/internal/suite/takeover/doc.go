@@ -1,3 +1,0 @@
-// Package takeover holds the tests of the takeover area that need a running centre: acquired branches, and merging
-// their duplicate customers.
-package takeover

@@ -1,0 +1,23 @@
+// Package branchfilter is the filter of a list by acquired branch.
+package branchfilter
+
+import (
+	"meridian/central/api"
+	"meridian/central/core/access"
+	"meridian/central/office/kit/console"
+	"meridian/internal/web"
+)
+
+// Field is hidden if the user sees no branch. A link can still set it.
+func Field(r *console.Request, label string) web.Field {
+	var known api.List[struct{ ID, Name string }]
+	allowed := r.Can(access.CustomersRead) || r.Can(access.CampaignsSend)
+	if !allowed || r.Get("/v1/branch-names", &known) != nil || len(known.Items) == 0 {
+		return web.Field{Name: "branch", Type: "hidden"}
+	}
+	field := web.Field{Name: "branch", Label: label}
+	for _, b := range known.Items {
+		field.Options = append(field.Options, web.Option{Value: b.ID, Label: b.Name})
+	}
+	return field
+}

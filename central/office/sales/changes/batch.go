@@ -1,0 +1,71 @@
+package changes
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"meridian/central/base/readahead"
+	"meridian/central/base/store"
+	"meridian/central/core/buckets"
+	"meridian/central/database/db"
+	"meridian/internal/pure/money"
+)
+
+// The reads that serve all services of a batch. See package readahead.
+
+// knownUnheld reports whether a service of a batch is known to have no running order.
+func knownUnheld(ctx context.Context, tx store.Tx, subscription string) (bool, error) {
+	const what = "find the services with running orders"
+	return readahead.Lacks(ctx, tx, what, readahead.Subscription, subscription, func(ids []string) ([]string, error) {
+		return db.Values[string](ctx, tx, what, `SELECT value FROM sales_holds WHERE value = ANY($1::TEXT[])`, ids)
+	})
+}
+
+// knownTermless reports whether a customer of a batch is known to have no minimum term that runs at an instant.
+func knownTermless(ctx context.Context, tx store.Tx, customer string, at time.Time) (bool, error) {
+	const what = "find the last minimum terms"
+	type term struct {
+		Customer string
+		EndsAt   time.Time
+	}
+	readAll := func(ids []string) (map[string][]term, error) {
+		terms, err := db.Rows[term](ctx, tx, what, `SELECT customer, max(term_ends_at) AS ends_at FROM sales_orders
+			WHERE customer = ANY($1::TEXT[]) AND term_ends_at IS NOT NULL GROUP BY customer`, ids)
+		return readahead.Group(ids, terms, func(t *term) string { return t.Customer }), err
+	}
+	last, found, err := readahead.Get(ctx, tx, what, readahead.Customer, customer, readAll)
+	return found && (len(last) == 0 || !last[0].EndsAt.After(at)), err
+}
+
+// cash is the money bucket of an account.
+type cash struct {
+	Account, Home string
+	Currency      money.Currency
+}
+
+func readCash(ctx context.Context, tx store.Tx, account string) (cash, error) {
+	const what = "read the accounts of sales"
+	read := func(ids []string) ([]cash, error) {
+		return db.Rows[cash](ctx, tx, what, `SELECT account, home, unit AS currency FROM buckets
+			WHERE id = ANY($1::TEXT[])`, db.Column(ids, buckets.CashID))
+	}
+	found, err := readahead.Rows(ctx, tx, what, readahead.Account, []string{account}, read,
+		func(c *cash) string { return c.Account })
+	if err != nil {
+		return cash{}, err
+	}
+	if len(found) == 0 {
+		return cash{}, fmt.Errorf("%s: %w", what, store.ErrNotFound)
+	}
+	return found[0], nil
+}
+
+// inForce reports whether a version of an offering has begun.
+func (s *service) inForce(ctx context.Context, tx store.Tx, offering string) (bool, error) {
+	const what = "check that a plan is on sale"
+	return readahead.Once(ctx, tx, what+": "+offering, func() (bool, error) {
+		return db.Value[bool](ctx, tx, what,
+			`SELECT EXISTS (SELECT 1 FROM published.offerings WHERE id = $1 AND valid_from <= $2)`, offering, s.Now().Unix())
+	})
+}

@@ -1,0 +1,172 @@
+package changes
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"meridian/central/api"
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/access"
+	"meridian/central/core/accounts"
+	"meridian/central/core/orders/cause"
+	"meridian/central/database/db"
+	"meridian/central/office/billing/postpaid"
+	"meridian/central/office/customers/care"
+	"meridian/internal/pure/money"
+)
+
+// OfferRequest is the choice of a plan.
+type OfferRequest struct {
+	Ref
+	Offering string `json:"offering" minLength:"1"`
+	Account  string `doc:"Of a new connection: the account that pays. Leave it out for an account of its own." json:"account,omitempty"`
+
+	PromoCode string `doc:"Without one, the order gets the best promotion that needs no code." json:"promo_code,omitempty" maxLength:"100"`
+	Promotion string `doc:"The promotion that a preview showed. The request is refused if the order would not get it." json:"promotion,omitempty" maxLength:"200"`
+}
+
+func (s *service) offer(ctx context.Context, tx store.Tx, _ *api.Call, o *record, in OfferRequest) error {
+	if err := s.sell(ctx, tx, o, in); err != nil {
+		return err
+	}
+	return s.pass(ctx, tx, o, "")
+}
+
+func errSamePlan(offering string) error {
+	return fault.Bad("offering", offering, "the service already has this plan", "choose another plan")
+}
+
+// channel is where the order was taken.
+func (o *record) channel() string { return cmp.Or(o.Channel, care.Channel) }
+
+// sell applies the rules of sale, and gives the order its plan and account. It reserves the promotion, so the
+// customer gets it however long the order takes.
+func (s *service) sell(ctx context.Context, tx store.Tx, o *record, in OfferRequest) error {
+	offering, err := s.Core.Catalog.Latest(ctx, tx, "offering", in.Offering)
+	if err != nil {
+		return err
+	}
+	var faults fault.Collector
+	if o.Process == PlanChange {
+		sub, err := s.liveService(ctx, tx, o)
+		if err != nil {
+			return err
+		}
+		if sub.Offering == in.Offering {
+			faults.Add(errSamePlan(in.Offering))
+		}
+		faults.Need(in.Account == "" || in.Account == o.Account, "account", in.Account, "a plan change keeps the account", "omit the field")
+	} else if o.Account, err = s.accountFor(ctx, tx, o, in.Account, offering.Currency); err != nil {
+		return err
+	}
+	facts, err := readCash(ctx, tx, o.Account)
+	if err != nil {
+		return err
+	}
+	inForce, err := s.inForce(ctx, tx, in.Offering)
+	if err != nil {
+		return err
+	}
+	if facts.Home != "" && facts.Home != o.Region {
+		return fault.Bad("account", o.Account, "the account is in another region", "choose another account, or the account's region")
+	}
+	buyer, err := accounts.BuyerTx(ctx, tx, s.DB.Accounts(tx), s.Core.Catalog, o.Account, o.Region, o.channel(), o.Subscription)
+	if err != nil {
+		return err
+	}
+	buyer.TakenOver = o.Cause == cause.Takeover
+	faults.Need(inForce, "offering", in.Offering, "the plan is not on sale yet", "choose another plan")
+	faults.Need(facts.Currency == offering.Currency, "offering", in.Offering, "the plan and the account have different currencies", "choose another plan")
+	accounts.Eligible(&faults, "offering", &offering, buyer, s.Now().Unix())
+	if err := faults.Err(); err != nil {
+		return err
+	}
+	o.Offering, o.PromoCode = in.Offering, in.PromoCode
+	if o.trial || o.move != nil && !offering.HasOffers() { // a move is a new order, so it has no promotion to release
+		return nil
+	}
+	sold, err := s.Core.Accounts.ReservePromotionTx(ctx, tx, accounts.Sale{
+		ID: o.ID, Offering: &offering, Code: in.PromoCode, Customer: o.Customer, Account: o.Account, Subscription: o.Subscription, Home: o.Region,
+	})
+	if err == nil && in.Promotion != "" && sold != in.Promotion {
+		return fault.New(fault.Conflict, "promotion", in.Promotion, "the promotion is no longer on offer", "check the new cost, and confirm again")
+	}
+	if err != nil {
+		return err
+	}
+	return s.offerTerm(ctx, tx, o, sold)
+}
+
+// accountFor returns the account of a new connection. It exists before activation, so that the customer can pay in
+// advance. An order that was sent back keeps its unused account.
+func (s *service) accountFor(ctx context.Context, tx store.Tx, o *record, chosen string, currency money.Currency) (string, error) {
+	if chosen != "" {
+		own, err := db.Value[bool](ctx, tx, "check an account's owner",
+			`SELECT EXISTS (SELECT 1 FROM published.accounts WHERE id = $1 AND customer = $2)`, chosen, o.Customer)
+		if err == nil && !own {
+			err = fault.Bad("account", chosen, "the customer has no such account", "choose one of this customer's accounts")
+		}
+		return chosen, err
+	}
+	unused, err := db.Value[bool](ctx, tx, "check that an account is unused", `SELECT EXISTS (SELECT 1 FROM published.accounts WHERE id = $1 AND currency = $2)
+		AND NOT EXISTS (SELECT 1 FROM published.subscriptions WHERE account = $1)`, o.Account, currency)
+	if err != nil || unused {
+		return o.Account, err
+	}
+	opened, err := s.Core.Accounts.OpenAccountsTx(ctx, tx, []accounts.NewAccount{{Customer: o.Customer, Currency: currency}})
+	if err != nil {
+		return "", err
+	}
+	return opened[0].ID, nil
+}
+
+// ContractRequest prepares the contract, or passes the step.
+type ContractRequest struct {
+	Ref
+	Language   string `doc:"The default is the customer's." enum:"@languages" json:"language,omitempty"`
+	TermMonths int    `doc:"The term that the contract states; 0 for none." json:"term_months,omitempty" maximum:"120" minimum:"0"`
+	ExitFee    string `doc:"The fee for leaving within the term, with tax. It counts against the limit for payments." json:"exit_fee,omitempty" maxLength:"40"`
+	Signed     bool   `doc:"The customer has signed the contract that an earlier request prepared." json:"signed,omitempty"`
+}
+
+func (s *service) contract(ctx context.Context, tx store.Tx, _ *api.Call, o *record, in ContractRequest) error {
+	fee, currency, err := s.exitFee(ctx, tx, o, in.ExitFee)
+	if err != nil {
+		return err
+	}
+	if in.Signed {
+		if o.Contract == "" || in.Language != "" && in.Language != o.Language ||
+			in.TermMonths != 0 && in.TermMonths != o.TermMonths || fee != 0 && fee.String() != o.ExitFee {
+			return fault.Bad("signed", "true", "this contract is not prepared yet", "prepare it, and have the customer sign it")
+		}
+		return s.pass(ctx, tx, o, "")
+	}
+	if o.Offered {
+		if in.TermMonths != 0 && in.TermMonths != o.TermMonths || fee != 0 && fee.String() != o.ExitFee {
+			return fault.Bad("term_months", "", "the offer sets the term and its fee", "leave both empty")
+		}
+		return s.issueContract(ctx, tx, o, in.Language)
+	}
+	before, _ := money.Parse(o.ExitFee) // empty without a fee
+	if o.ExitFee = ""; fee != 0 {
+		if in.TermMonths == 0 {
+			return fault.Bad("exit_fee", in.ExitFee, "a fee for leaving early needs a term", "give the term, or leave the fee empty")
+		}
+		o.ExitFee = fee.String()
+		api.Count(ctx, api.Value{Limit: access.PaymentsTake, Object: fmt.Sprint("order ", o.Number), Currency: currency, Amount: max(fee-before, 0)})
+	}
+	o.TermMonths = in.TermMonths
+	return s.issueContract(ctx, tx, o, in.Language)
+}
+
+// exitFee reads a fee in the currency of the order's account.
+func (s *service) exitFee(ctx context.Context, tx store.Tx, o *record, text string) (money.Amount, money.Currency, error) {
+	account, err := s.Core.Accounts.Account(ctx, tx, "account", o.Account)
+	if err != nil {
+		return 0, "", err
+	}
+	fee, err := postpaid.ParseSum("exit_fee", cmp.Or(text, "0"), account.Currency)
+	return fee, account.Currency, err
+}

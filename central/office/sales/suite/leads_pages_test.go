@@ -1,0 +1,85 @@
+package suite_test
+
+import (
+	"testing"
+	"time"
+
+	"meridian/central/core/access"
+	"meridian/internal/web/webtest"
+)
+
+//meridian:deep
+func TestBrowserLeadsAndDealers(t *testing.T) {
+	w := startLeads(t)
+	w.account("annabel", "EUR")
+	w.activate("annabel", "annabel", "home", "SHOP")
+	w.pay("annabel", "40.00")
+	w.Post("/v1/portal", body{"name": "Northlink", "colour": "#0b7a75"}, nil)
+	b := w.Browser(access.Admin)
+	b.Open("/console/lead-settings")
+	b.Tick("Take requests from the public form", true)
+	b.Fill("Privacy notice", "https://isp.example/privacy")
+	b.Click("Save")
+	b.Resize(375, 800)
+	b.Open(w.URL + "/public/apply?ref=shop")
+	b.Check("lead-form")
+	b.Fill("Your name", "Zoë <b>Quill")
+	b.Fill("Phone", "+44 7700 900123")
+	b.Tick("I agree that you store these details and contact me about this request", true)
+	b.Click("Send the request")
+	b.See("Thank you", "Northlink")
+	b.Resize(1400, 900)
+	workOnLead(b)
+
+	b.Open("/console/dealers/new")
+	b.Fill("Name", "Town blog")
+	b.Fill("Code", "blog")
+	b.Fill("Share of payments", "12,5")
+	b.Click("Save")
+	b.See("needs a number of months")
+	b.Axe()
+	b.Screenshot("dealer-form")
+	b.Fill("For how many months", "6")
+	b.Click("Save")
+	b.Click("Edit")
+	b.Click("Save")
+	b.See("12.5% of payments for 6 months", "https://isp.example/public/apply?ref=BLOG")
+	b.Open("/console/dealers/SHOP")
+	b.Check("dealer")
+	w.SetClock(morningOf(time.February, 1))
+	w.statement("2041-01")
+	b.Click("Commission statements")
+	b.Click("2041-01")
+	b.Axe()
+	b.Fill("Payment reference", "Transfer 17")
+	b.Click("Mark as paid")
+	b.See("18.00", "Transfer 17")
+}
+
+func workOnLead(b *webtest.Browser) {
+	b.Open("/console/leads")
+	b.See("Corner Shop", "Call now")
+	b.Screenshot("leads")
+	b.Click("Zoë <b>Quill")
+	b.Click("Edit")
+	b.Fill("Region", "north")
+	b.Click("Save")
+	b.Click("Show the contacts")
+	b.See("+447700900123")
+	b.Fill("Note", "Wants fibre")
+	b.Fill("Next call", "2041-01-12T10:00")
+	b.Click("Save")
+	b.Check("lead")
+	lead := b.Path()
+	b.Click("Close as lost")
+	b.Tick("No coverage", true)
+	b.Click("Close as lost")
+	b.Open(lead)
+	b.Click("Reopen")
+	b.Click("Close as won")
+	b.Fill("Customer", "annabel")
+	b.Click("Search")
+	b.Click("Close as won")
+	b.Click("Customer page")
+	b.See("Wants fibre")
+}

@@ -1,0 +1,3 @@
+// Package suite tests the support area on a running centre:
+// notifications, tickets and webhooks.
+package suite

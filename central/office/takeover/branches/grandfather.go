@@ -1,0 +1,170 @@
+package branches
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"meridian/central/base/fault"
+	"meridian/central/database/db"
+	"meridian/central/office/billing/runs"
+	"meridian/central/office/takeover/branches/parallel"
+	"meridian/internal/format/sheet"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/takeover/pack"
+)
+
+// staysNet reports whether the plan's offering gets net prices, which a prepaid account cannot have.
+func (p *Plan) staysNet() bool { return p.NetPrice && !p.Prepaid }
+
+func (p *Plan) draft(prefix string, b *pack.Branch) (tariff.Offering, error) {
+	price, err := money.Parse(p.Price)
+	perMB, errMB := money.Parse(p.PricePerMB)
+	if err = errors.Join(err, errMB); err != nil {
+		return tariff.Offering{}, err
+	}
+	if p.losesSpeed() {
+		return tariff.Offering{}, errors.New("its speed is unknown, and would become unlimited")
+	}
+	currency := money.Currency(b.Currency)
+	row := pack.Plan{
+		ID: p.ID, Name: p.Name, Period: p.Period, DownKbps: p.DownKbps, UpKbps: p.UpKbps, IncludedMB: p.IncludedMB,
+		Service: p.Service, Arrears: p.Arrears, TaxRate: p.TaxRate, NetPrice: p.NetPrice && p.Prepaid,
+		Price: price, PricePerMB: perMB,
+	}
+	o, err := parallel.Draft(prefix+p.Key, row, currency, b.Zone)
+	o.Profile.SessionLimit = int(min(max(p.Sessions, 1), tariff.MaxSessions))
+	return o, err
+}
+
+// setTax gives a draft the tax rate and the net prices of its old plan.
+func (s *service) setTax(ctx context.Context, c *call, t *taxes, p *Plan, o *tariff.Offering) error {
+	if p.TaxRate == "" {
+		return nil
+	}
+	code, err := s.taxCode(ctx, c, t, taxRate(p.TaxRate))
+	if err != nil {
+		return err
+	}
+	for i := range o.Recurring {
+		o.Recurring[i].Tax = code
+	}
+	for i := range o.Usage {
+		o.Usage[i].Tax = code
+	}
+	if !p.staysNet() {
+		return nil
+	}
+	return runs.MarkNet(ctx, c.tx, o.ID)
+}
+
+// drafted is an offering that is not published yet, with its old plan.
+type drafted struct {
+	tariff.Offering
+	plan *Plan
+}
+
+func (d *drafted) free() bool { return len(d.Costless()) > 0 }
+
+// grandfather publishes old plans by the catalog's own rules.
+func (s *service) grandfather(ctx context.Context, c *call, in GrandfatherRequest) (out Decided, err error) {
+	if err := c.branch.ready(KindDryRun); err != nil {
+		return out, err
+	}
+	opened, err := s.open(ctx, c.tx, in.Branch, c.branch.Package)
+	if err != nil {
+		return out, err
+	}
+	plans, err := s.chosenPlans(ctx, c, in.Plans)
+	if err != nil {
+		return out, err
+	}
+	prefix, err := offeringPrefix(ctx, c.tx, in.Branch)
+	if err != nil {
+		return out, err
+	}
+	var drafts []drafted
+	for _, p := range plans {
+		o, err := p.draft(prefix, &opened.Branch)
+		if err != nil {
+			return out, fault.Bad("plans", p.Key, fmt.Sprintf("no offering can be drafted from plan %q: %v", p.Name, err),
+				"map this plan to an offering first")
+		}
+		if _, err := s.Core.Catalog.Latest(ctx, c.tx, "offering", o.ID); fault.Is(err, fault.NotFound) {
+			drafts = append(drafts, drafted{o, &p})
+		} else if err != nil {
+			return out, err
+		}
+		if _, err := s.decide(ctx, c, KindMap, planList, "plans", []string{p.Key}, o.ID); err != nil {
+			return out, err
+		}
+	}
+	if out.Proposals, err = s.publish(ctx, c, drafts); err != nil {
+		return out, err
+	}
+	out.Count = len(plans)
+	c.After = map[string]any{"offerings": db.Column(plans,
+		func(p Plan) string { return prefix + p.Key }), "proposals": out.Proposals}
+	return out, nil
+}
+
+// publish returns the proposals that wait for approval. Free offerings go apart, so that their approval delays no other.
+func (s *service) publish(ctx context.Context, c *call, drafts []drafted) (proposals []string, _ error) {
+	t, err := s.readTaxes(ctx, c.tx, c.branch.Region)
+	if err != nil {
+		return nil, err
+	}
+	for _, free := range []bool{false, true} {
+		together := slices.DeleteFunc(slices.Clone(drafts), func(d drafted) bool { return d.free() != free })
+		if len(together) == 0 {
+			continue
+		}
+		if err := s.linkAddOns(ctx, c, together); err != nil {
+			return nil, err
+		}
+		var documents [][]byte
+		for _, d := range together {
+			if err := s.setTax(ctx, c, t, d.plan, &d.Offering); err != nil {
+				return nil, err
+			}
+			if err := s.adoptOffering(ctx, c, d.ID, d.plan.Attributes); err != nil {
+				return nil, err
+			}
+			documents = append(documents, sheet.Write(&d.Offering))
+		}
+		file := bytes.Join(documents, []byte("\n---\n"))
+		_, proposal, err := s.API.PublishFile(ctx, c.tx, new(*c.Call), file, "migration of branch "+c.branch.ID, false)
+		if err != nil {
+			return nil, err
+		}
+		if proposal != "" {
+			proposals = append(proposals, proposal)
+		}
+	}
+	return proposals, nil
+}
+
+// linkAddOns makes each add-on require the offerings of the plans that it is held with. A service follows only those
+// requirements that its account satisfies.
+func (s *service) linkAddOns(ctx context.Context, c *call, drafts []drafted) error {
+	offeringOf, err := s.offerings(ctx, c.tx, c.branch.ID)
+	if err != nil {
+		return err
+	}
+	for i := range drafts {
+		offeringOf[drafts[i].plan.Key] = &drafts[i].Offering
+	}
+	for i := range drafts {
+		d := &drafts[i]
+		for key := range strings.FieldsSeq(d.plan.AddOnOf) {
+			if o := offeringOf[key]; o != nil && !slices.Contains(d.Requires, o.ID) {
+				d.Requires = append(d.Requires, o.ID)
+			}
+		}
+	}
+	return nil
+}
