@@ -91,7 +91,7 @@ uninstall_files() {
 # version prints the Debian version: the release's number, or between releases one that grows with every commit.
 version() {
 	local number
-	number=$(<cmd/meridian/VERSION)
+	number=$(<cmd/meridian/cli/VERSION)
 	if [[ $number != *-dev ]]; then
 		echo "$number"
 	else

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/cmd/meridian/settings"
+	"meridian/cmd/meridian/config"
 	"meridian/internal/testkit/compat"
 )
 
@@ -78,7 +78,7 @@ func TestConfigurationChangesAreJudged(t *testing.T) {
 	}
 
 	release, tree := compat.Facts{}, compat.Facts{}
-	addSettingFacts(release, "edge", settings.DefaultEdge())
-	addSettingFacts(tree, "edge", settings.DefaultCentral())
+	addSettingFacts(release, "edge", config.DefaultEdge())
+	addSettingFacts(tree, "edge", config.DefaultCentral())
 	wantBreak(t, compat.Configuration(), release, tree, "edge variable MERIDIAN_EDGE_REGION was removed")
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"meridian/cmd/meridian/settings"
+	"meridian/cmd/meridian/config"
 	"meridian/internal/testkit/compat"
 )
 
@@ -33,8 +33,8 @@ func TestCompatibilityOfCommands(t *testing.T) {
 
 func TestCompatibilityOfConfiguration(t *testing.T) {
 	facts := compat.Facts{}
-	addSettingFacts(facts, "central", settings.DefaultCentral())
-	addSettingFacts(facts, "edge", settings.DefaultEdge())
+	addSettingFacts(facts, "central", config.DefaultCentral())
+	addSettingFacts(facts, "edge", config.DefaultEdge())
 	checkCompatibility(t, compat.Configuration(), facts)
 }
 

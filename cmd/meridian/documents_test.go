@@ -16,10 +16,6 @@ func TestMain(m *testing.M) {
 	if os.Getenv("MERIDIAN_DOCUMENT") != "" || filepath.Base(os.Args[0]) == "meridian" {
 		os.Exit(run(os.Args[1:], os.Stdout, os.Stderr))
 	}
-	if os.Getenv("MERIDIAN_SLACK") != "" {
-		slackChild()
-		return
-	}
 	testdb.Main(m)
 }
 

@@ -6,48 +6,32 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"os"
-	"os/signal"
 	"strings"
-	"syscall"
 
 	"github.com/spf13/cobra"
 
+	"meridian/cmd/meridian/admin"
 	"meridian/cmd/meridian/bench"
-	"meridian/cmd/meridian/exitcode"
-	"meridian/cmd/meridian/render"
+	"meridian/cmd/meridian/cli"
+	"meridian/cmd/meridian/ctl"
+	"meridian/cmd/meridian/demo"
+	"meridian/cmd/meridian/serve"
+	"meridian/cmd/meridian/tools"
 	"meridian/internal/pure/zones"
 )
 
 func main() {
 	if len(os.Args) > 1 && (os.Args[1] == "edge" || os.Args[1] == bench.MemberCommand) {
-		slackenTimers()
+		serve.SlackenTimers()
 	}
 	os.Exit(run(os.Args[1:], os.Stdout, os.Stderr))
 }
 
-// run executes a command line and returns its exit status. The first SIGTERM or
-// SIGINT asks the command to end; a second one ends the process at once.
 func run(args []string, stdout, stderr io.Writer) int {
-	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
-	defer stop()
-	context.AfterFunc(ctx, stop)
-	root := newRoot()
-	root.SetArgs(args)
-	root.SetOut(stdout)
-	root.SetErr(stderr)
-	cmd, err := root.ExecuteContextC(ctx)
-	code := exitcode.Of(err)
-	if err != nil {
-		fmt.Fprintln(stderr, "meridian:", render.Lines(err.Error()))
-		if code == exitcode.Usage {
-			fmt.Fprintf(stderr, "run `%s --help` for its flags and examples\n", cmd.CommandPath())
-		}
-	}
-	return code
+	return cli.Execute(newRoot(), args, stdout, stderr)
 }
 
 func newRoot() *cobra.Command {
@@ -62,12 +46,19 @@ func newRoot() *cobra.Command {
 			"  meridian demo\n" +
 			"  meridian catalog example starter",
 		SilenceUsage: true, SilenceErrors: true,
-		Args: subcommandOnly,
+		Args: cli.SubcommandOnly,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	root.CompletionOptions.HiddenDefaultCmd = true
-	root.AddCommand(upCommand(), initCommand(), joinCommand(), inviteCommand(), doctorCommand(), certifyCommand(), centralCommand(), edgeCommand(), demoCommand(), loadCommand(), verifyCommand(), benchCommand(), benchMemberCommand(), ctlCommand(), keysCommand(), catalogCommand(), rateCommand(), bankCommand(), branchCommand(), churnCommand(), backupCommand(), restoreCommand(), archiveCommand(), analyticsCommand(), supportBundleCommand(), versionCommand())
-	root.AddCommand(languageCommand())
+	root.AddCommand(serve.UpCommand(), serve.InitCommand(), serve.JoinCommand(), serve.InviteCommand(), serve.CertifyCommand())
+	root.AddCommand(serve.CentralCommand(), serve.EdgeCommand(), serve.KeysCommand())
+	root.AddCommand(tools.CatalogCommand(ctl.CatalogStatusCommand()), tools.RateCommand(), tools.BankCommand())
+	root.AddCommand(tools.BranchCommand(), tools.ChurnCommand(), tools.LanguageCommand())
+	root.AddCommand(demo.Command(), demo.LoadCommand())
+	root.AddCommand(ctl.Command(), ctl.ArchiveCommand(), ctl.AnalyticsCommand())
+	root.AddCommand(admin.VerifyCommand(), admin.DoctorCommand(), admin.SupportBundleCommand())
+	root.AddCommand(admin.BackupCommand(), admin.RestoreCommand())
+	root.AddCommand(bench.Command(), bench.MemberProcess(), versionCommand())
 	return root
 }
 
@@ -75,7 +66,7 @@ func versionCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "version", Short: "Print the version of Meridian and of its time zone data", Example: "  meridian version", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s\nzone data IANA %s\n", version(), strings.Join(zones.Versions(), ", "))
+			_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s\nzone data IANA %s\n", cli.Version(), strings.Join(zones.Versions(), ", "))
 			return err
 		},
 	}

@@ -10,13 +10,16 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/cmd/meridian/exitcode"
+	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/config"
 	"meridian/internal/pure/zones"
 )
 
 // TestExitStatus runs command lines that end at once.
 func TestExitStatus(t *testing.T) {
-	setClientVariables(t, nil)
+	for _, name := range []string{config.EnvDir, config.EnvURL, config.EnvToken, config.EnvTokenFile} {
+		t.Setenv(name, "")
+	}
 	empty := t.TempDir()
 	broken := filepath.Join(empty, "broken.yaml")
 	if err := os.WriteFile(broken, []byte("region: north\n"), 0o600); err != nil {

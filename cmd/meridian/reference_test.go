@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/cmd/meridian/settings"
+	"meridian/cmd/meridian/config"
 )
 
 var updateReference = flag.Bool("update", false, "rewrite the generated pages in docs/reference")
@@ -65,7 +65,7 @@ func configurationReference() string {
 	for _, file := range []struct {
 		title    string
 		defaults any
-	}{{"Centre server", settings.DefaultCentral()}, {"Edge node", settings.DefaultEdge()}} {
+	}{{"Centre server", config.DefaultCentral()}, {"Edge node", config.DefaultEdge()}} {
 		fmt.Fprintf(&b, "\n## %s\n\n| Key | Meaning | Values | Default |\n| --- | --- | --- | --- |\n", file.title)
 		writeKeys(&b, "", reflect.ValueOf(file.defaults))
 	}

@@ -16,7 +16,7 @@ import (
 
 	"meridian/central"
 	"meridian/central/database/cockroach"
-	"meridian/cmd/meridian/apiclient"
+	"meridian/cmd/meridian/client/apiclient"
 	"meridian/edge"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/tariff"

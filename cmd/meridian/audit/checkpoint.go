@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/base/store"
 	"meridian/central/office/platform/restored"
-	"meridian/cmd/meridian/internal/verified"
+	"meridian/cmd/meridian/audit/verified"
 	"meridian/internal/pure/verify"
 )
 

@@ -12,7 +12,7 @@ import (
 	"meridian/central/core/feed"
 	"meridian/central/core/ledger/archive"
 	"meridian/central/database/cockroach"
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/local/plant"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/rating"

@@ -19,8 +19,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/cmd/meridian/exitcode"
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/local/plant"
 )
 
 // Config says what to measure and how.

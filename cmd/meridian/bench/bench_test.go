@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/cmd/meridian/exitcode"
+	"meridian/cmd/meridian/cli/exitcode"
 	"meridian/internal/pure/journal"
 	"meridian/replication/link"
 )

@@ -16,8 +16,8 @@ import (
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/billing/runs"
 	"meridian/central/office/billing/runs/workload"
-	"meridian/cmd/meridian/exitcode"
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/local/plant"
 )
 
 const (

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"meridian/central/office/takeover/branches"
-	"meridian/cmd/meridian/branchclient"
-	"meridian/cmd/meridian/exitcode"
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/client/branchclient"
+	"meridian/cmd/meridian/local/plant"
 	"meridian/internal/takeover/pack"
 	"meridian/internal/takeover/sample"
 )

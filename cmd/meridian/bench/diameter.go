@@ -11,7 +11,7 @@ import (
 
 	"github.com/fiorix/go-diameter/v4/diam/avp"
 
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/local/plant"
 	"meridian/internal/format/diameter"
 	"meridian/internal/setting/diameter/peer"
 )

@@ -14,8 +14,8 @@ import (
 	"syscall"
 	"time"
 
-	"meridian/cmd/meridian/exitcode"
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/local/plant"
 	"meridian/radius/radtest"
 )
 

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"meridian/central/core/accounts/imports"
-	"meridian/cmd/meridian/apiclient"
-	"meridian/cmd/meridian/exitcode"
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/client/apiclient"
+	"meridian/cmd/meridian/local/plant"
 	"meridian/internal/setting/flowrule"
 	"meridian/radius/radtest"
 )

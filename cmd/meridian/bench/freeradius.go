@@ -14,9 +14,9 @@ import (
 
 	"meridian/central/database/cockroach/peersql"
 	"meridian/central/database/embedded"
-	"meridian/cmd/meridian/apiclient"
-	"meridian/cmd/meridian/exitcode"
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/client/apiclient"
+	"meridian/cmd/meridian/local/plant"
 )
 
 //go:embed freeradius.conf

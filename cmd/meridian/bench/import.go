@@ -21,9 +21,9 @@ import (
 	"meridian/central/core/feed"
 	books "meridian/central/core/ledger"
 	"meridian/central/database/cockroach"
-	"meridian/cmd/meridian/exitcode"
-	"meridian/cmd/meridian/importer"
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/client/importer"
+	"meridian/cmd/meridian/local/plant"
 	"meridian/replication/seal"
 )
 

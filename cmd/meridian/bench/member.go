@@ -17,7 +17,7 @@ import (
 
 	"google.golang.org/grpc"
 
-	"meridian/cmd/meridian/gcgoal"
+	"meridian/cmd/meridian/serve/gcgoal"
 	"meridian/edge/store"
 	"meridian/replication/forward"
 	"meridian/replication/identity"

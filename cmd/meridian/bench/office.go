@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"meridian/central/office/customers/records"
-	"meridian/cmd/meridian/exitcode"
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/local/plant"
 )
 
 const (

@@ -19,7 +19,7 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/customers/records"
 	"meridian/central/office/kit/feature"
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/local/plant"
 	"meridian/replication/seal"
 )
 

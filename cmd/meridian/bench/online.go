@@ -9,8 +9,8 @@ import (
 
 	"meridian/central/database/cockroach"
 	"meridian/central/office/insight/reports/workload"
-	"meridian/cmd/meridian/apiclient"
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/client/apiclient"
+	"meridian/cmd/meridian/local/plant"
 	"meridian/internal/process/clockfile"
 	"meridian/radius/radtest"
 )

@@ -11,8 +11,8 @@ import (
 
 	"meridian/central/database/cockroach"
 	"meridian/central/office/payments/intake/baresql"
-	"meridian/cmd/meridian/apiclient"
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/client/apiclient"
+	"meridian/cmd/meridian/local/plant"
 )
 
 const (

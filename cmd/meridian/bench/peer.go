@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/local/plant"
 	"meridian/radius/radtest"
 )
 

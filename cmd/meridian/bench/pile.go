@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/local/plant"
 	"meridian/edge/command"
 	"meridian/replication/forward"
 	"meridian/replication/identity"

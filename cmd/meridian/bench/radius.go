@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/cmd/meridian/plant"
-	"meridian/cmd/meridian/traffic"
+	"meridian/cmd/meridian/local/plant"
+	"meridian/cmd/meridian/local/traffic"
 	"meridian/radius/radtest"
 )
 

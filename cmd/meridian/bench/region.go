@@ -12,7 +12,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"meridian/cmd/meridian/exitcode"
+	"meridian/cmd/meridian/cli/exitcode"
 	"meridian/replication/identity"
 	"meridian/replication/seal"
 )

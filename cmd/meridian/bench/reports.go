@@ -14,8 +14,8 @@ import (
 	"meridian/central/database/cockroach"
 	"meridian/central/office/insight/reports"
 	"meridian/central/office/insight/reports/workload"
-	"meridian/cmd/meridian/exitcode"
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/local/plant"
 )
 
 // reportsBench measures the reports and the dashboard on a year of summaries, and what a report costs ingestion.

@@ -12,10 +12,10 @@ import (
 	"strings"
 	"time"
 
-	"meridian/cmd/meridian/apiclient"
-	"meridian/cmd/meridian/exitcode"
-	"meridian/cmd/meridian/plant"
-	"meridian/cmd/meridian/showcase"
+	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/client/apiclient"
+	"meridian/cmd/meridian/demo/showcase"
+	"meridian/cmd/meridian/local/plant"
 )
 
 // SandboxAccounts is the size at which the sandbox's goal is stated.

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"meridian/cmd/meridian/exitcode"
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/local/plant"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/cmd/meridian/settings"
+	"meridian/cmd/meridian/config"
 )
 
 // closeMonth times the closing checks and the close of the present month. Only a month that has ended can be closed, so
@@ -50,7 +50,7 @@ func (g *growth) startCentreAt(ctx context.Context, at time.Time) (*central.Serv
 		return nil, err
 	}
 	g.centres, g.nodes = nil, nil
-	cfg, _, err := settings.LoadCentral(g.CentreConfig(), nil)
+	cfg, _, err := config.LoadCentral(g.CentreConfig(), nil)
 	if err != nil {
 		return nil, err
 	}

@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
-	"meridian/cmd/meridian/apiclient"
-	"meridian/cmd/meridian/plant"
-	"meridian/cmd/meridian/settings"
-	"meridian/cmd/meridian/traffic"
+	"meridian/cmd/meridian/client/apiclient"
+	"meridian/cmd/meridian/config"
+	"meridian/cmd/meridian/local/plant"
+	"meridian/cmd/meridian/local/traffic"
 	"meridian/replication/identity"
 )
 
@@ -70,11 +70,11 @@ func moved(address string, n int) string {
 
 // configureRegion writes a node's configuration with the default policy. The regions link to the servers by turns.
 func (c *country) configureRegion(n int) error {
-	s, err := settings.PeekEdge(c.NodeConfig(1), nil)
+	s, err := config.PeekEdge(c.NodeConfig(1), nil)
 	if err != nil {
 		return err
 	}
-	s.Policy, s.Centre = settings.DefaultEdge().Policy, []string{moved(c.CentreLink(), n%2)}
+	s.Policy, s.Centre = config.DefaultEdge().Policy, []string{moved(c.CentreLink(), n%2)}
 	nas := c.Traffic().NAS[0]
 	if n > 0 {
 		s.Region = fmt.Sprintf("region-%d", n+1)
@@ -83,7 +83,7 @@ func (c *country) configureRegion(n int) error {
 		for _, address := range []*string{&s.RadiusAuth, &s.RadiusAcct, &s.HTTP, &s.Raft, &s.Forward, &s.Gossip, &s.SelfCare.HTTP} {
 			*address = moved(*address, n)
 		}
-		s.Peers = []settings.Peer{{ID: s.Node, Raft: s.Raft, Forward: s.Forward, Gossip: s.Gossip}}
+		s.Peers = []config.Peer{{ID: s.Node, Raft: s.Raft, Forward: s.Forward, Gossip: s.Gossip}}
 		nas.ID, nas.CoA = "nas-"+s.Region, c.GatewayCoA(n)
 		nas.Auth, nas.Acct = []netip.AddrPort{c.Auth(n + 1)}, []netip.AddrPort{c.Acct(n + 1)}
 		if err := errors.Join(c.certify(s.Region, s.Node), os.MkdirAll(filepath.Join(c.Dir, s.Dir), 0o700)); err != nil {
@@ -92,7 +92,7 @@ func (c *country) configureRegion(n int) error {
 	}
 	r := site{name: s.Region, config: filepath.Join(c.Dir, s.Node+".yaml"), node: apiclient.New(s.HTTP, c.Token), nas: nas}
 	c.regions = append(c.regions, r)
-	return settings.Write(r.config, s)
+	return config.Write(r.config, s)
 }
 
 func (c *country) certify(region, node string) error {
@@ -109,23 +109,23 @@ func (c *country) certify(region, node string) error {
 
 // startServers restarts the first server with the regions' keys, and starts the second.
 func (c *country) startServers(ctx context.Context) error {
-	s, err := settings.PeekCentral(c.CentreConfig(), nil)
+	s, err := config.PeekCentral(c.CentreConfig(), nil)
 	if err != nil {
 		return err
 	}
 	for _, r := range c.regions {
 		s.Rings[r.name] = s.Rings[plant.Region]
 	}
-	if err := errors.Join(settings.Write(c.CentreConfig(), s), c.KillCentre(), c.StartCentre(ctx)); err != nil {
+	if err := errors.Join(config.Write(c.CentreConfig(), s), c.KillCentre(), c.StartCentre(ctx)); err != nil {
 		return err
 	}
 	s.HTTP, s.Link, s.AuditCheckpointFile = moved(s.HTTP, 1), moved(s.Link, 1), ""
-	config := filepath.Join(c.Dir, "centre-2.yaml")
-	if err := settings.Write(config, s); err != nil {
+	configFile := filepath.Join(c.Dir, "centre-2.yaml")
+	if err := config.Write(configFile, s); err != nil {
 		return err
 	}
 	c.servers = append(c.servers, apiclient.New(s.HTTP, c.Token))
-	if err := c.launch(&c.centres, "centre-2", "central", "--config", config); err != nil {
+	if err := c.launch(&c.centres, "centre-2", "central", "--config", configFile); err != nil {
 		return err
 	}
 	return c.until(ctx, func() (bool, error) { return c.servers[1].Ready(ctx) == nil, nil })

@@ -15,9 +15,9 @@ import (
 
 	"meridian/central/database/cockroach"
 	"meridian/central/office/insight/reports/workload"
-	"meridian/cmd/meridian/apiclient"
-	"meridian/cmd/meridian/plant"
-	"meridian/cmd/meridian/showcase"
+	"meridian/cmd/meridian/client/apiclient"
+	"meridian/cmd/meridian/demo/showcase"
+	"meridian/cmd/meridian/local/plant"
 )
 
 // Who does what, as one customer in so many. The others pay a calendar fee and stay online.

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"strings"
 
-	"meridian/cmd/meridian/apiclient"
+	"meridian/cmd/meridian/client/apiclient"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/local/plant"
 )
 
 // slowRequest is the time from which a request is not repeated.

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"meridian/central/office/insight/reports"
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/local/plant"
 	"meridian/internal/pure/journal"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"meridian/central/database/cockroach"
 	"meridian/central/office/insight/reports/workload"
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/local/plant"
 )
 
 // stage is one timed part of the benchmark. run returns how many items it has handled.

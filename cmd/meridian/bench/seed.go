@@ -10,8 +10,8 @@ import (
 	"meridian/central/base/store"
 	centralfeed "meridian/central/core/feed"
 	"meridian/central/database/cockroach"
-	"meridian/cmd/meridian/apiclient"
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/client/apiclient"
+	"meridian/cmd/meridian/local/plant"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
 )

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"meridian/central/core/statements/statement"
-	"meridian/cmd/meridian/apiclient"
+	"meridian/cmd/meridian/client/apiclient"
 	"meridian/internal/pure/money"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/cmd/meridian/apiclient"
+	"meridian/cmd/meridian/client/apiclient"
 	"meridian/internal/pure/money"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/cmd/meridian/plant"
-	"meridian/cmd/meridian/showcase"
+	"meridian/cmd/meridian/demo/showcase"
+	"meridian/cmd/meridian/local/plant"
 )
 
 const showcaseTimeout = 20 * time.Minute

@@ -16,10 +16,10 @@ import (
 	"path/filepath"
 	"time"
 
-	"meridian/cmd/meridian/exitcode"
-	"meridian/cmd/meridian/plant"
-	"meridian/cmd/meridian/traffic"
-	"meridian/cmd/meridian/witness"
+	"meridian/cmd/meridian/audit/witness"
+	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/local/plant"
+	"meridian/cmd/meridian/local/traffic"
 )
 
 // Config is what the command line says.

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"meridian/central/core/catalog"
-	"meridian/cmd/meridian/exitcode"
-	"meridian/cmd/meridian/plant"
-	"meridian/cmd/meridian/traffic"
+	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/local/plant"
+	"meridian/cmd/meridian/local/traffic"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/verify"
 )

@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
-	"meridian/cmd/meridian/apiclient"
-	"meridian/cmd/meridian/plant"
-	"meridian/cmd/meridian/traffic"
+	"meridian/cmd/meridian/client/apiclient"
+	"meridian/cmd/meridian/local/plant"
+	"meridian/cmd/meridian/local/traffic"
 	"meridian/edge/fsm"
 	"meridian/internal/pure/verify"
 	"meridian/radius/attr"

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/cmd/meridian/plant"
-	"meridian/cmd/meridian/showcase"
+	"meridian/cmd/meridian/demo/showcase"
+	"meridian/cmd/meridian/local/plant"
 )
 
 // plantAt says what a directory becomes that is new now. With the showcase it is a sandbox that begins in the past.

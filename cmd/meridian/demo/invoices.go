@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"net/url"
 
-	"meridian/cmd/meridian/apiclient"
-	"meridian/cmd/meridian/plant"
-	"meridian/cmd/meridian/showcase"
+	"meridian/cmd/meridian/client/apiclient"
+	"meridian/cmd/meridian/demo/showcase"
+	"meridian/cmd/meridian/local/plant"
 	"meridian/internal/pure/money"
 )
 

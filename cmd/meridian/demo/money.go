@@ -7,8 +7,8 @@ import (
 	"net/url"
 	"strings"
 
-	"meridian/cmd/meridian/apiclient"
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/client/apiclient"
+	"meridian/cmd/meridian/local/plant"
 	"meridian/edge/fsm"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"

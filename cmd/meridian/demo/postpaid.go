@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"time"
 
-	"meridian/cmd/meridian/apiclient"
-	"meridian/cmd/meridian/plant"
-	"meridian/cmd/meridian/traffic"
+	"meridian/cmd/meridian/client/apiclient"
+	"meridian/cmd/meridian/local/plant"
+	"meridian/cmd/meridian/local/traffic"
 	"meridian/edge/command"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/verify"

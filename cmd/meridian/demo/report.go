@@ -6,7 +6,7 @@ import (
 	"os"
 	"time"
 
-	"meridian/cmd/meridian/traffic"
+	"meridian/cmd/meridian/local/traffic"
 	"meridian/internal/pure/verify"
 )
 

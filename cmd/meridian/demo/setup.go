@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"meridian/central/database/embedded"
-	"meridian/cmd/meridian/exitcode"
-	"meridian/cmd/meridian/plant"
-	"meridian/cmd/meridian/showcase"
-	"meridian/cmd/meridian/traffic"
-	"meridian/cmd/meridian/witness"
+	"meridian/cmd/meridian/audit/witness"
+	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/demo/showcase"
+	"meridian/cmd/meridian/local/plant"
+	"meridian/cmd/meridian/local/traffic"
 )
 
 // setUp starts everything and waits until the region serves its subscribers.

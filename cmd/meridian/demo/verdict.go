@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"meridian/cmd/meridian/audit"
-	"meridian/cmd/meridian/exitcode"
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/local/plant"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/verify"
 )

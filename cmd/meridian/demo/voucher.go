@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/cmd/meridian/apiclient"
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/client/apiclient"
+	"meridian/cmd/meridian/local/plant"
 	"meridian/internal/pure/money"
 	"meridian/radius/attr"
 	"meridian/radius/radtest"

@@ -17,8 +17,8 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/database/cockroach"
 	"meridian/central/database/embedded"
-	"meridian/cmd/meridian/exitcode"
-	"meridian/cmd/meridian/settings"
+	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/config"
 	"meridian/internal/process/clockfile"
 	"meridian/replication/identity"
 )
@@ -75,7 +75,7 @@ func (d *Dir) prepareCentre(kind Kind, o Options, storeURL string) error {
 	if err := d.save(); err != nil {
 		return err
 	}
-	if err := d.createCentre(storeURL, func(*settings.Central) {}); err != nil {
+	if err := d.createCentre(storeURL, func(*config.Central) {}); err != nil {
 		return err
 	}
 	d.Prepared = true
@@ -83,7 +83,7 @@ func (d *Dir) prepareCentre(kind Kind, o Options, storeURL string) error {
 }
 
 // createCentre writes new keys, and a configuration from the defaults, the options and adjust.
-func (d *Dir) createCentre(storeURL string, adjust func(*settings.Central)) error {
+func (d *Dir) createCentre(storeURL string, adjust func(*config.Central)) error {
 	ca, err := identity.NewCA("Meridian CA", time.Now(), caValidity)
 	if err != nil {
 		return err
@@ -92,9 +92,9 @@ func (d *Dir) createCentre(storeURL string, adjust func(*settings.Central)) erro
 	if err != nil {
 		return err
 	}
-	s := settings.DefaultCentral()
+	s := config.DefaultCentral()
 	s.Cluster, s.StoreURLFile, s.BootstrapTokenFile, s.SingleAdmin = clusterName, storeURLFile, tokenFile, d.Kind == Single
-	s.Identity = settings.Identity{Cert: centreCertFile, Key: centreKeyFile, CA: caFile}
+	s.Identity = config.Identity{Cert: centreCertFile, Key: centreKeyFile, CA: caFile}
 	s.Enrolment.CADir, s.Enrolment.RegionKeyDir = caDir, regionKeysDir
 	s.AuditKeyFile, s.AuditCheckpointFile = auditKeyFile, checkpointFile
 	s.DataKeyFile, s.ErasureFile = dataKeyFile, erasureFile
@@ -125,7 +125,7 @@ func (d *Dir) createCentre(storeURL string, adjust func(*settings.Central)) erro
 }
 
 // applyToCentre sets the keys whose option has changed. Other keys keep the user's edits.
-func applyToCentre(s *settings.Central, old, o Options) {
+func applyToCentre(s *config.Central, old, o Options) {
 	if o.Currency != old.Currency {
 		s.DefaultCurrency = o.Currency
 	}
@@ -156,7 +156,7 @@ func applyToCentre(s *settings.Central, old, o Options) {
 }
 
 // certifyCentre issues a new certificate for the centre's key and returns its expiry.
-func (d *Dir) certifyCentre(s settings.Central) (time.Time, error) {
+func (d *Dir) certifyCentre(s config.Central) (time.Time, error) {
 	apiHost, _, _ := net.SplitHostPort(s.HTTP) // the configuration was checked
 	machine, _ := os.Hostname()                // one name fewer if it is unknown
 	hosts := slices.DeleteFunc([]string{loopback, "localhost", machine, d.Options.Host, s.Enrolment.Host, apiHost}, func(h string) bool {

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"meridian/cmd/meridian/exitcode"
-	"meridian/cmd/meridian/settings"
+	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/config"
 	"meridian/replication/identity"
 )
 
@@ -58,7 +58,7 @@ func (d *Dir) change(ctx context.Context, o Options) error {
 	}
 	d.Options = o
 	if d.Kind != Node {
-		s, err := settings.ReadCentral(d.path(centreConfig), nil)
+		s, err := config.ReadCentral(d.path(centreConfig), nil)
 		if err != nil {
 			return exitcode.Misuse("%w", err)
 		}
@@ -79,7 +79,7 @@ func (d *Dir) change(ctx context.Context, o Options) error {
 }
 
 func (d *Dir) changeNode(old, o Options) error {
-	s, err := settings.ReadEdge(d.path(nodeConfig), nil)
+	s, err := config.ReadEdge(d.path(nodeConfig), nil)
 	if err != nil {
 		return exitcode.Misuse("%w", err)
 	}
@@ -96,11 +96,11 @@ func (d *Dir) changeNode(old, o Options) error {
 // certifyLocalNode gives the node beside the centre a certificate that lets it
 // connect. The ordinary renewal replaces it within seconds.
 func (d *Dir) certifyLocalNode() error {
-	return d.certify(identity.Node(d.Node.Region, d.Node.Name), nodeKeyFile, nodeCertFile, time.Now().Add(settings.DefaultCertificateValidity), d.Options.Host)
+	return d.certify(identity.Node(d.Node.Region, d.Node.Name), nodeKeyFile, nodeCertFile, time.Now().Add(config.DefaultCertificateValidity), d.Options.Host)
 }
 
 // applyToNode sets the keys whose option has changed. Other keys keep the user's edits.
-func applyToNode(s *settings.Edge, old, o Options) {
+func applyToNode(s *config.Edge, old, o Options) {
 	if o.RADIUS != old.RADIUS {
 		s.RadiusAuth, s.RadiusAcct = o.RADIUS, o.accounting()
 	}
@@ -112,8 +112,8 @@ func applyToNode(s *settings.Edge, old, o Options) {
 	if a.APITLS && s.HTTPCertFile == "" {
 		s.HTTPCertFile, s.HTTPKeyFile = nodeCertFile, nodeKeyFile
 	}
-	s.Peers = slices.DeleteFunc(s.Peers, func(p settings.Peer) bool { return p.ID == s.Node })
-	s.Peers = append(s.Peers, settings.Peer{ID: s.Node, Raft: a.Raft, Forward: a.Forward, Gossip: a.Gossip})
+	s.Peers = slices.DeleteFunc(s.Peers, func(p config.Peer) bool { return p.ID == s.Node })
+	s.Peers = append(s.Peers, config.Peer{ID: s.Node, Raft: a.Raft, Forward: a.Forward, Gossip: a.Gossip})
 }
 
 // writeClient writes the file by which `meridian ctl --dir` finds the APIs.
@@ -136,8 +136,8 @@ func (d *Dir) writeClient() error {
 	return d.writeJSON(clientFile, client)
 }
 
-func (d *Dir) centreSettings() (settings.Central, error) {
-	s, err := settings.ReadCentral(d.path(centreConfig), os.Environ())
+func (d *Dir) centreSettings() (config.Central, error) {
+	s, err := config.ReadCentral(d.path(centreConfig), os.Environ())
 	if err != nil {
 		return s, exitcode.Misuse("%w", err)
 	}
@@ -160,14 +160,14 @@ func (d *Dir) AuditFiles() (key, checkpoint string, err error) {
 }
 
 // NodeSettings returns the node's configuration.
-func (d *Dir) NodeSettings() (settings.Edge, error) {
-	s, err := settings.ReadEdge(d.path(nodeConfig), os.Environ())
+func (d *Dir) NodeSettings() (config.Edge, error) {
+	s, err := config.ReadEdge(d.path(nodeConfig), os.Environ())
 	if err != nil {
 		return s, exitcode.Misuse("%w", err)
 	}
 	return s, nil
 }
 
-func centreURL(s settings.Central) string { return localURL(s.HTTP, s.HTTPCertFile != "") }
+func centreURL(s config.Central) string { return localURL(s.HTTP, s.HTTPCertFile != "") }
 
-func nodeURL(s settings.Edge) string { return localURL(s.HTTP, s.HTTPCertFile != "") }
+func nodeURL(s config.Edge) string { return localURL(s.HTTP, s.HTTPCertFile != "") }

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/cmd/meridian/settings"
+	"meridian/cmd/meridian/config"
 )
 
 func TestOlderDirectoryGetsADataKeyOnce(t *testing.T) {
@@ -14,8 +14,8 @@ func TestOlderDirectoryGetsADataKeyOnce(t *testing.T) {
 	if err := d.Configure(t.Context(), privateOptions(t)); err != nil {
 		t.Fatal(err)
 	}
-	config, _ := d.readLine(centreConfig)
-	older := regexp.MustCompile(`(?m)^.*data_key_file.*\n`).ReplaceAllString(config, "") + "\n# my note"
+	configFile, _ := d.readLine(centreConfig)
+	older := regexp.MustCompile(`(?m)^.*data_key_file.*\n`).ReplaceAllString(configFile, "") + "\n# my note"
 	if err := d.write(centreConfig, []byte(older)); err != nil {
 		t.Fatal(err)
 	}
@@ -29,11 +29,11 @@ func TestOlderDirectoryGetsADataKeyOnce(t *testing.T) {
 		}
 		keys[i], _ = d.readLine(dataKeyFile)
 	}
-	s, err := settings.ReadCentral(d.path(centreConfig), nil)
+	s, err := config.ReadCentral(d.path(centreConfig), nil)
 	if err != nil || s.DataKeyFile != dataKeyFile || len(keys[0]) != 64 || keys[0] != keys[1] {
 		t.Errorf("data_key_file is %q, the keys are %q: %v", s.DataKeyFile, keys, err)
 	}
-	if config, _ = d.readLine(centreConfig); !strings.HasPrefix(config, older) {
-		t.Errorf("the user's configuration was rewritten:\n%s", config)
+	if configFile, _ = d.readLine(centreConfig); !strings.HasPrefix(configFile, older) {
+		t.Errorf("the user's configuration was rewritten:\n%s", configFile)
 	}
 }

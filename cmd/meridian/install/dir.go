@@ -20,8 +20,8 @@ import (
 	"syscall"
 	"time"
 
-	"meridian/cmd/meridian/exitcode"
-	"meridian/cmd/meridian/settings"
+	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/config"
 )
 
 // The files of a directory.
@@ -83,7 +83,7 @@ type state struct {
 	// Restoring is set while a backup is being turned into this sandbox.
 	Restoring bool `json:"restoring,omitempty"`
 	// Policy is what a restored sandbox founds its regions with.
-	Policy *settings.Policy `json:"policy,omitempty"`
+	Policy *config.Policy `json:"policy,omitempty"`
 }
 
 // nodeState is what the supervisor knows of an enrolled node.

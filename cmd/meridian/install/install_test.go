@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/cmd/meridian/settings"
+	"meridian/cmd/meridian/config"
 	testnet "meridian/internal/testkit/loopback"
 )
 
@@ -46,14 +46,14 @@ func TestChangedFlagKeepsEditsAndKeys(t *testing.T) {
 		t.Fatal(err)
 	}
 	ca, _ := d.readLine(caFile)
-	config, _ := d.readLine(centreConfig)
-	if err := d.write(centreConfig, []byte(strings.Replace(config, "level: info", "level: debug", 1))); err != nil {
+	configFile, _ := d.readLine(centreConfig)
+	if err := d.write(centreConfig, []byte(strings.Replace(configFile, "level: info", "level: debug", 1))); err != nil {
 		t.Fatal(err)
 	}
 	if err := d.Configure(t.Context(), Options{Zone: "Asia/Riyadh"}); err != nil {
 		t.Fatal(err)
 	}
-	s, err := settings.ReadCentral(d.path(centreConfig), nil)
+	s, err := config.ReadCentral(d.path(centreConfig), nil)
 	if err != nil || s.DefaultZone != "Asia/Riyadh" || s.DefaultCurrency != "EUR" || s.Log.Level != "debug" || s.HTTP != d.Options.API {
 		t.Errorf("got %+v, %v", s, err)
 	}

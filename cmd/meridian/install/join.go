@@ -13,9 +13,9 @@ import (
 
 	"meridian/central/base/fault"
 	"meridian/central/core/regions/enrolment"
-	"meridian/cmd/meridian/apiclient"
-	"meridian/cmd/meridian/exitcode"
-	"meridian/cmd/meridian/settings"
+	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/client/apiclient"
+	"meridian/cmd/meridian/config"
 	"meridian/edge"
 	"meridian/replication/identity"
 )
@@ -64,7 +64,7 @@ func (d *Dir) Join(ctx context.Context, o Options, token enrolment.Token) error 
 
 // enrolLocalNode makes this machine the first node of the main region, by the same
 // protocol as any other node.
-func (d *Dir) enrolLocalNode(ctx context.Context, centre settings.Central) error {
+func (d *Dir) enrolLocalNode(ctx context.Context, centre config.Central) error {
 	client, err := d.adminClient(centre)
 	if err != nil {
 		return err
@@ -115,7 +115,7 @@ func (d *Dir) enrol(ctx context.Context, token enrolment.Token) error {
 	if err != nil {
 		return joinFailure(token, err)
 	}
-	s := settings.DefaultEdge()
+	s := config.DefaultEdge()
 	s.Cluster, s.Region, s.Node, s.Dir, s.Centre = joined.Cluster, joined.Node.Region, joined.Node.Name, dataDir, []string{joined.Link}
 	if d.Kind == Single {
 		s.Centre = []string{d.Options.at(portLink)}
@@ -126,10 +126,10 @@ func (d *Dir) enrol(ctx context.Context, token enrolment.Token) error {
 	if d.Policy != nil {
 		s.Policy = *d.Policy
 	}
-	s.Identity = settings.Identity{Cert: nodeCertFile, Key: nodeKeyFile, CA: caFile}
+	s.Identity = config.Identity{Cert: nodeCertFile, Key: nodeKeyFile, CA: caFile}
 	s.RingFile, s.DataRingFile, s.GossipKeyFile = nodeRingFile, nodeDataRing, nodeGossipFile
 	for _, p := range joined.Peers {
-		s.Peers = append(s.Peers, settings.Peer{ID: p.Name, Raft: p.Raft, Forward: p.Forward, Gossip: p.Gossip})
+		s.Peers = append(s.Peers, config.Peer{ID: p.Name, Raft: p.Raft, Forward: p.Forward, Gossip: p.Gossip})
 	}
 	applyToNode(&s, Options{}, d.Options)
 	err = errors.Join(d.write(caFile, joined.Authority), d.write(nodeCertFile, joined.Certificate), d.write(nodeRingFile, joined.Keys.Credentials),
@@ -207,7 +207,7 @@ func (d *Dir) seekAdmission(ctx context.Context) error {
 }
 
 // renewNode replaces the node's certificate and returns the new expiry.
-func (d *Dir) renewNode(ctx context.Context, s settings.Edge) (time.Time, error) {
+func (d *Dir) renewNode(ctx context.Context, s config.Edge) (time.Time, error) {
 	var renewed enrolment.Renewed
 	if err := d.callCentre(ctx, enrolment.RenewPath, addressesOf(s), &renewed); err != nil {
 		return time.Time{}, err
@@ -226,6 +226,6 @@ func (d *Dir) renewNode(ctx context.Context, s settings.Edge) (time.Time, error)
 	return own.Expires()
 }
 
-func addressesOf(s settings.Edge) enrolment.Addresses {
+func addressesOf(s config.Edge) enrolment.Addresses {
 	return enrolment.Addresses{Raft: s.Raft, Forward: s.Forward, Gossip: s.Gossip, API: s.HTTP, APITLS: s.HTTPCertFile != ""}
 }

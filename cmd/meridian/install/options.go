@@ -13,7 +13,7 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/core/regions/enrolment"
-	"meridian/cmd/meridian/exitcode"
+	"meridian/cmd/meridian/cli/exitcode"
 	"meridian/internal/pure/money"
 )
 

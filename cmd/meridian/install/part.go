@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"meridian/central/database/embedded"
-	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/local/plant"
 )
 
 const (

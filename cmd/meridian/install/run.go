@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"meridian/central/base/fault"
-	"meridian/cmd/meridian/exitcode"
-	"meridian/cmd/meridian/settings"
+	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/config"
 	"meridian/edge"
 	"meridian/edge/command"
 	"meridian/replication/raftnode"
@@ -241,7 +241,7 @@ func (s *supervisor) launchNode(ctx context.Context) (ready func() error, err er
 	return func() error { return s.awaitNode(ctx, cfg, exits) }, err
 }
 
-func (s *supervisor) awaitNode(ctx context.Context, cfg settings.Edge, exits <-chan error) error {
+func (s *supervisor) awaitNode(ctx context.Context, cfg config.Edge, exits <-chan error) error {
 	url := nodeURL(cfg)
 	s.serving.Region, s.serving.Node, s.serving.NodeAPI, s.serving.Auth, s.serving.Acct = cfg.Region, cfg.Node, url, cfg.RadiusAuth, cfg.RadiusAcct
 	founding := s.Node.Founder && !s.Node.Member

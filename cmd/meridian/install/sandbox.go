@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"meridian/cmd/meridian/exitcode"
+	"meridian/cmd/meridian/cli/exitcode"
 	"meridian/internal/process/clockfile"
 	"meridian/internal/pure/zones"
 )

@@ -18,7 +18,7 @@ import (
 	"meridian/central/core/regions"
 	"meridian/central/core/regions/enrolment"
 	"meridian/central/database/cockroach"
-	"meridian/cmd/meridian/settings"
+	"meridian/cmd/meridian/config"
 	"meridian/replication/identity"
 )
 
@@ -88,7 +88,7 @@ func (d *Dir) openRegions(ctx context.Context) (names []string, err error) {
 
 // enrolAlone makes node the only node of a region. It writes the invitation to the database, because the API of a
 // sandbox issues none.
-func (d *Dir) enrolAlone(ctx context.Context, centre *settings.Central, node *Dir, region string) error {
+func (d *Dir) enrolAlone(ctx context.Context, centre *config.Central, node *Dir, region string) error {
 	ca, err := identity.LoadCA(d.path(caDir))
 	if err != nil {
 		return err
@@ -112,7 +112,7 @@ func (d *Dir) enrolAlone(ctx context.Context, centre *settings.Central, node *Di
 }
 
 // enrolSandboxNode enrols a sandbox's first node: in the main region, unless a backup has brought only others.
-func (d *Dir) enrolSandboxNode(ctx context.Context, centre settings.Central) error {
+func (d *Dir) enrolSandboxNode(ctx context.Context, centre config.Central) error {
 	open, err := d.openRegions(ctx)
 	switch {
 	case err != nil:
@@ -165,7 +165,7 @@ func (s *supervisor) startOtherRegions(ctx context.Context) error {
 }
 
 // regionNode returns the directory of a further region's node, ready to start.
-func (d *Dir) regionNode(ctx context.Context, centre *settings.Central, region string) (*Dir, error) {
+func (d *Dir) regionNode(ctx context.Context, centre *config.Central, region string) (*Dir, error) {
 	name := filepath.Join(regionsDir, region)
 	node, err := Load(d.path(name))
 	if err != nil {
@@ -181,7 +181,7 @@ func (d *Dir) regionNode(ctx context.Context, centre *settings.Central, region s
 		return node, d.enrolAlone(ctx, centre, node, region)
 	}
 	// The node follows a change of --host or --radius, and its certificate may have expired while it was stopped.
-	cfg, err := settings.ReadEdge(node.path(nodeConfig), nil)
+	cfg, err := config.ReadEdge(node.path(nodeConfig), nil)
 	if err != nil {
 		return nil, err
 	}

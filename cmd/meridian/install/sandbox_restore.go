@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"meridian/central/core/regions/enrolment"
-	"meridian/cmd/meridian/exitcode"
-	"meridian/cmd/meridian/settings"
+	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/config"
 	"meridian/internal/process/clockfile"
 	"meridian/replication/seal"
 )
@@ -58,19 +58,19 @@ func (d *Dir) AbandonSandbox() error {
 // takes only the business settings, and the keys without which the database cannot be read.
 func (d *Dir) ConfigureSandbox(source string, start time.Time) error {
 	from := &Dir{root: source}
-	old, err := settings.PeekCentral(from.path(centreConfig), nil)
+	old, err := config.PeekCentral(from.path(centreConfig), nil)
 	if err != nil {
 		return err
 	}
-	node := settings.DefaultEdge() // a centre on its own database has no node
+	node := config.DefaultEdge() // a centre on its own database has no node
 	if exists(from.path(nodeConfig)) {
-		if node, err = settings.PeekEdge(from.path(nodeConfig), nil); err != nil {
+		if node, err = config.PeekEdge(from.path(nodeConfig), nil); err != nil {
 			return err
 		}
 	}
 	d.start, d.Policy = start, &node.Policy
 	d.Options.Currency, d.Options.Zone = old.DefaultCurrency, old.DefaultZone
-	if err := d.createCentre("", func(s *settings.Central) {
+	if err := d.createCentre("", func(s *config.Central) {
 		inherit(s, &old)
 	}); err != nil {
 		return err
@@ -83,7 +83,7 @@ func (d *Dir) ConfigureSandbox(source string, start time.Time) error {
 
 // inherit copies the business settings. A setting that is not named here keeps its default, so no address, path or
 // command of production reaches the sandbox.
-func inherit(s, old *settings.Central) {
+func inherit(s, old *config.Central) {
 	s.Cluster, s.SingleAdmin, s.BootstrapLogin = sandboxCluster, old.SingleAdmin, cmp.Or(old.BootstrapLogin, s.BootstrapLogin)
 	s.CatalogLeadTime, s.TransferOnce, s.TransferDay = old.CatalogLeadTime, old.TransferOnce, old.TransferDay
 	s.KeepAnswers, s.KeepAuditLog, s.KeepSessions = old.KeepAnswers, old.KeepAuditLog, old.KeepSessions
@@ -104,7 +104,7 @@ func SetClock(path string, at time.Time) error {
 	return errors.Join(clock.Hold(at), clock.Close())
 }
 
-func (d *Dir) inheritKeys(from *Dir, old *settings.Central) error {
+func (d *Dir) inheritKeys(from *Dir, old *config.Central) error {
 	rings, err := ringFiles(from, old)
 	if err != nil {
 		return err
@@ -131,7 +131,7 @@ func (d *Dir) inheritKeys(from *Dir, old *settings.Central) error {
 }
 
 // ringFiles returns the file of each region's credential keys.
-func ringFiles(from *Dir, old *settings.Central) (map[string]string, error) {
+func ringFiles(from *Dir, old *config.Central) (map[string]string, error) {
 	files := map[string]string{}
 	if dir := old.Enrolment.RegionKeyDir; dir != "" {
 		entries, err := os.ReadDir(from.Resolve(dir))
@@ -172,7 +172,7 @@ func notInBackup(what, path string, err error) error {
 
 // FinishSandbox lets meridian up run the directory. admin is the login to which the token in keys/admin.token belongs.
 func (d *Dir) FinishSandbox(admin string) error {
-	s, err := settings.PeekCentral(d.path(centreConfig), nil)
+	s, err := config.PeekCentral(d.path(centreConfig), nil)
 	if err != nil {
 		return err
 	}

@@ -17,8 +17,8 @@ import (
 
 	"meridian/central/base/fault"
 	"meridian/central/core/regions/enrolment"
-	"meridian/cmd/meridian/exitcode"
-	"meridian/cmd/meridian/settings"
+	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/config"
 	"meridian/replication/identity"
 )
 
@@ -138,7 +138,7 @@ func (h *handover) apiOn(host string) string {
 
 // adoptCentre gives the copied configuration this server's addresses, key and certificate.
 func (d *Dir) adoptCentre(theirs Options) error {
-	s, err := settings.PeekCentral(d.path(centreConfig), nil)
+	s, err := config.PeekCentral(d.path(centreConfig), nil)
 	if err != nil {
 		return err
 	}

@@ -10,12 +10,12 @@ import (
 	"strings"
 
 	"meridian/central/office/staff/signin"
-	"meridian/cmd/meridian/apiclient"
-	"meridian/cmd/meridian/settings"
+	"meridian/cmd/meridian/client/apiclient"
+	"meridian/cmd/meridian/config"
 )
 
 // adminClient calls the directory's centre with the first admin's token.
-func (d *Dir) adminClient(centre settings.Central) (*apiclient.Client, error) {
+func (d *Dir) adminClient(centre config.Central) (*apiclient.Client, error) {
 	secret, err := d.readLine(tokenFile)
 	if err != nil {
 		return nil, err
@@ -28,7 +28,7 @@ func (d *Dir) adminClient(centre settings.Central) (*apiclient.Client, error) {
 	return client, client.Trust(ca)
 }
 
-func consoleSite(centre settings.Central) string {
+func consoleSite(centre config.Central) string {
 	return cmp.Or(strings.TrimSuffix(centre.Console.URL, "/"), centreURL(centre))
 }
 
@@ -57,7 +57,7 @@ func (d *Dir) FirstSignInLink(ctx context.Context) string {
 }
 
 // portalSite is the scheme and host by which customers reach self-care.
-func portalSite(centre settings.Central) string {
+func portalSite(centre config.Central) string {
 	if p := centre.Portal; p.URL == "" && p.HTTP != "" {
 		centre.HTTP, centre.HTTPCertFile = p.HTTP, p.HTTPCertFile
 		return centreURL(centre)

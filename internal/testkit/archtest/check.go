@@ -257,10 +257,10 @@ func (c *checker) functions(f *file) {
 func inSQLHome(dir string) bool {
 	return matches("central/database/cockroach/...", dir) || dir == "central/database/embedded" || matches("central/office/...", dir) ||
 		dir == "central/database/corerows" ||
-		dir == "cmd/meridian/internal/doctor" || // it reads only PostgreSQL's own catalogs
+		dir == "cmd/meridian/admin/doctor" || // it reads only PostgreSQL's own catalogs
 		dir == "central/database/dbwatch" || // the same
-		dir == "cmd/meridian/internal/dbtrial" || // it creates and drops a scratch database
-		dir == "cmd/meridian/internal/anonymise" || // it rewrites whole tables of a copy that no centre serves
+		dir == "cmd/meridian/admin/dbtrial" || // it creates and drops a scratch database
+		dir == "cmd/meridian/install/backup/anonymise" || // it rewrites whole tables of a copy that no centre serves
 		dir == "deploy/branch" || // examples of queries for other systems
 		dir == "internal/takeover/extract" || dir == "internal/takeover/sample" // other systems' databases
 }

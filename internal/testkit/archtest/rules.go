@@ -202,7 +202,7 @@ func foreignTable() []foreignRule {
 	return []foreignRule{
 		{"github.com/prometheus", []string{"ops/...", "cmd/..."}, "packages count in plain fields; ops exports them"},
 		{"github.com/spf13", []string{"cmd/..."}, "flags are read in cmd only"},
-		{"github.com/jackc", []string{"central/database/cockroach/...", "central/database/embedded", "central/database/dbwatch", "central/database/db", "internal/takeover/extract", "cmd/meridian/internal/dbtrial"}, "SQL is spoken in central/database/cockroach, and by features through central/database/db"},
+		{"github.com/jackc", []string{"central/database/cockroach/...", "central/database/embedded", "central/database/dbwatch", "central/database/db", "internal/takeover/extract", "cmd/meridian/admin/dbtrial"}, "SQL is spoken in central/database/cockroach, and by features through central/database/db"},
 		{"github.com/danielgtaylor/huma", []string{"central/api"}, "routes are described in one pipeline"},
 		{"github.com/cockroachdb", []string{"central/database/cockroach/..."}, "SQL is spoken in central/database/cockroach"},
 		{"github.com/lib/pq", nil, "pgx is the one driver"},

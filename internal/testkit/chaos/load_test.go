@@ -35,7 +35,7 @@ const (
 	oneInLate       = 15 // after the next one
 )
 
-// person is a subscriber of the demo's set-up (cmd/meridian/plant): one in three has
+// person is a subscriber of the demo's set-up (cmd/meridian/local/plant): one in three has
 // a flat rate, one in ten of the others next to no money. The last ones of all are
 // left to orders.
 type person int

@@ -40,7 +40,7 @@ func TestShippedOfferingsAreTranslated(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatal("there are no examples: ", err)
 	}
-	for _, file := range append(files, "../../../../../cmd/meridian/showcase/plans.yaml") {
+	for _, file := range append(files, "../../../../../cmd/meridian/demo/showcase/plans.yaml") {
 		data, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)

@@ -1,8 +1,0 @@
-//go:build !chaos
-
-package main
-
-import "meridian/edge"
-
-// testControl is nothing: this is the product.
-func testControl(*edge.Config) error { return nil }
