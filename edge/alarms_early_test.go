@@ -8,7 +8,6 @@ import (
 
 	"meridian/edge/activity"
 	"meridian/internal/pure/feed"
-	"meridian/internal/setting"
 	"meridian/internal/setting/alerting"
 	"meridian/radius/attr"
 )
@@ -46,7 +45,7 @@ func TestEarlyAlarms(t *testing.T) {
 		t.Error("a node must count as down after a minute, and not before")
 	}
 
-	ref := setting.Ref{Kind: alerting.KindThresholds, Region: "north", Key: alerting.Single}
+	ref := feed.SettingRef{Kind: alerting.KindThresholds, Region: "north", Key: alerting.Single}
 	r.put(feed.KindOperator, ref.ID(), ref.Row(`{"refusals":3}`))
 	before := time.Now().Add(-20 * time.Minute)
 	r.until("the history has earlier traffic", func() bool {

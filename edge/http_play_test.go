@@ -12,7 +12,6 @@ import (
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
-	"meridian/internal/setting"
 	"meridian/internal/setting/entitlement"
 )
 
@@ -43,8 +42,8 @@ func TestNodeAnswersAMediaServer(t *testing.T) {
 				h.Get("X-Max-Sessions"), h.Get("X-Authduration"))), " ")
 		})
 	}
-	set := func(kind setting.Kind, name, value string) {
-		ref := setting.Ref{Kind: kind, Key: name}
+	set := func(kind feed.SettingKind, name, value string) {
+		ref := feed.SettingRef{Kind: kind, Key: name}
 		r.put(feed.KindOperator, ref.ID(), ref.Row(value))
 	}
 	expect("key", ann, "basic", "401 unauthorized")

@@ -8,7 +8,6 @@ import (
 	"meridian/edge/fsm"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/uptime"
-	"meridian/internal/setting"
 	"meridian/internal/setting/grant"
 )
 
@@ -30,7 +29,7 @@ func TestANodeKeepsOutagesUntilTheCentreHasThem(t *testing.T) {
 	v.expect(page+"?end="+id, end, http.StatusOK, "As the centre has it", "!?end=")
 	v.expect(page+"?end=other", end, http.StatusConflict, "no such ongoing outage")
 
-	ref := setting.Ref{Kind: uptime.KindOutage, Region: "north", Key: id}
+	ref := feed.SettingRef{Kind: uptime.KindOutage, Region: "north", Key: id}
 	r.put(feed.KindOperator, ref.ID(), ref.Row(""))
 	v.expect(page, nil, http.StatusOK, "No outage is ongoing.")
 

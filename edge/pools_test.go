@@ -6,13 +6,12 @@ import (
 	"meridian/edge/command"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/pool"
-	"meridian/internal/setting"
 )
 
 // givePool follows giveLease with an address pool.
 func givePool(t *testing.T, n *Node) {
 	t.Helper()
-	ref := setting.Ref{Kind: pool.Kind, Key: "main"}
+	ref := feed.SettingRef{Kind: pool.Kind, Key: "main"}
 	body, err := feed.Encode(ref.Row(`{"ipv4": ["100.64.0.0/24"]}`))
 	if err != nil {
 		t.Fatal(err)

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"meridian/internal/pure/feed"
-	"meridian/internal/setting"
 	"meridian/internal/setting/realm"
 	"meridian/internal/takeover/shadow"
 	"meridian/replication/link"
@@ -24,7 +23,7 @@ func TestAnyNodeGivesTheProxiedLoginsOfAll(t *testing.T) {
 		Auth: home.cfgs[0].RadiusAuth.String(), Acct: home.cfgs[0].RadiusAcct.String(),
 		Secret: r.cfgs[0].Ring.Seal(nil, []byte(nocSecret), []byte(realm.SecretAAD("old"))),
 	}}})
-	ref := setting.Ref{Kind: realm.KindRoute, Key: "old"}
+	ref := feed.SettingRef{Kind: realm.KindRoute, Key: "old"}
 	r.put(feed.KindOperator, ref.ID(), ref.Row(string(route)))
 
 	cursor := shadow.Cursor{}

@@ -13,7 +13,6 @@ import (
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/local"
 	"meridian/internal/pure/region/loginrule"
-	"meridian/internal/setting"
 	"meridian/internal/setting/grant"
 	"meridian/radius/attr"
 )
@@ -23,10 +22,10 @@ func (r *nocRegion) isolated() {
 	r.until("the region is cut off", func() bool { return r.leader().Status().Mode == "isolated" })
 }
 
-func (r *nocRegion) setting(kind setting.Kind, key string, value any) {
+func (r *nocRegion) setting(kind feed.SettingKind, key string, value any) {
 	r.t.Helper()
 	text, _ := json.Marshal(value)
-	ref := setting.Ref{Kind: kind, Region: "north", Key: key}
+	ref := feed.SettingRef{Kind: kind, Region: "north", Key: key}
 	r.put(feed.KindOperator, ref.ID(), ref.Row(string(text)))
 }
 

@@ -13,7 +13,6 @@ import (
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/local"
 	"meridian/internal/pure/tariff"
-	"meridian/internal/setting"
 	"meridian/internal/setting/grant"
 	"meridian/internal/web/webtest"
 )
@@ -36,7 +35,7 @@ func helpingRegion(t *testing.T, nodes int) *nocRegion {
 	for _, code := range []string{annsCard, disputedCard, phonedCard} {
 		batch.Hashes = append(batch.Hashes, local.CodeHash("north", local.Digits(code)))
 	}
-	for ref, value := range map[setting.Ref]any{
+	for ref, value := range map[feed.SettingRef]any{
 		{Kind: local.BatchSetting, Key: "7"}: batch,
 		{Kind: local.CreditSetting, Key: local.CreditKey}: local.CreditLimits{Currency: "EUR", Account: 12e6,
 			Staff: 50e6, Region: 99e6, Seconds: 3 * 86400, Customers: true},

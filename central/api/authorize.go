@@ -10,7 +10,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/core/access/author"
 	"meridian/internal/format/bounded"
 	"meridian/internal/pure/feed"
 )
@@ -69,7 +68,7 @@ func (d demand) of(who *Approver) demand {
 }
 
 // asking adds to a proposal's summary why its request has asked for approval.
-func (d demand) asking(route *Route, asks author.Asks) demand {
+func (d demand) asking(route *Route, asks access.Asks) demand {
 	for _, ask := range asks {
 		d.summary = cmp.Or(d.summary, route.Summary) + "; " + ask.Why + ": " + ask.Detail
 	}

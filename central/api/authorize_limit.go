@@ -15,7 +15,6 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/core/access/approvals"
-	"meridian/central/core/access/author"
 	"meridian/internal/pure/money"
 )
 
@@ -88,7 +87,7 @@ func (a *API) change(r *http.Request, route *Route, req request, record access.A
 		if err := a.admit(ctx, tx, route, req.user, d); err != nil {
 			return outcome{}, err
 		}
-		collecting, asks := author.Collect(ctx)
+		collecting, asks := access.CollectAsks(ctx)
 		did, values, err := metered(collecting, tx, route, req, d.permission)
 		if err != nil {
 			return did, err

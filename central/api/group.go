@@ -8,7 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/base/isolation"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/internal/pure/invariant"
@@ -130,7 +129,7 @@ func (a *API) changeInGroup(r *http.Request, route *Route, req request, record a
 	}
 	if g == nil && !m.only || g != nil && g.slow {
 		// Reading its key would abort the requests beside it, and slow a busy database further.
-		answer, err := a.change(r.WithContext(isolation.AssumeNewKeys(r.Context())), route, req, record)
+		answer, err := a.change(r.WithContext(store.AssumeNewKeys(r.Context())), route, req, record)
 		if err == nil || store.CauseOf(err) != "" {
 			return answer, err
 		}
@@ -158,7 +157,7 @@ func (a *API) lead(ctx context.Context, route *Route, l *lane, g *group) {
 	perform := func(ctx context.Context, tx store.Tx) (map[*member]access.Answer, error) {
 		return a.performGroup(ctx, tx, route, g.members)
 	}
-	answers, err := store.Run(isolation.AssumeNewKeys(ctx), a.Runner, route.Pattern(), perform)
+	answers, err := store.Run(store.AssumeNewKeys(ctx), a.Runner, route.Pattern(), perform)
 	if errors.Is(err, store.ErrExists) {
 		answers, err = store.Run(ctx, a.Runner, route.Pattern(), perform)
 	}

@@ -9,8 +9,8 @@ import (
 
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
+	"meridian/central/core/access"
 	"meridian/central/core/access/approvals"
-	"meridian/central/core/access/author"
 	"meridian/central/core/catalog"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/pure/zones"
@@ -201,8 +201,8 @@ func (a *API) decide(ctx context.Context, tx store.Tx, r request) (outcome, erro
 
 // carryOut does what a proposal that was just approved asks for.
 func (a *API) carryOut(ctx context.Context, tx store.Tx, r request, p approvals.Proposal) (outcome, error) {
-	names := author.Names{Author: p.ProposedBy, Approver: r.user.Login}
-	ctx, _ = author.Collect(author.With(unmetered(ctx), names))
+	names := access.Authors{Author: p.ProposedBy, Approver: r.user.Login}
+	ctx, _ = access.CollectAsks(access.WithAuthors(unmetered(ctx), names))
 	switch p.Action {
 	case OverLimit, DualApproval:
 		return a.release(ctx, tx, r, p)

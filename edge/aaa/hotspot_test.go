@@ -14,7 +14,6 @@ import (
 	"meridian/edge/fsm"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/local"
-	"meridian/internal/setting"
 	"meridian/internal/setting/reply"
 	"meridian/radius"
 	"meridian/radius/attr"
@@ -23,13 +22,13 @@ import (
 
 func cardCode(position int) string { return fmt.Sprintf("4711-0815-2026-%04d", position) }
 
-func cardSetting(t *testing.T, kind setting.Kind, key string, value any) *feed.Operator {
+func cardSetting(t *testing.T, kind feed.SettingKind, key string, value any) *feed.Operator {
 	t.Helper()
 	text, err := json.Marshal(value)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return setting.Ref{Kind: kind, Region: "north", Key: key}.Row(string(text))
+	return feed.SettingRef{Kind: kind, Region: "north", Key: key}.Row(string(text))
 }
 
 // cardBatch is batch 7: six cards of an hour and 5 GB, for two devices, to be started within a day.

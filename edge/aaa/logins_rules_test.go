@@ -8,8 +8,8 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/loginrule"
-	"meridian/internal/setting"
 	"meridian/radius"
 	"meridian/radius/attr"
 )
@@ -35,9 +35,9 @@ func playRules(t *testing.T, scripts map[string]string) {
 }
 
 func (s *stage) playRule(op string, a []string) {
-	put := func(kind setting.Kind, key, value string) {
+	put := func(kind feed.SettingKind, key, value string) {
 		s.want(json.Valid([]byte(value)), true)
-		s.feed(setting.Ref{Kind: kind, Key: key}.Row(value))
+		s.feed(feed.SettingRef{Kind: kind, Key: key}.Row(value))
 		s.handler.Refresh()
 	}
 	switch op {

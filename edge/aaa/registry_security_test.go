@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"meridian/edge/fsm"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/loginrule"
-	"meridian/internal/setting"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/coa"
@@ -17,7 +17,7 @@ import (
 )
 
 func (s *stage) secure(security loginrule.Security) {
-	s.feed(setting.Ref{Kind: loginrule.KindSecurity, Region: "north", Key: nasID}.Row(show(security)))
+	s.feed(feed.SettingRef{Kind: loginrule.KindSecurity, Region: "north", Key: nasID}.Row(show(security)))
 	s.handler.Refresh()
 }
 

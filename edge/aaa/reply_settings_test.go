@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"meridian/edge/fsm"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/pure/tariff"
-	"meridian/internal/setting"
 	"meridian/internal/setting/realm"
 	"meridian/internal/setting/reply"
 	"meridian/radius"
@@ -17,8 +17,8 @@ import (
 	"meridian/radius/dictionary"
 )
 
-func (n *node) putSetting(kind setting.Kind, key, value string) {
-	n.feed(setting.Ref{Kind: kind, Key: key}.Row(value))
+func (n *node) putSetting(kind feed.SettingKind, key, value string) {
+	n.feed(feed.SettingRef{Kind: kind, Key: key}.Row(value))
 	n.handler.Refresh()
 }
 

@@ -12,7 +12,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/dictionary"
@@ -73,7 +73,7 @@ func (s *stage) networkStep(op string, a []string, online []fsm.OnlineSession) b
 		req := &radius.Request{Client: client, Attributes: list, Received: time.Now()}
 		s.apply(s.handler.reserveCommand(req, &candidate{user: a[0], outer: a[1], tunnelled: true}))
 	case "setting": // kind, key, JSON
-		s.putSetting(setting.Kind(a[0]), a[1], a[2])
+		s.putSetting(feed.SettingKind(a[0]), a[1], a[2])
 	case "end", "clear":
 		s.apply(&command.EndSession{Session: online[0].Key, Clear: op == "clear"})
 	case "asked": // the Disconnects since the last such step

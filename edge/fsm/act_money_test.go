@@ -11,19 +11,18 @@ import (
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/region/local"
 	"meridian/internal/pure/tariff"
-	"meridian/internal/setting"
 )
 
 const notRefused = local.Refusal("")
 
 const cardOne, cardTwo = "11112222333344445555", "99998888777766665555"
 
-func (r *region) setJSON(kind setting.Kind, key string, value any) {
+func (r *region) setJSON(kind feed.SettingKind, key string, value any) {
 	text, err := json.Marshal(value)
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	ref := setting.Ref{Kind: kind, Region: "north", Key: key}
+	ref := feed.SettingRef{Kind: kind, Region: "north", Key: key}
 	r.feed(feed.KindOperator, ref.ID(), ref.Row(string(text)))
 }
 

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"meridian/edge/command"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/local"
 	"meridian/internal/pure/region/uptime"
-	"meridian/internal/setting"
 )
 
 // outagesRecord lists, in JSON, the outages that were declared or ended in this region.
@@ -18,7 +18,7 @@ const outagesRecord = "outages/own"
 func (s *State) ownOutages() (list []uptime.Outage) {
 	_ = json.Unmarshal([]byte(cmp.Or(s.records[outagesRecord], "[]")), &list) // actOnOutage wrote it
 	return slices.DeleteFunc(list, func(o uptime.Outage) bool {
-		row := setting.Ref{Kind: uptime.KindOutage, Region: s.Region, Key: o.ID}.ID()
+		row := feed.SettingRef{Kind: uptime.KindOutage, Region: s.Region, Key: o.ID}.ID()
 		_, ongoing := s.Setting(uptime.KindOutage, o.ID)
 		return s.operators[row] != nil && (o.Until == 0 || !ongoing)
 	})

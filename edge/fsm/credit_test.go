@@ -11,7 +11,6 @@ import (
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/pure/tariff"
-	"meridian/internal/setting"
 )
 
 const (
@@ -37,9 +36,9 @@ func convergent() *tariff.Offering {
 	return o
 }
 
-func (r *region) putSetting(kind setting.Kind, key, value string) {
+func (r *region) putSetting(kind feed.SettingKind, key, value string) {
 	r.t.Helper()
-	ref := setting.Ref{Kind: kind, Region: "north", Key: key}
+	ref := feed.SettingRef{Kind: kind, Region: "north", Key: key}
 	r.want("setting", r.feed(feed.KindOperator, ref.ID(), ref.Row(value)).Code, command.OK)
 }
 

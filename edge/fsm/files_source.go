@@ -7,15 +7,15 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/session"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/tariff"
-	"meridian/internal/setting"
 )
 
 // A NAS has one source of charges for each service. Where it has CDR files, its RADIUS sessions are recorded without a
 // price. Credit control cannot yield, because it grants what it charges, so there the files do.
 
 // kindFiles is the setting, by the id of a NAS, that describes its CDR files: see package cdr.
-const kindFiles setting.Kind = "cdr-source"
+const kindFiles feed.SettingKind = "cdr-source"
 
 // filesRecord and a NAS are the key of its fileSource.
 const filesRecord = "files/"

@@ -8,15 +8,15 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/session"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/pool"
-	"meridian/internal/setting"
 )
 
 // A NAS need not repeat in accounting what its Access-Accept gave a session. From command.LevelGiven on, the session
 // keeps those networks for its usage records, and the routed blocks that the NAS reports.
 
 // kindOffering is the setting with an offering's extra reply attributes. Package reply defines it.
-const kindOffering setting.Kind = "reply-offering"
+const kindOffering feed.SettingKind = "reply-offering"
 
 // mostGiven bounds the networks that a session keeps from its Access-Accept, which has room for hardly more.
 const mostGiven = 256
@@ -55,7 +55,7 @@ func (s *State) startNetworks(sess *Session, c *command.Accounting) {
 	}
 }
 
-func (s *State) giveAttributes(sess *Session, kind setting.Kind, key string) {
+func (s *State) giveAttributes(sess *Session, kind feed.SettingKind, key string) {
 	value, ok := s.Setting(kind, key)
 	if !ok {
 		return

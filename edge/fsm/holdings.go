@@ -11,12 +11,11 @@ import (
 	"meridian/edge/command"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/pool"
-	"meridian/internal/setting"
 )
 
 // KindFlows is the setting, by the id of a NAS, that makes it an exporter of flows. The state machine reads one field of
 // it: "charge" is true if flows, and not RADIUS, are the source of the NAS's charged bytes.
-const KindFlows setting.Kind = "nas-flows"
+const KindFlows feed.SettingKind = "nas-flows"
 
 // FlowHistory is the seconds for which the addresses of a closed session are known.
 const FlowHistory = 3600
@@ -157,7 +156,7 @@ func (s *State) vacate(sub *Subscription, had []netip.Prefix) {
 
 // ownerOfAttributes returns the subscription whose reply attributes a row sets, or nil.
 func (s *State) ownerOfAttributes(row *feed.Operator) *Subscription {
-	if ref, _, _ := setting.Read(row); ref.Kind == kindSubscription {
+	if ref, _, _ := feed.ReadSetting(row); ref.Kind == kindSubscription {
 		return s.subscriptions.get(ref.Key)
 	}
 	return nil

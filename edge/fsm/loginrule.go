@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"meridian/edge/command"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/loginrule"
-	"meridian/internal/setting"
 )
 
 // bindingRecord, with a subscription, is the key of what was learned of it: the reset, the MAC and the line.
@@ -41,7 +41,7 @@ func (x *spellings) addLogin(sub *Subscription) {
 }
 
 // indexSpellings follows a setting that is stored.
-func (s *State) indexSpellings(ref setting.Ref) {
+func (s *State) indexSpellings(ref feed.SettingRef) {
 	switch {
 	case ref.Kind == loginrule.KindAlias:
 		s.spellings.addName(ref.Key)
@@ -67,7 +67,7 @@ func (s *State) subscriber(sub *Subscription) Subscriber {
 	return Subscriber{sub.ID, sub.Login, sub.Terminated}
 }
 
-func (s *State) holderOf(kind setting.Kind, key string) Subscriber {
+func (s *State) holderOf(kind feed.SettingKind, key string) Subscriber {
 	return s.subscriber(s.subscriptions.get(s.presentHolder(kind, key)))
 }
 

@@ -7,7 +7,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/session"
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 )
 
 // Some NAS report less often than an offering asks. Every rule that depends on the interim interval takes it from
@@ -15,8 +15,8 @@ import (
 
 // The settings that choose and describe a NAS's profile. Package reply defines them.
 const (
-	kindProfile setting.Kind = "radius-profile"
-	kindNAS     setting.Kind = "reply-nas"
+	kindProfile feed.SettingKind = "radius-profile"
+	kindNAS     feed.SettingKind = "reply-nas"
 )
 
 // slowestRecord holds the greatest minimum and step that any NAS has had. Overrun of the past stays within its bound.

@@ -12,7 +12,6 @@ import (
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/local"
 	"meridian/internal/pure/region/pool"
-	"meridian/internal/setting"
 )
 
 // Seconds for which an address is kept from other subscribers.
@@ -123,7 +122,7 @@ func (x *pools) addFixed(sub *Subscription) {
 func (s *State) hasPools() bool { return len(s.pools.list) > 0 && s.Level >= command.LevelPools }
 
 func (s *State) settingChanged(row *feed.Operator) {
-	switch ref, value, _ := setting.Read(row); ref.Kind {
+	switch ref, value, _ := feed.ReadSetting(row); ref.Kind {
 	case local.DecidedSetting:
 		s.repairsDecided(value)
 	case pool.Kind:

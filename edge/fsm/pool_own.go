@@ -6,12 +6,12 @@ import (
 	"slices"
 
 	"meridian/edge/command"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/pool"
-	"meridian/internal/setting"
 )
 
 // kindSubscription is the setting with a subscription's extra reply attributes. Package reply defines it.
-const kindSubscription setting.Kind = "reply-subscription"
+const kindSubscription feed.SettingKind = "reply-subscription"
 
 // mostDoubtful bounds the addresses of one kind that a subscription may tie up by logins whose end is not known.
 const mostDoubtful = 16

@@ -11,7 +11,6 @@ import (
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/region/pool"
-	"meridian/internal/setting"
 )
 
 func (r *region) setPool(name string, p pool.Pool) {
@@ -19,7 +18,7 @@ func (r *region) setPool(name string, p pool.Pool) {
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	ref := setting.Ref{Kind: pool.Kind, Region: "north", Key: name}
+	ref := feed.SettingRef{Kind: pool.Kind, Region: "north", Key: name}
 	r.feed(feed.KindOperator, ref.ID(), ref.Row(string(text)))
 }
 

@@ -2,7 +2,6 @@ package fsm
 
 import (
 	"meridian/internal/pure/feed"
-	"meridian/internal/setting"
 )
 
 // settingsOfKind indexes the settings among the operator rows. It is not part of the dump.
@@ -15,7 +14,7 @@ type settingsOfKind struct {
 // keepOperator stores an operator row, whose version is already in s.versions.
 func (s *State) keepOperator(row *feed.Operator) {
 	s.operators[row.ID] = row
-	ref, value, ok := setting.Read(row)
+	ref, value, ok := feed.ReadSetting(row)
 	if !ok {
 		s.staff[row.ID] = row
 		return
@@ -40,7 +39,7 @@ func (s *State) keepOperator(row *feed.Operator) {
 }
 
 // Setting returns the JSON of a setting. The region's own wins over the one for all regions.
-func (s *State) Setting(kind setting.Kind, key string) (value string, ok bool) {
+func (s *State) Setting(kind feed.SettingKind, key string) (value string, ok bool) {
 	if k := s.settings[kind]; k != nil {
 		if value, ok = k.own[key]; !ok {
 			value, ok = k.shared[key]
@@ -50,7 +49,7 @@ func (s *State) Setting(kind setting.Kind, key string) (value string, ok bool) {
 }
 
 // EachSetting walks the settings of a kind in no order, so a rule of the state machine must sort what it collects.
-func (s *State) EachSetting(kind setting.Kind, fn func(key, value string)) {
+func (s *State) EachSetting(kind feed.SettingKind, fn func(key, value string)) {
 	k := s.settings[kind]
 	if k == nil {
 		return
@@ -66,7 +65,7 @@ func (s *State) EachSetting(kind setting.Kind, fn func(key, value string)) {
 }
 
 // SettingsVersion changes whenever a setting of the kind does. It is 0 while there has been none.
-func (s *State) SettingsVersion(kind setting.Kind) uint64 {
+func (s *State) SettingsVersion(kind feed.SettingKind) uint64 {
 	if k := s.settings[kind]; k != nil {
 		return k.version
 	}

@@ -20,7 +20,6 @@ import (
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/rating"
 	"meridian/internal/pure/verify"
-	"meridian/internal/setting"
 )
 
 // Subscription is a subscription's feed row and its service state, which the home
@@ -176,7 +175,7 @@ type State struct {
 	own           map[string][]*balance.Bucket // those that are one subscription's alone, in charging order
 	operators     map[string]*feed.Operator
 	staff         map[string]*feed.Operator // the operator rows that are not settings; not part of the dump
-	settings      map[setting.Kind]*settingsOfKind
+	settings      map[feed.SettingKind]*settingsOfKind
 	pools         pools
 	spellings     spellings
 	records       map[string]string
@@ -241,7 +240,7 @@ func New() *State {
 		subscriptions: newIndex(func(sub *Subscription) string { return sub.ID }), logins: newIndex(func(sub *Subscription) string { return sub.Login }),
 		buckets: newIndex(func(b *balance.Bucket) string { return b.ID }), accounts: newIndex(func(a *account) string { return a.id }),
 		own: map[string][]*balance.Bucket{}, families: map[string][]*Subscription{},
-		staff: map[string]*feed.Operator{}, settings: map[setting.Kind]*settingsOfKind{}, records: map[string]string{},
+		staff: map[string]*feed.Operator{}, settings: map[feed.SettingKind]*settingsOfKind{}, records: map[string]string{},
 		operators: map[string]*feed.Operator{}, sessions: map[journal.SessionKey]*Session{}, bySessionID: sessionIndex{},
 		reservations: map[string]*Reservation{}, pending: pending{}, answered: map[string]bool{}, waiting: map[string]order{}, dry: map[string]bool{}, asks: asks{lacks: map[string]int64{}}, headroom: map[journal.Unit]total128{},
 		effects: map[uint64]*Effect{}, effectsOf: map[string][]*Effect{}, tombs: newTombstones(), strays: map[*Session]struct{}{},

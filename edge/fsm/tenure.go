@@ -8,7 +8,6 @@ import (
 	"meridian/edge/session"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/loginrule"
-	"meridian/internal/setting"
 )
 
 // A usage record can arrive after its login, alias or identifier has passed to somebody else. The region therefore
@@ -19,8 +18,8 @@ const tenureRecord = "tenure/"
 
 // Kinds of name, besides the settings of aliases and identifiers.
 const (
-	ofLogin   setting.Kind = "login"
-	ofService setting.Kind = "service" // a subscription's id, whose tenure ends with its termination
+	ofLogin   feed.SettingKind = "login"
+	ofService feed.SettingKind = "service" // a subscription's id, whose tenure ends with its termination
 )
 
 const (
@@ -36,7 +35,7 @@ type tenure struct {
 	Until        int64  `json:"u"` // Unix seconds, not included
 }
 
-func (s *State) tenures(kind setting.Kind, name string) (list []tenure) {
+func (s *State) tenures(kind feed.SettingKind, name string) (list []tenure) {
 	if value, ok := s.records[tenureRecord+string(kind)+"/"+name]; ok {
 		_ = json.Unmarshal([]byte(value), &list) // endTenure wrote it
 	}
@@ -44,7 +43,7 @@ func (s *State) tenures(kind setting.Kind, name string) (list []tenure) {
 }
 
 // endTenure notes that a subscription, or nobody if that is "", has had a name until now.
-func (s *State) endTenure(kind setting.Kind, name, subscription string) {
+func (s *State) endTenure(kind feed.SettingKind, name, subscription string) {
 	if s.Level < command.LevelHolders || s.Gathering || s.Now == 0 {
 		return
 	}
@@ -67,7 +66,7 @@ func (s *State) endTenure(kind setting.Kind, name, subscription string) {
 
 // tenureAt finds the ended tenure that includes an instant. With skipVacant, a time in which nobody had the name
 // counts as the next holder's.
-func (s *State) tenureAt(kind setting.Kind, name string, at int64, skipVacant bool) (tenure, bool) {
+func (s *State) tenureAt(kind feed.SettingKind, name string, at int64, skipVacant bool) (tenure, bool) {
 	for _, t := range s.tenures(kind, name) {
 		if at < t.Until && (t.Subscription != "" || !skipVacant) {
 			return t, true
@@ -104,7 +103,7 @@ func (s *State) passLogin(row *feed.Subscription) {
 
 // passName ends the tenure of an alias or identifier that a row is about to give, move or remove.
 func (s *State) passName(row *feed.Operator) {
-	ref, value, _ := setting.Read(row)
+	ref, value, _ := feed.ReadSetting(row)
 	if ref.Kind != loginrule.KindAlias && ref.Kind != loginrule.KindIdentifier {
 		return
 	}
@@ -124,7 +123,7 @@ func (s *State) passName(row *feed.Operator) {
 }
 
 // presentHolder is the id of the subscription that has a name, or "". It may be closed, or served elsewhere.
-func (s *State) presentHolder(kind setting.Kind, name string) (id string) {
+func (s *State) presentHolder(kind feed.SettingKind, name string) (id string) {
 	if kind == ofLogin {
 		return s.subscriber(s.logins.get(name)).ID
 	}
@@ -204,7 +203,7 @@ func (s *State) HolderAt(name string, at int64, confirmed bool) Holder {
 		return loginrule.Identifier{Type: kind, Value: loginrule.ParseNumber(name)}.Key()
 	}
 	best := Holder{Check: ImportUnknown}
-	for _, ref := range [...]setting.Ref{
+	for _, ref := range [...]feed.SettingRef{
 		{Kind: loginrule.KindAlias, Key: name}, {Kind: ofLogin, Key: name},
 		{Kind: loginrule.KindIdentifier, Key: number(loginrule.MSISDN)},
 		{Kind: loginrule.KindIdentifier, Key: number(loginrule.IMSI)},
@@ -220,7 +219,7 @@ func (s *State) HolderAt(name string, at int64, confirmed bool) Holder {
 	return best
 }
 
-func (s *State) holderOfName(name setting.Ref, at int64, confirmed bool) Holder {
+func (s *State) holderOfName(name feed.SettingRef, at int64, confirmed bool) Holder {
 	h := Holder{ID: s.presentHolder(name.Kind, name.Key)}
 	t, passed := s.tenureAt(name.Kind, name.Key, at, confirmed)
 	if passed && t.Subscription == "" {

@@ -6,7 +6,6 @@ import (
 
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/addrlist"
-	"meridian/internal/setting"
 )
 
 // recentChanges remembers whose service or money has changed last, so that address lists need not read every line. No
@@ -27,7 +26,7 @@ func (r *recentChanges) note(c recentChange) {
 	}
 }
 
-func (s *State) noteSetting(ref setting.Ref) {
+func (s *State) noteSetting(ref feed.SettingRef) {
 	if ref.Kind == addrlist.Kind && s.recent == nil {
 		s.recent = &recentChanges{}
 	}

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"meridian/edge/command"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/pool"
-	"meridian/internal/setting"
 )
 
 // A blocked subscriber may be accepted into the walled garden. Such a session takes a slot and an address like any
@@ -22,8 +22,8 @@ const gardenCheck = 60
 
 // The setting of the region's garden: see package reply.
 const (
-	kindGarden    setting.Kind = "walled-garden"
-	gardenSetting string       = "region"
+	kindGarden    feed.SettingKind = "walled-garden"
+	gardenSetting string           = "region"
 )
 
 // withholds reports whether a login gets no address of a family, because the garden's filter would not cover it.

@@ -17,7 +17,6 @@ import (
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/pure/tariff"
-	"meridian/internal/setting"
 	"meridian/replication/seal"
 )
 
@@ -54,8 +53,8 @@ func (r *region) put(kind feed.Kind, id string, entity any) {
 	r.state.Apply(&command.Feed{Rows: []feed.Row{{Number: r.rows, Kind: kind, ID: id, Version: r.rows, Body: body}}})
 }
 
-func (r *region) set(kind setting.Kind, key, value string) {
-	ref := setting.Ref{Kind: kind, Region: "north", Key: key}
+func (r *region) set(kind feed.SettingKind, key, value string) {
+	ref := feed.SettingRef{Kind: kind, Region: "north", Key: key}
 	r.put(feed.KindOperator, ref.ID(), ref.Row(value))
 }
 

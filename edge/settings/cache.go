@@ -6,19 +6,19 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 )
 
 // Source holds settings. *fsm.State is one.
 type Source interface {
 	// SettingsVersion changes whenever a setting of the kind does. It is 0 while there has been none.
-	SettingsVersion(kind setting.Kind) uint64
-	EachSetting(kind setting.Kind, fn func(key, value string))
+	SettingsVersion(kind feed.SettingKind) uint64
+	EachSetting(kind feed.SettingKind, fn func(key, value string))
 }
 
 // Cache holds the settings of one kind. Its readers take no lock and must not change what they get.
 type Cache[T any] struct {
-	kind   setting.Kind
+	kind   feed.SettingKind
 	values atomic.Pointer[map[string]*T]
 
 	mu      sync.Mutex
@@ -27,7 +27,7 @@ type Cache[T any] struct {
 }
 
 // NewCache returns an empty cache.
-func NewCache[T any](kind setting.Kind) *Cache[T] {
+func NewCache[T any](kind feed.SettingKind) *Cache[T] {
 	c := &Cache[T]{kind: kind}
 	c.values.Store(&map[string]*T{})
 	return c

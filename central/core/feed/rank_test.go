@@ -6,15 +6,14 @@ import (
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/local"
 	"meridian/internal/pure/region/loginrule"
-	"meridian/internal/setting"
 )
 
 func TestTheDecisionOnRepairsFollowsWhatWasAdopted(t *testing.T) {
-	decided := Change{Region: "north", Kind: feed.KindOperator, ID: setting.Ref{Kind: local.DecidedSetting, Region: "north", Key: local.DecidedKey}.ID()}
+	decided := Change{Region: "north", Kind: feed.KindOperator, ID: feed.SettingRef{Kind: local.DecidedSetting, Region: "north", Key: local.DecidedKey}.ID()}
 	for _, adopted := range []Change{
 		{Kind: feed.KindNAS, ID: "bng"},
 		{Kind: feed.KindSubscription, ID: "ann"},
-		{Kind: feed.KindOperator, ID: setting.Ref{Kind: loginrule.KindBinding, Key: "ann"}.ID()},
+		{Kind: feed.KindOperator, ID: feed.SettingRef{Kind: loginrule.KindBinding, Key: "ann"}.ID()},
 	} {
 		if adopted.Region = "north"; Rank(&adopted) >= Rank(&decided) {
 			t.Errorf("%s %s can reach the region after the decision", adopted.Kind, adopted.ID)

@@ -10,7 +10,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/central/base/isolation"
 	"meridian/central/base/store"
 	"meridian/internal/pure/feed"
 )
@@ -207,7 +206,7 @@ func (s *Sequencer) look(ctx context.Context) error {
 // since they were read.
 func (s *Sequencer) number(ctx context.Context, w waiting) (int, error) {
 	changes := w.changes[:min(len(w.changes), s.cfg.Batch)]
-	return store.Run(isolation.Snapshot(ctx), s.runner, "feed.number", func(ctx context.Context, tx store.Tx) (int, error) {
+	return store.Run(store.WithSnapshot(ctx), s.runner, "feed.number", func(ctx context.Context, tx store.Tx) (int, error) {
 		st := s.stores(tx)
 		last, err := st.Last(ctx, w.region)
 		if err != nil || last != w.last || len(changes) == 0 {

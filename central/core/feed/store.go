@@ -5,7 +5,6 @@ import (
 
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/local"
-	"meridian/internal/setting"
 )
 
 // Change is a row of one region's feed that has no number yet. Body is the JSON
@@ -92,7 +91,7 @@ func rank(c *Change) int16 {
 	if c.Kind == feed.KindLease && feed.IsBudget(c.ID) { // what a promotion may give is there before the offering that has it
 		return -1
 	}
-	if c.Kind == feed.KindOperator && c.ID == (setting.Ref{Kind: local.DecidedSetting, Region: c.Region, Key: local.DecidedKey}).ID() {
+	if c.Kind == feed.KindOperator && c.ID == (feed.SettingRef{Kind: local.DecidedSetting, Region: c.Region, Key: local.DecidedKey}).ID() {
 		return 4 // it ends a region's repairs, so it follows the passwords and bindings that replace them
 	}
 	switch c.Kind {

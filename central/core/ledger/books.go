@@ -14,7 +14,6 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/base/isolation"
 	"meridian/central/base/store"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/invariant"
@@ -46,7 +45,7 @@ func (b *Books) Post(ctx context.Context, tx store.Tx, writer string, journals [
 		return nil
 	}
 	st, slot := b.stores(tx), slotOf(writer)
-	if owner, ok := st.(SlotOwner); ok && (strings.HasPrefix(writer, "payment/") || isolation.IsSnapshot(ctx)) {
+	if owner, ok := st.(SlotOwner); ok && (strings.HasPrefix(writer, "payment/") || store.IsSnapshot(ctx)) {
 		slot = owner.OwnSlot()
 	}
 	changes, err := fold(slot, journals)

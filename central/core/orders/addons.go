@@ -10,7 +10,6 @@ import (
 	"meridian/central/base/observe"
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
-	"meridian/central/core/orders/cause"
 	"meridian/internal/pure/contract/addon"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/tariff"
@@ -75,7 +74,7 @@ func (s *Service) endOrphans(ctx context.Context, tx store.Tx, executed []*Order
 	for i := range subs {
 		changed[subs[i].Account] = append(changed[subs[i].Account], subs[i])
 	}
-	causes := map[string]cause.Cause{}
+	causes := map[string]Cause{}
 	for _, o := range executed {
 		if o.Action == feed.ActionChange || o.Action == feed.ActionTerminate {
 			causes[o.Account] = o.Cause
@@ -130,7 +129,7 @@ func (s *Service) services(ctx context.Context, tx store.Tx, subs []accounts.Sub
 	return list, nil
 }
 
-func (s *Service) endOrphan(ctx context.Context, tx store.Tx, subscription string, why cause.Cause) error {
+func (s *Service) endOrphan(ctx context.Context, tx store.Tx, subscription string, why Cause) error {
 	open, err := s.Stores(tx).OpenOf(ctx, []string{subscription})
 	if err != nil {
 		return fmt.Errorf("list the open orders of add-on %s: %w", subscription, err)

@@ -9,7 +9,6 @@ import (
 
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
-	"meridian/central/core/orders/cause"
 	"meridian/internal/pure/feed"
 )
 
@@ -29,8 +28,8 @@ type Pause struct {
 	Subscription string
 	Cause        string // feed.PauseHoliday or feed.PauseDebt
 	Reason       string
-	From, Until  int64       // Unix seconds; From 0 = at once, Until 0 = until ResumeTx
-	OrderCause   cause.Cause // why its orders are placed; optional
+	From, Until  int64 // Unix seconds; From 0 = at once, Until 0 = until ResumeTx
+	OrderCause   Cause // why its orders are placed; optional
 
 	// The rest is set when the pause is read.
 	Account            string

@@ -23,7 +23,6 @@ import (
 	"meridian/central/core/accounts"
 	"meridian/central/core/buckets"
 	"meridian/central/core/feed"
-	"meridian/central/core/orders/cause"
 	feedrow "meridian/internal/pure/feed"
 	"meridian/internal/pure/tariff"
 )
@@ -137,7 +136,7 @@ type Terms struct {
 	Channel   string
 	PromoCode string
 	Sale      string // the id under which a promotion was reserved, if any
-	Cause     cause.Cause
+	Cause     Cause
 }
 
 // SellTx is PlaceInTx for an order that may have a promo code, or a promotion that was reserved.
@@ -200,7 +199,7 @@ func (s *Service) place(ctx context.Context, tx store.Tx, in feedrow.Order, term
 	in.PlacedAt = s.instant()
 	o := Order{Order: in, Account: sub.Account, Region: sub.Home, Status: Open, Cause: terms.Cause}
 	if in.Action == feedrow.ActionBar && sub.Barred && sub.CutOver != 0 {
-		o.Cause = cause.Repeat
+		o.Cause = Repeated
 	}
 	if err := s.Stores(tx).Insert(ctx, o); errors.Is(err, store.ErrExists) {
 		return Order{}, fault.New(fault.Exists, "id", in.ID, "the order already exists", "choose another id")
@@ -242,7 +241,7 @@ func (s *Service) checkOffering(ctx context.Context, tx store.Tx, offering strin
 	if err != nil {
 		return err
 	}
-	b.TakenOver = terms.Cause == cause.Takeover
+	b.TakenOver = terms.Cause == ByTakeover
 	var c fault.Collector
 	accounts.Eligible(&c, "offering", &o, b, s.Now().Unix())
 	return c.Err()

@@ -3,7 +3,6 @@ package orders
 import (
 	"context"
 
-	"meridian/central/core/orders/cause"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
 )
@@ -24,7 +23,7 @@ type Order struct {
 	Detail  string // what the home said
 	DoneAt  int64  // region time of the answer, Unix microseconds
 
-	Cause cause.Cause
+	Cause Cause
 }
 
 // Answer is what an entry says about an order.

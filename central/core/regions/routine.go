@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/base/isolation"
 	"meridian/central/base/store"
 	"meridian/central/core/ledger"
 	"meridian/internal/pure/journal"
@@ -33,7 +32,7 @@ func (a *arrived) routine() bool {
 // batchRunner writes when it is a batch's turn.
 type batchRunner struct {
 	store.Runner
-	turns   *isolation.Turns
+	turns   *store.Turns
 	routine bool
 }
 

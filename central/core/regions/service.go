@@ -12,7 +12,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/central/base/isolation"
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
 	"meridian/central/core/buckets"
@@ -124,7 +123,7 @@ type Service struct {
 	Deps
 	watched bool // see Watched
 	stats   Stats
-	batches *isolation.Turns
+	batches *store.Turns
 
 	onHeartbeat []func(region string, r Report) // see WatchHeartbeats
 
@@ -152,7 +151,7 @@ func New(d Deps) *Service {
 	}
 	return &Service{Deps: d, reports: make(map[string]Report), nodes: make(map[string]string), signed: make(map[string]map[string]Signed), turns: make(map[string]chan struct{}),
 		asking: make(map[string]inbox), given: make(map[string]map[string]bool), keyless: make(map[string]keyless),
-		batches: isolation.NewTurns(cmp.Or(d.Workers, 4))}
+		batches: store.NewTurns(cmp.Or(d.Workers, 4))}
 }
 
 // Stats gives the counters.

@@ -7,7 +7,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"meridian/central/base/isolation"
 	"meridian/central/base/store"
 	"meridian/central/core/feed"
 	"meridian/central/core/ledger"
@@ -392,7 +391,7 @@ func (t regionStore) Get(ctx context.Context, name string, lock bool) (regions.R
 	sql := regionQuery + ` WHERE r.name = $1`
 	if lock && t.write {
 		sql += ` FOR UPDATE OF e`
-		if isolation.IsSnapshot(ctx) && !isCockroach(t.conn) {
+		if store.IsSnapshot(ctx) && !isCockroach(t.conn) {
 			sql += ` FOR SHARE OF r` // fails if the region was closed, or got another epoch, after the snapshot
 		}
 	}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"meridian/central/base/isolation"
 	"meridian/central/base/readahead"
 	"meridian/central/base/store"
 	"meridian/central/core/buckets"
@@ -107,7 +106,7 @@ func (t paymentStore) Get(ctx context.Context, id string) ([]payments.Payment, e
 
 // ByKeys does not repeat a look that found nothing: a channel and then the core ask for the same keys.
 func (t paymentStore) ByKeys(ctx context.Context, keys []string) ([]payments.Payment, error) {
-	if slices.Equal(keys, t.freeKeys) || isolation.KeysAreNew(ctx) {
+	if slices.Equal(keys, t.freeKeys) || store.KeysAreNew(ctx) {
 		return nil, nil
 	}
 	found, err := rows(ctx, t.tx, "payments by key", scanPayment, `SELECT `+paymentColumns+` FROM payments WHERE key = ANY($1::TEXT[]) ORDER BY key`, keys)

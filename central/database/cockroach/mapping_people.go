@@ -7,7 +7,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"meridian/central/base/isolation"
 	"meridian/central/base/readahead"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
@@ -41,7 +40,7 @@ func (t accessStore) AuditAfter(ctx context.Context, at int64, id string, limit 
 }
 
 func (t accessStore) Answer(ctx context.Context, operator, key string) (access.Answer, error) {
-	if isolation.KeysAreNew(ctx) {
+	if store.KeysAreNew(ctx) {
 		return access.Answer{}, store.ErrNotFound
 	}
 	return row(ctx, t.tx, "stored answer", func(r pgx.CollectableRow) (a access.Answer, err error) {

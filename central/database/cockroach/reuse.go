@@ -8,17 +8,17 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"meridian/central/base/isolation"
+	"meridian/central/base/store"
 )
 
-// results holds the rows of queries, by their text and arguments. See isolation.ReuseReads.
+// results holds the rows of queries, by their text and arguments. See store.ReuseReads.
 type results map[[2]string]any
 
 // reused is rows for a query whose result may be kept.
 func reused[T any](
 	ctx context.Context, t *tx, kept *results, what string, scan func(pgx.CollectableRow) (T, error), sql string, args ...any,
 ) ([]T, error) {
-	if !isolation.ReusesReads(ctx) || t.park != nil || t.failed != nil {
+	if !store.ReusesReads(ctx) || t.park != nil || t.failed != nil {
 		return rows(ctx, t, what, scan, sql, args...)
 	}
 	t.forgetAfter(t.queue)

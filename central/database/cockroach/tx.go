@@ -11,7 +11,6 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"meridian/central/base/isolation"
 	"meridian/central/base/store"
 	"meridian/central/database/internal/history"
 	"meridian/central/database/internal/record"
@@ -198,7 +197,7 @@ func (db *DB) attempt(ctx context.Context, op string, n int, t *tx, fn func(ctx 
 			return err
 		}
 		commit = t.commitWrite
-		if isolation.IsSnapshot(ctx) && !isCockroach(conn.Conn()) {
+		if store.IsSnapshot(ctx) && !isCockroach(conn.Conn()) {
 			t.queue[0].sql = beginSnapshot
 		}
 	}

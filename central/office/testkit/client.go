@@ -45,21 +45,21 @@ func (c *Client) Do(method, path, key string, body any) Response {
 	default:
 		var err error
 		text, err = json.Marshal(body)
-		must(c.t, err)
+		Must(c.t, err)
 	}
 	if key == "" {
 		key = rand.Text()
 	}
 	r, err := http.NewRequestWithContext(c.t.Context(), method, c.url+path, bytes.NewReader(text))
-	must(c.t, err)
+	Must(c.t, err)
 	r.Header.Set("Authorization", "Bearer "+c.token)
 	r.Header.Set("Idempotency-Key", key)
 	r.Close = true
 	resp, err := http.DefaultClient.Do(r)
-	must(c.t, err)
+	Must(c.t, err)
 	defer func() { _ = resp.Body.Close() }()
 	text, err = io.ReadAll(resp.Body)
-	must(c.t, err)
+	Must(c.t, err)
 	return Response{Status: resp.StatusCode, Body: string(text)}
 }
 
@@ -82,7 +82,7 @@ func (c *Client) Refused(status int, method, path string, body any) (out Refusal
 	if got.Status != status {
 		c.t.Fatalf("%s %s: status %d, want %d: %s", method, path, got.Status, status, got.Body)
 	}
-	must(c.t, json.Unmarshal([]byte(got.Body), &out))
+	Must(c.t, json.Unmarshal([]byte(got.Body), &out))
 	return out
 }
 
@@ -93,6 +93,6 @@ func (c *Client) succeed(method, path string, body, out any) {
 		c.t.Fatalf("%s %s: status %d: %s", method, path, got.Status, got.Body)
 	}
 	if out != nil {
-		must(c.t, json.Unmarshal([]byte(got.Body), out))
+		Must(c.t, json.Unmarshal([]byte(got.Body), out))
 	}
 }

@@ -26,6 +26,6 @@ func (c *Centre) User(login string, role access.Role, regions ...string) User {
 		}
 		return users.PrincipalByIDTx(ctx, tx, o.ID)
 	})
-	must(c.t, err)
+	Must(c.t, err)
 	return User{Client: NewClient(c.t, c.URL, token), Principal: p, Token: token}
 }

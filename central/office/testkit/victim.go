@@ -15,26 +15,27 @@ import (
 
 	"meridian/central"
 	"meridian/central/api"
+	"meridian/central/database/testdb"
 	"meridian/replication/identity"
 )
 
 const victimEnv = "OFFICETEST_VICTIM" // "<round> <data key file> <database URL>"
 
-// MainWithVictim is Main for a package that calls RunVictim. In the victim's process, arm edits the centre's
+// mainWithVictim is Main for a package that calls RunVictim. In the victim's process, arm edits the centre's
 // configuration so that it comes to call KillAtCommit.
-func MainWithVictim(m *testing.M, arm func(cfg *central.Config, round int)) {
+func mainWithVictim(m *testing.M, arm func(cfg *central.Config, round int)) {
 	if spec := os.Getenv(victimEnv); spec != "" {
 		fmt.Fprintln(os.Stderr, serveVictim(spec, arm))
 		os.Exit(1)
 	}
-	Main(m)
+	testdb.Main(m)
 }
 
 // RunVictim runs a centre on c's database in another process, and expects it to end by SIGKILL.
 func (c *Centre) RunVictim(round int) {
 	c.t.Helper()
 	self, err := os.Executable()
-	must(c.t, err)
+	Must(c.t, err)
 	cmd := exec.CommandContext(c.t.Context(), self)
 	cmd.Env = append(os.Environ(), fmt.Sprintf("%s=%d %s %s", victimEnv, round, c.Config.DataKeyFile, c.Config.StoreURL))
 	out, err := cmd.CombinedOutput()

@@ -15,7 +15,6 @@ import (
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/region/addrlist"
 	"meridian/internal/pure/tariff"
-	"meridian/internal/setting"
 )
 
 // region is a replica whose lines pay for their traffic.
@@ -40,7 +39,7 @@ func newRegion(tb testing.TB, lines int) *region {
 		Reservation: tariff.Reservation{Quota: 100_000_000, TTLSeconds: 600},
 		Profile:     tariff.Profile{SessionLimit: 1, InterimSeconds: 60},
 	})
-	ref := setting.Ref{Kind: addrlist.Kind, Region: "north", Key: "border"}
+	ref := feed.SettingRef{Kind: addrlist.Kind, Region: "north", Key: "border"}
 	r.put(feed.KindOperator, ref.ID(), ref.Row("{}"))
 	for i := range lines {
 		r.subscribe(i, false)
@@ -125,7 +124,7 @@ func TestAListFollowsTheRegion(t *testing.T) {
 
 func TestTheLastLineStaysBlockedAfterItsEnd(t *testing.T) {
 	r := newRegion(t, 1)
-	ended := setting.Ref{Kind: addrlist.KindEnded, Region: "north", Key: "10.0.0.0/32"}
+	ended := feed.SettingRef{Kind: addrlist.KindEnded, Region: "north", Key: "10.0.0.0/32"}
 	for _, step := range []struct {
 		do   func()
 		want string

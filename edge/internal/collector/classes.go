@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"meridian/edge/fsm"
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 	"meridian/internal/setting/flowrule"
 )
 
@@ -32,10 +32,10 @@ func (x *copiedSettings) take(s *fsm.State) {
 }
 
 // SettingsVersion implements settings.Source.
-func (x *copiedSettings) SettingsVersion(setting.Kind) uint64 { return x.version }
+func (x *copiedSettings) SettingsVersion(feed.SettingKind) uint64 { return x.version }
 
 // EachSetting implements settings.Source.
-func (x *copiedSettings) EachSetting(_ setting.Kind, fn func(key, value string)) {
+func (x *copiedSettings) EachSetting(_ feed.SettingKind, fn func(key, value string)) {
 	for key, value := range x.values {
 		fn(key, value)
 	}

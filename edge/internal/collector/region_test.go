@@ -17,7 +17,6 @@ import (
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
-	"meridian/internal/setting"
 	"meridian/internal/setting/flowrule"
 	"meridian/internal/testkit/flowtest"
 )
@@ -84,12 +83,12 @@ func (r *region) put(kind feed.Kind, id string, entity any) {
 	r.apply(&command.Feed{Rows: []feed.Row{{Number: r.rows, Kind: kind, ID: id, Version: r.rows, Body: body}}})
 }
 
-func (r *region) set(kind setting.Kind, key string, value any) {
+func (r *region) set(kind feed.SettingKind, key string, value any) {
 	text, err := json.Marshal(value)
 	if r.must(err); value == nil {
 		text = nil
 	}
-	ref := setting.Ref{Kind: kind, Region: "north", Key: key}
+	ref := feed.SettingRef{Kind: kind, Region: "north", Key: key}
 	r.put(feed.KindOperator, ref.ID(), ref.Row(string(text)))
 }
 

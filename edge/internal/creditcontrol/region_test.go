@@ -26,7 +26,6 @@ import (
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/region/loginrule"
-	"meridian/internal/setting"
 	"meridian/internal/setting/diameter/peer"
 )
 
@@ -107,10 +106,10 @@ func (r *region) feed(kind feed.Kind, id string, entity any) {
 }
 
 // set stores a setting, or deletes it if value is nil.
-func (r *region) set(kind setting.Kind, key string, value any) {
+func (r *region) set(kind feed.SettingKind, key string, value any) {
 	text, err := json.Marshal(value)
 	must(r.t, err)
-	ref := setting.Ref{Kind: kind, Region: "north", Key: key}
+	ref := feed.SettingRef{Kind: kind, Region: "north", Key: key}
 	r.feed(feed.KindOperator, ref.ID(), ref.Row(strings.TrimPrefix(string(text), "null")))
 }
 

@@ -12,12 +12,12 @@ import (
 	"time"
 
 	"meridian/internal/format/tabular"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/zones"
-	"meridian/internal/setting"
 )
 
 // Kind is the setting of a source. Its key is the NAS whose usage the files hold.
-const Kind setting.Kind = "cdr-source"
+const Kind feed.SettingKind = "cdr-source"
 
 // Formats of a source.
 const (

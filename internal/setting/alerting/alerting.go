@@ -7,13 +7,13 @@ import (
 	"time"
 
 	"meridian/internal/format/cdr"
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 )
 
 // Kinds of settings. A receiver's key is its name, and the key of the thresholds is Single.
 const (
-	KindThresholds setting.Kind = "alarm-thresholds"
-	KindReceiver   setting.Kind = "alarm-receiver"
+	KindThresholds feed.SettingKind = "alarm-thresholds"
+	KindReceiver   feed.SettingKind = "alarm-receiver"
 
 	Single = "region"
 )

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 )
 
 // Reasons why a viewer is not active.
@@ -109,9 +109,9 @@ func union(a, b []string) []string {
 // Kinds of the settings by which nodes answer a media server.
 const (
 	// KindServer has a MediaServer for each platform's id.
-	KindServer setting.Kind = "media-server"
+	KindServer feed.SettingKind = "media-server"
 	// KindToken has a text for each TokenKey whose token was replaced. The token's signature covers it.
-	KindToken setting.Kind = "viewer-token"
+	KindToken feed.SettingKind = "viewer-token"
 )
 
 // MediaServer is a platform that asks the nodes. It holds no secret.

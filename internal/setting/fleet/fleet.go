@@ -5,7 +5,7 @@ package fleet
 import (
 	"time"
 
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 )
 
 // Query asks a region's leader for a Region. A leader of 0.4.0 does not know it.
@@ -13,8 +13,8 @@ const Query = "fleet"
 
 // The region setting whose value is the highest feature level that the centre allows, as a number.
 const (
-	LevelKind setting.Kind = "feature-level"
-	LevelKey  string       = "allowed"
+	LevelKind feed.SettingKind = "feature-level"
+	LevelKey  string           = "allowed"
 )
 
 // Process is a server of the centre or a node. What it has not reported is zero.

@@ -8,11 +8,11 @@ import (
 	"net/netip"
 	"time"
 
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 )
 
 // KindExporter is an Exporter, of one region, by the NAS's id. The state machine knows it as fsm.KindFlows.
-const KindExporter setting.Kind = "nas-flows"
+const KindExporter feed.SettingKind = "nas-flows"
 
 // DefaultPort is the UDP port on which a node takes flows.
 const DefaultPort = 2055

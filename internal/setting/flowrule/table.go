@@ -5,11 +5,11 @@ import (
 	"net/netip"
 	"slices"
 
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 )
 
 // KindTable is a Table, of one region or of all.
-const KindTable setting.Kind = "traffic-classes"
+const KindTable feed.SettingKind = "traffic-classes"
 
 // DefaultClass is the class of an address that no table names.
 const DefaultClass = "world"

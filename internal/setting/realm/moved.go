@@ -5,16 +5,16 @@ import (
 	"encoding/hex"
 	"strings"
 
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 )
 
 // Kinds of settings that say whose a login is, while an old server stands behind a region.
 const (
 	// KindKept is a Kept under KeptKey. A region forgets a subscription that has ended or moved away, but must not proxy
 	// its login: the old server may still accept it.
-	KindKept setting.Kind = "kept-login"
+	KindKept feed.SettingKind = "kept-login"
 	// KindHandedBack is true under the WaveOf the subscriptions that a roll-back has returned to the old server.
-	KindHandedBack setting.Kind = "handed-back"
+	KindHandedBack feed.SettingKind = "handed-back"
 )
 
 // Kept has the subscriptions' ids by the Spelling of their logins, which differ only in letter case.

@@ -7,16 +7,16 @@ import (
 	"encoding/hex"
 	"time"
 
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 )
 
 // The kinds of settings. Each is for one region.
 const (
-	KindCertificate setting.Kind = "radius-certificate" // a Certificate under the key Single
-	KindOptions     setting.Kind = "radius-tls-options" // TLSOptions under the key Single
-	KindClientCA    setting.Kind = "radius-client-ca"   // a ClientCA under the key Single
-	KindClient      setting.Kind = "radsec-client"      // a Client under the id of its NAS
-	KindRoute       setting.Kind = "radius-proxy"       // a Route under its name
+	KindCertificate feed.SettingKind = "radius-certificate" // a Certificate under the key Single
+	KindOptions     feed.SettingKind = "radius-tls-options" // TLSOptions under the key Single
+	KindClientCA    feed.SettingKind = "radius-client-ca"   // a ClientCA under the key Single
+	KindClient      feed.SettingKind = "radsec-client"      // a Client under the id of its NAS
+	KindRoute       feed.SettingKind = "radius-proxy"       // a Route under its name
 
 	// Single is the key of a setting of which a region has one.
 	Single = "region"

@@ -9,19 +9,19 @@ import (
 	"maps"
 	"slices"
 
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 	"meridian/radius/dictionary"
 )
 
 // Kinds of settings.
 const (
-	KindDictionary   setting.Kind = "radius-dictionary"  // a dictionary's text, of all regions, by name
-	KindProfile      setting.Kind = "radius-profile"     // a nasprofile.Spec, of one region or all, by name
-	KindNAS          setting.Kind = "reply-nas"          // Extra, of one region, by NAS
-	KindOffering     setting.Kind = "reply-offering"     // Extra, of one region or all, by offering
-	KindSubscription setting.Kind = "reply-subscription" // Extra, of all regions so that it follows a move, by subscription
-	KindGarden       setting.Kind = "walled-garden"      // Garden, of one region, under GardenKey
-	KindDailyLogin   setting.Kind = "daily-login"        // true, of one region, by a NAS whose sessions must end without CoA
+	KindDictionary   feed.SettingKind = "radius-dictionary"  // a dictionary's text, of all regions, by name
+	KindProfile      feed.SettingKind = "radius-profile"     // a nasprofile.Spec, of one region or all, by name
+	KindNAS          feed.SettingKind = "reply-nas"          // Extra, of one region, by NAS
+	KindOffering     feed.SettingKind = "reply-offering"     // Extra, of one region or all, by offering
+	KindSubscription feed.SettingKind = "reply-subscription" // Extra, of all regions so that it follows a move, by subscription
+	KindGarden       feed.SettingKind = "walled-garden"      // Garden, of one region, under GardenKey
+	KindDailyLogin   feed.SettingKind = "daily-login"        // true, of one region, by a NAS whose sessions must end without CoA
 
 	GardenKey = "region"
 )

@@ -15,7 +15,6 @@ import (
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/region/local"
 	"meridian/internal/pure/verify"
-	"meridian/internal/setting"
 )
 
 // Help has regions give emergency credit and redeem vouchers. In a third of the runs a region is lost, and in a third the
@@ -70,15 +69,15 @@ func (o *office) offerHelp() {
 			batch.Hashes = append(batch.Hashes, local.CodeHash(r.name, cardCode(r.name, i+1)))
 		}
 		o.help.gone[r.name] = &local.Gone{}
-		o.putSetting(setting.Ref{Kind: local.BatchSetting, Region: r.name, Key: "1"}, batch)
-		o.putSetting(setting.Ref{Kind: local.CreditSetting, Region: r.name, Key: local.CreditKey},
+		o.putSetting(feed.SettingRef{Kind: local.BatchSetting, Region: r.name, Key: "1"}, batch)
+		o.putSetting(feed.SettingRef{Kind: local.CreditSetting, Region: r.name, Key: local.CreditKey},
 			local.CreditLimits{Currency: "EUR", Account: accountLimit, Staff: staffLimit, Region: regionLimit, Seconds: 200, Customers: true})
 	}
 	o.w.every(6*time.Second, 3*time.Hour, o.askForHelp)
 	o.w.every(5*time.Second, time.Hour, o.bookHelp)
 }
 
-func (o *office) putSetting(ref setting.Ref, value any) {
+func (o *office) putSetting(ref feed.SettingRef, value any) {
 	o.serial++
 	err := o.store.Do(context.Background(), "sim", func(ctx context.Context, tx store.Tx) error {
 		text, err := json.Marshal(value)
@@ -183,7 +182,7 @@ func (o *office) bookHelp() {
 				o.payVoucher(r, &d)
 				continue
 			}
-			o.putSetting(setting.Ref{Kind: local.GivenSetting, Region: r.name, Key: d.ID},
+			o.putSetting(feed.SettingRef{Kind: local.GivenSetting, Region: r.name, Key: d.ID},
 				local.Given{ID: d.ID, Account: d.Account, User: d.User, Amount: int64(d.Amount), At: o.w.unix()})
 		}
 	}
@@ -208,7 +207,7 @@ func (o *office) payVoucher(r *region, d *deed) {
 			o.help.gone[r.name].Add(i)
 		}
 	}
-	o.putSetting(setting.Ref{Kind: local.GoneSetting, Region: r.name, Key: "1"}, o.help.gone[r.name])
+	o.putSetting(feed.SettingRef{Kind: local.GoneSetting, Region: r.name, Key: "1"}, o.help.gone[r.name])
 }
 
 // helping says which actions are not booked yet, and which loans still run.

@@ -10,10 +10,10 @@ import (
 	"meridian/central/core/accounts"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/region/local"
 	"meridian/internal/pure/verify"
-	"meridian/internal/setting"
 )
 
 // Hotspots has guests share hotspot cards. The runs take turns: every fault, a lost region, a restored centre, and a
@@ -97,7 +97,7 @@ func (o *office) openHotspots() {
 			w.audit.fail("register a hotspot: %v", err)
 		}
 		h.known[r.name] = &local.HotspotKnown{}
-		o.putSetting(setting.Ref{Kind: local.HotspotTermsSetting, Region: r.name, Key: "2"},
+		o.putSetting(feed.SettingRef{Kind: local.HotspotTermsSetting, Region: r.name, Key: "2"},
 			local.HotspotTerms{Issued: 1, Size: passes, Until: w.unix() + 86400, Seconds: passSeconds, Bytes: passBytes, Devices: passDevices})
 		for i := range int64(passes) {
 			p := &pass{
@@ -135,7 +135,7 @@ func (o *office) bookHotspots() {
 			known := o.hotspots.known[r.name]
 			before := known.Cards[report.Position]
 			if known.Add(report.HotspotCard, report.HotspotUse); known.Cards[report.Position] != before {
-				o.putSetting(setting.Ref{Kind: local.HotspotKnownSetting, Region: r.name, Key: report.KnownKey()}, known)
+				o.putSetting(feed.SettingRef{Kind: local.HotspotKnownSetting, Region: r.name, Key: report.KnownKey()}, known)
 			}
 			return nil
 		}

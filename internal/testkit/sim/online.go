@@ -9,10 +9,10 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
-	"meridian/internal/setting"
 )
 
 // Prices of the online world, in micro-units. Bytes come in whole kilobytes, so nothing is rounded.
@@ -75,7 +75,7 @@ func (w *World) openOnline() {
 	w.online = online{sent: map[string]int64{}, answered: map[string]int64{}, refunded: map[string]bool{}}
 	w.online.served = map[string]int64{}
 	for _, r := range w.regions {
-		w.office.putSetting(setting.Ref{Kind: fsm.KindFlows, Region: r.name, Key: r.exporter()}, map[string]bool{"charge": true})
+		w.office.putSetting(feed.SettingRef{Kind: fsm.KindFlows, Region: r.name, Key: r.exporter()}, map[string]bool{"charge": true})
 		w.after(30*time.Second, func() { r.collect(1) })
 	}
 	w.every(6*time.Second, time.Hour, w.startClient)

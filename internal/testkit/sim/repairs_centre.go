@@ -16,17 +16,16 @@ import (
 	"meridian/internal/pure/region/local"
 	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/pure/verify"
-	"meridian/internal/setting"
 )
 
 // settings stands in for central/office/platform/regionsettings, which needs SQL. It reads a setting back from the feed.
 type settings struct{ o *office }
 
-func bindingOf(subscription string) setting.Ref {
-	return setting.Ref{Kind: loginrule.KindBinding, Key: subscription}
+func bindingOf(subscription string) feed.SettingRef {
+	return feed.SettingRef{Kind: loginrule.KindBinding, Key: subscription}
 }
 
-func (s settings) load(ctx context.Context, tx store.Tx, ref setting.Ref) (value string, version uint64, _ error) {
+func (s settings) load(ctx context.Context, tx store.Tx, ref feed.SettingRef) (value string, version uint64, _ error) {
 	region := ref.Region
 	if region == "" {
 		region = s.o.w.regions[0].name
@@ -41,7 +40,7 @@ func (s settings) load(ctx context.Context, tx store.Tx, ref setting.Ref) (value
 	return row.Role, version, err
 }
 
-func (s settings) save(ctx context.Context, tx store.Tx, ref setting.Ref, value string, after uint64) error {
+func (s settings) save(ctx context.Context, tx store.Tx, ref feed.SettingRef, value string, after uint64) error {
 	_, version, err := s.load(ctx, tx, ref)
 	version = max(uint64(s.o.w.clock().UnixMilli()), version+1, after+1) //nolint:gosec // after 1970
 	for _, r := range s.o.w.regions {
@@ -56,7 +55,7 @@ func (s settings) save(ctx context.Context, tx store.Tx, ref setting.Ref, value 
 }
 
 // Get implements repairs.Settings.
-func (s settings) Get(ctx context.Context, tx store.Tx, ref setting.Ref, value any) error {
+func (s settings) Get(ctx context.Context, tx store.Tx, ref feed.SettingRef, value any) error {
 	text, _, err := s.load(ctx, tx, ref)
 	if err != nil || text == "" {
 		return err
@@ -65,7 +64,7 @@ func (s settings) Get(ctx context.Context, tx store.Tx, ref setting.Ref, value a
 }
 
 // Put implements repairs.Settings.
-func (s settings) Put(ctx context.Context, tx store.Tx, ref setting.Ref, value any) error {
+func (s settings) Put(ctx context.Context, tx store.Tx, ref feed.SettingRef, value any) error {
 	text, err := json.Marshal(value)
 	if err != nil {
 		return err
@@ -73,12 +72,12 @@ func (s settings) Put(ctx context.Context, tx store.Tx, ref setting.Ref, value a
 	return s.save(ctx, tx, ref, string(text), 0)
 }
 
-func (s settings) set(ref setting.Ref, value any) error {
+func (s settings) set(ref feed.SettingRef, value any) error {
 	return s.o.store.Do(context.Background(), "sim", func(ctx context.Context, tx store.Tx) error { return s.Put(ctx, tx, ref, value) })
 }
 
 // recover implements recovery.SettingFunc.
-func (s settings) recover(ctx context.Context, tx store.Tx, region string, ref setting.Ref, held string, version uint64) (bool, error) {
+func (s settings) recover(ctx context.Context, tx store.Tx, region string, ref feed.SettingRef, held string, version uint64) (bool, error) {
 	value, ours, err := s.load(ctx, tx, ref)
 	if err != nil {
 		return false, err

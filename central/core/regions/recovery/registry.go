@@ -12,7 +12,6 @@ import (
 	centralfeed "meridian/central/core/feed"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/tariff"
-	"meridian/internal/setting"
 	"meridian/internal/setting/grant"
 )
 
@@ -152,7 +151,7 @@ func (p *page) operator(ctx context.Context, it item) error {
 		return err
 	}
 	held := it.entity.(*feed.Operator)
-	if ref, value, ok := setting.Read(held); ok {
+	if ref, value, ok := feed.ReadSetting(held); ok {
 		return p.setting(ctx, ref, value, it.Version)
 	}
 	kind, userID, isGrant := grant.ParseID(it.ID)

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"meridian/central/base/store"
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 )
 
 // KindSetting is a finding about a setting of the regions, such as an address pool or a login rule.
@@ -12,12 +12,12 @@ const KindSetting = "setting"
 
 // SettingFunc resolves a setting that a region holds and the restored centre does not know. It reports whether it took
 // the region's value.
-type SettingFunc func(ctx context.Context, tx store.Tx, region string, ref setting.Ref, value string, version uint64) (adopted bool, err error)
+type SettingFunc func(ctx context.Context, tx store.Tx, region string, ref feed.SettingRef, value string, version uint64) (adopted bool, err error)
 
 // OnLostSetting names the owner of the regions' settings. Call it before regions are served.
 func (s *Service) OnLostSetting(fn SettingFunc) { s.lostSetting = fn }
 
-func (p *page) setting(ctx context.Context, ref setting.Ref, value string, version uint64) error {
+func (p *page) setting(ctx context.Context, ref feed.SettingRef, value string, version uint64) error {
 	if p.lostSetting == nil {
 		return nil
 	}

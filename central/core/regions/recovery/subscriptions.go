@@ -11,7 +11,6 @@ import (
 	"meridian/central/core/accounts"
 	centralfeed "meridian/central/core/feed"
 	"meridian/central/core/orders"
-	"meridian/central/core/orders/cause"
 	"meridian/internal/pure/feed"
 )
 
@@ -123,7 +122,7 @@ func (p *page) orders(ctx context.Context, items []item) error {
 			return nil
 		}
 		o := &orders.Order{Order: *it.entity.(*feed.Order), Account: it.Account, Region: p.region, Status: orders.Open}
-		o.Cause = cause.Restore
+		o.Cause = orders.ByRestore
 		known[o.ID] = o
 		return p.addOrder(ctx, o, it)
 	})(p, ctx, items)

@@ -16,7 +16,6 @@ import (
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/local"
 	"meridian/internal/pure/region/loginrule"
-	"meridian/internal/setting"
 )
 
 // Conflicts. After each of them the centre's values apply in the region too.
@@ -36,9 +35,9 @@ func Kinds() []local.Kind {
 // Settings are the settings of regions.
 type Settings interface {
 	// Get decodes a setting into value, which it leaves alone if there is none.
-	Get(ctx context.Context, tx store.Tx, ref setting.Ref, value any) error
+	Get(ctx context.Context, tx store.Tx, ref feed.SettingRef, value any) error
 	// Put stores a setting and sends it.
-	Put(ctx context.Context, tx store.Tx, ref setting.Ref, value any) error
+	Put(ctx context.Context, tx store.Tx, ref feed.SettingRef, value any) error
 }
 
 // Entry is a repair in a region's ledger.
@@ -66,7 +65,7 @@ func (c Centre) Book(ctx context.Context, tx store.Tx, e *Entry) (conflict strin
 		return BarredAgain, nil
 	}
 	var decided local.Decided
-	ref := setting.Ref{Kind: local.DecidedSetting, Region: e.Region, Key: local.DecidedKey}
+	ref := feed.SettingRef{Kind: local.DecidedSetting, Region: e.Region, Key: local.DecidedKey}
 	if err := c.Settings.Get(ctx, tx, ref, &decided); err != nil {
 		return "", err
 	}
@@ -201,7 +200,7 @@ func (c Centre) subscription(ctx context.Context, tx store.Tx, e *Entry, change 
 // binding leaves Reset as it is, so that the region keeps what it has learned since the repair.
 func (c Centre) binding(ctx context.Context, tx store.Tx, subscription string, change *local.Repair) (string, error) {
 	var ours loginrule.Binding
-	ref := setting.Ref{Kind: loginrule.KindBinding, Key: subscription}
+	ref := feed.SettingRef{Kind: loginrule.KindBinding, Key: subscription}
 	switch err := c.Settings.Get(ctx, tx, ref, &ours); {
 	case err != nil || !ours.Exempt && ours.MAC == change.After.MAC:
 		return "", err

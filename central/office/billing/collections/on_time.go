@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"meridian/central/base/store"
-	"meridian/central/core/access/author"
+	"meridian/central/core/access"
 	"meridian/central/database/db"
 	"meridian/central/office/billing/entities"
 	"meridian/central/office/billing/invoices"
@@ -51,7 +51,7 @@ func (s *Service) reviewFees(ctx context.Context, tx store.Tx, job *jobs.Job, p 
 		return err
 	}
 	p.Finished = true
-	ctx = author.With(ctx, author.Names{Author: job.CreatedBy}) // who entered the earlier date
+	ctx = access.WithAuthors(ctx, access.Authors{Author: job.CreatedBy}) // who entered the earlier date
 	confirmed, err := entities.Confirmed(ctx, tx, entities.CreditNote)
 	if err != nil {
 		return err

@@ -5,7 +5,6 @@ import (
 
 	"meridian/central/base/store"
 	"meridian/central/core/orders"
-	"meridian/central/core/orders/cause"
 	"meridian/internal/pure/feed"
 )
 
@@ -18,7 +17,7 @@ func (s *Service) TerminateWith(fn func(ctx context.Context, tx store.Tx, subscr
 func (s *Service) orderEnds(ctx context.Context, tx store.Tx, subscriptions []string) error {
 	for _, id := range subscriptions {
 		end := feed.Order{Subscription: id, Action: feed.ActionTerminate}
-		if _, err := s.env.Core.Orders.SellTx(ctx, tx, end, orders.Terms{Cause: cause.Collections}); err != nil {
+		if _, err := s.env.Core.Orders.SellTx(ctx, tx, end, orders.Terms{Cause: orders.ByCollections}); err != nil {
 			return err
 		}
 	}

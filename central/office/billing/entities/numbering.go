@@ -10,7 +10,6 @@ import (
 	"meridian/central/api"
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 )
 
@@ -41,7 +40,7 @@ type seriesFilter struct {
 }
 
 func (s service) listSeries(ctx context.Context, tx store.Tx, _ *api.Call, in seriesFilter) (api.List[SeriesState], error) {
-	var where clause.Where
+	var where db.Where
 	if err := where.After(in.After, `(entity, id) > (?, ?)`, new(string), new(string)); err != nil {
 		return api.List[SeriesState]{}, err
 	}

@@ -13,7 +13,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 	"meridian/central/office/billing/entities"
 	"meridian/central/office/billing/invoices"
@@ -82,7 +81,7 @@ func (f *BatchFilter) dates() (first, last time.Time, err error) {
 }
 
 func (f *BatchFilter) next(ctx context.Context, tx store.Tx, user access.Principal, first, last time.Time, after position) ([]position, error) {
-	var where clause.Where
+	var where db.Where
 	where.And(invoices.DocumentSQL+` AND state <> 'draft' AND kind <> 'pro_forma' AND issue_date >= ?::DATE AND issue_date <= ?::DATE`, first, last)
 	where.Filter(`entity = ?`, f.Entity)
 	if f.Unpaid {

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/base/isolation"
 	"meridian/central/base/store"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/jobs"
@@ -40,7 +39,7 @@ const (
 
 func (s *Service) scheduleCheckpoints() {
 	s.env.Jobs.ScheduleChore(jobs.Kind{Name: "invoices.checkpoint", Run: func(ctx context.Context, r *jobs.Run) error {
-		return jobs.Steps(s.checkpointStep)(isolation.Snapshot(ctx), r)
+		return jobs.Steps(s.checkpointStep)(store.WithSnapshot(ctx), r)
 	}}, jobs.Every(checkpointEvery))
 }
 

@@ -10,7 +10,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 )
 
@@ -32,8 +31,8 @@ type invoiceFilter struct {
 }
 
 // conditions builds a WHERE clause on invoices AS i.
-func (f *invoiceFilter) conditions(user access.Principal, today time.Time) (*clause.Where, error) {
-	c := &clause.Where{}
+func (f *invoiceFilter) conditions(user access.Principal, today time.Time) (*db.Where, error) {
+	c := &db.Where{}
 	if c.Filter(`i.id = ?`, f.id); f.id == "" {
 		c.And(`i.` + DocumentSQL)
 	}

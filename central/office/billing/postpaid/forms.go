@@ -9,7 +9,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/core/access"
 	"meridian/central/core/payments"
-	"meridian/central/office/billing/invoices/taxcodes"
+	"meridian/central/office/billing/invoices"
 	"meridian/central/office/customers/care/frame"
 	"meridian/central/office/kit/console"
 	"meridian/internal/pure/money"
@@ -168,7 +168,7 @@ func endPromisePage(v view) error {
 
 func adjustPage(v view) error {
 	f, title := v.Form, web.T(v, "Add adjustment")
-	taxes, err := taxcodes.Load(v.Request)
+	taxes, err := invoices.LoadTaxCodes(v.Request)
 	if err != nil {
 		return err
 	}
@@ -200,7 +200,7 @@ func adjustPage(v view) error {
 }
 
 // submitAdjustment shows what an adjustment will do, or books it. It reports false if the form must be corrected.
-func submitAdjustment(v view, title string, taxes taxcodes.List) (bool, error) {
+func submitAdjustment(v view, title string, taxes invoices.TaxCodes) (bool, error) {
 	f := v.Form
 	amount := v.typedAmount(parsePositive)
 	in := adjustmentRequest{

@@ -11,7 +11,6 @@ import (
 	"meridian/central/office/insight/reports"
 	"meridian/central/office/payments/books"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 )
 
@@ -50,7 +49,7 @@ func (w *billingWorld) wantRevenue(revenue, charged string) {
 
 func TestANewInstallationIsAskedForItsTax(t *testing.T) {
 	t.Parallel()
-	w := &billingWorld{fixture.StartAt(t, at("03-01"))}
+	w := &billingWorld{testkit.StartAt(t, at("03-01"))}
 	finance, ann := w.User("fay", access.Finance), w.subscriber("ann")
 	w.publishPlain("plain")
 	w.settle(fee(ann, "03-01", "119.00", of("plain")), watermark("03-02"))
@@ -117,7 +116,7 @@ func (w *billingWorld) wantFormsOfferTheDefaultTax(finance testkit.User) {
 
 func TestTheDefaultTaxLeavesOlderOfferingsAlone(t *testing.T) {
 	t.Parallel()
-	w := &billingWorld{fixture.StartAt(t, at("03-01"))}
+	w := &billingWorld{testkit.StartAt(t, at("03-01"))}
 	ann, bob := w.subscriber("ann"), w.subscriber("bob")
 	w.publishPlain("older")
 	w.Post(defaultTaxRoute, `{"country":"DE","percent":"0"}`, nil)
@@ -174,7 +173,7 @@ func TestACreditedAndRefundedFeeIsNoRevenue(t *testing.T) {
 
 //meridian:deep
 func TestBrowserSetsUpTax(t *testing.T) {
-	b := fixture.Start(t).Browser(access.Finance)
+	b := testkit.Start(t).Browser(access.Finance)
 	b.Open("/console/billing/new-run")
 	b.See(noTaxWarning)
 	b.Check("tax-missing")

@@ -14,7 +14,6 @@ import (
 	"meridian/central/database/testdb"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 )
 
@@ -40,10 +39,10 @@ func TestCheckpointsChangeNoInvoice(t *testing.T) {
 		w.Exec(`WITH funds AS (DELETE FROM invoice_checkpoint_funds WHERE account = $1 RETURNING 1)
 				DELETE FROM invoice_checkpoints WHERE account = $1`, bob.Account)
 		for _, s := range []testkit.Subscriber{ann, bob} {
-			w.Post("/v1/deposits", fixture.Body{"account": s.Account, "amount": "11.00", "method": "bank"}, nil)
+			w.Post("/v1/deposits", testkit.Body{"account": s.Account, "amount": "11.00", "method": "bank"}, nil)
 			w.settle(fee(s, fmt.Sprintf("%02d-10", month), "12.00"), usage(s, fmt.Sprintf("%02d-11", month), "0.333333"))
 			if month == 10 { // the first payment is long spent, and before the checkpoint
-				w.Post("/v1/chargebacks", fixture.Body{"payment": s.Payment, "reason": "returned"}, nil)
+				w.Post("/v1/chargebacks", testkit.Body{"payment": s.Payment, "reason": "returned"}, nil)
 			}
 		}
 		w.run(fmt.Sprintf("%02d-19", month))
@@ -57,7 +56,7 @@ func TestCheckpointsChangeNoInvoice(t *testing.T) {
 	w.Equal("Ann's invoices", summary(ann), summary(bob))
 	// 9 × 12.333333 = 110.99, of which 9 × 11.00 are paid.
 	w.Equal("her debt", w.Number(`SELECT sum(open)::INT8 FROM invoices WHERE account = $1`, ann.Account),
-		fixture.Micro("11.99"))
+		testkit.Micro("11.99"))
 	w.consistent()
 
 	if testdb.Cockroach(t) {
@@ -66,7 +65,7 @@ func TestCheckpointsChangeNoInvoice(t *testing.T) {
 	}
 	rowsRead := func(s testkit.Subscriber) int64 {
 		var m cockroach.Meter
-		fixture.Must(t, w.Env.DB.View(cockroach.WithMeter(t.Context(), &m), "test", func(ctx context.Context, tx store.Tx) error {
+		testkit.Must(t, w.Env.DB.View(cockroach.WithMeter(t.Context(), &m), "test", func(ctx context.Context, tx store.Tx) error {
 			_, err := invoices.Carries(ctx, tx, []string{s.Account})
 			return err
 		}))
@@ -108,6 +107,6 @@ func TestDeepChargesArriveAfterPlanning(t *testing.T) {
 	}))
 	w.run("05-01")
 	w.run("05-01")
-	w.Equal("invoiced", w.Number(`SELECT sum(total)::INT8 FROM invoices`), crowd*fixture.Micro("17.00"))
+	w.Equal("invoiced", w.Number(`SELECT sum(total)::INT8 FROM invoices`), crowd*testkit.Micro("17.00"))
 	w.consistent()
 }

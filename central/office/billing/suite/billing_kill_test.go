@@ -14,7 +14,6 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/billing/runs"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 )
 
@@ -90,7 +89,7 @@ func TestDeepKilledRun(t *testing.T) {
 	schedule := func(now string) {
 		w.setClock(now)
 		_, err := w.Server.Office().Billing.Schedule(t.Context())
-		fixture.Must(t, err)
+		testkit.Must(t, err)
 	}
 	w.populate()
 	w.Exec(`INSERT INTO billing_settings (name, value) VALUES ('scheduled_until', $1)`, at("04-01").Format(`"`+time.RFC3339+`"`))
@@ -99,11 +98,11 @@ func TestDeepKilledRun(t *testing.T) {
 	schedule("05-04 12:00")
 	w.Server.Close()
 	database, err := cockroach.Open(t.Context(), w.Config.StoreURL, cockroach.DefaultConfig())
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	defer database.Close()
 	for i := range 2 {
 		w.RunVictim("run", i)
-		if n := fixture.Value[int64](t, database, `SELECT count(*) FROM invoices`); n == 0 || i == 0 && n == crowd {
+		if n := testkit.Value[int64](t, database, `SELECT count(*) FROM invoices`); n == 0 || i == 0 && n == crowd {
 			t.Fatalf("%d invoices were issued before kill %d", n, i)
 		}
 	}

@@ -15,7 +15,6 @@ import (
 	"meridian/central/office/billing/runs"
 	"meridian/central/office/kit/jobs"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 )
 
@@ -255,7 +254,7 @@ func TestSchedule(t *testing.T) {
 		t.Helper()
 		w.setClock(now)
 		_, err := w.Server.Office().Billing.Schedule(t.Context())
-		fixture.Must(t, err)
+		testkit.Must(t, err)
 		var runs struct{ Items []runs.Run }
 		if w.Get("/v1/billing/runs", &runs); int64(len(runs.Items)) != wantRuns {
 			t.Fatalf("at %s there are %d runs, want %d", now, len(runs.Items), wantRuns)

@@ -16,7 +16,6 @@ import (
 	"meridian/central/office/billing/runs"
 	"meridian/central/office/platform/projection"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/rating"
@@ -55,11 +54,11 @@ overrun: owed
 `
 
 // billingWorld has the taxed offerings, and a clock that starts on 1 March.
-type billingWorld struct{ *fixture.World }
+type billingWorld struct{ *testkit.World }
 
 func startBilling(t *testing.T, changes ...func(*central.Config)) *billingWorld {
 	t.Helper()
-	w := &billingWorld{fixture.StartAt(t, at("03-01"), changes...)}
+	w := &billingWorld{testkit.StartAt(t, at("03-01"), changes...)}
 	w.Post("/v1/taxes", `{"code":"STD","percent":"20%"}`, nil)
 	w.Post("/v1/taxes", `{"code":"QST","percent":"9.975%"}`, nil)
 	w.Post("/v1/offerings", taxedOfferings, nil)
@@ -80,7 +79,7 @@ func (w *billingWorld) settle(entries ...[]journal.Entry) {
 
 // usage is a session of ten minutes on the offering fibre. A byte costs a micro-unit.
 func usage(s testkit.Subscriber, from, amount string) []journal.Entry {
-	start, n := at(from).Unix(), fixture.Micro(amount)
+	start, n := at(from).Unix(), testkit.Micro(amount)
 	record := journal.Entry{Kind: journal.KindUsage, At: time.Unix(start+600, 0).UnixMicro(), Account: s.Account, Subscription: s.Subscription,
 		Session: journal.SessionKey{NAS: "bng-1", ID: s.Subscription + from, Start: start}, Cut: 1}
 	charge := record
@@ -97,7 +96,7 @@ func fee(s testkit.Subscriber, from, amount string, changes ...func(*journal.Ent
 	start := at(from)
 	e := journal.Entry{Kind: journal.KindRecurring, At: start.Add(time.Second).UnixMicro(), Account: s.Account,
 		Subscription: s.Subscription, Bucket: s.Account + "/cash",
-		Unit: "EUR", Amount: fixture.Micro(amount), Quantity: start.AddDate(0, 1, 0).Unix() - start.Unix(),
+		Unit: "EUR", Amount: testkit.Micro(amount), Quantity: start.AddDate(0, 1, 0).Unix() - start.Unix(),
 		Ref:      fmt.Sprintf("%s/line/%d", s.Subscription, start.Unix()),
 		Offering: "fibre", Version: 1}
 	for _, change := range changes {
@@ -168,7 +167,7 @@ func (w *billingWorld) documents(account string) []*invoices.Invoice {
 		}
 		return out, err
 	})
-	fixture.Must(w.T, err)
+	testkit.Must(w.T, err)
 	return list
 }
 
@@ -208,7 +207,7 @@ func (w *billingWorld) wantLast(account, want string) *invoices.Invoice {
 func (w *billingWorld) consistent() {
 	w.T.Helper()
 	_, err := projection.Verify(w.T.Context(), w.Env.DB)
-	fixture.Must(w.T, err)
+	testkit.Must(w.T, err)
 	closed := w.Number(`SELECT coalesce(sum(amount), 0)::INT8 FROM daily_charges WHERE invoice <> ''`)
 	billed := w.Number(`SELECT coalesce(sum(l.exact), 0)::INT8 FROM invoice_lines AS l JOIN invoices AS i ON i.id = l.invoice
 		WHERE i.state <> 'draft' AND l.kind <> 'manual'`)

@@ -13,7 +13,6 @@ import (
 	"meridian/central/office/billing/burst"
 	"meridian/central/office/kit/jobs"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/central/office/testkit/portaltest"
 	"meridian/internal/format/pdf/pdftest"
 	"meridian/internal/pure/journal"
@@ -21,7 +20,7 @@ import (
 
 func burstManual(t *testing.T) string {
 	text, err := os.ReadFile("../../../../docs/office/burstable.md")
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	return strings.Join(strings.Fields(strings.ReplaceAll(string(text), "\n", " ¶ ")), " ")
 }
 
@@ -32,17 +31,17 @@ func startBurst(t *testing.T) *billingWorld {
 	plan, _, _ = strings.Cut(strings.ReplaceAll(plan, " ¶ ", "\n"), "```")
 	w.Post("/v1/offerings", plan, nil)
 	w.Post("/v1/offerings", strings.ReplaceAll(plan, "100", "200"), nil)
-	w.Post("/v1/billing/tax/net-prices", fixture.Body{"offering": "leased-200", "net": true}, nil)
+	w.Post("/v1/billing/tax/net-prices", testkit.Body{"offering": "leased-200", "net": true}, nil)
 	return w
 }
 
 // leasedLine is a postpaid subscriber of leased-100.
 func (w *billingWorld) leasedLine(name, region string) testkit.Subscriber {
 	s := testkit.Subscriber{Customer: name, Account: name, Subscription: name}
-	w.Post("/v1/customers", fixture.Body{"id": name, "kind": "company", "name": name}, nil)
-	w.Post("/v1/accounts", fixture.Body{"id": name, "customer": name, "currency": "EUR"}, nil)
-	w.Post("/v1/accounts/"+name+"/credit-limit", fixture.Body{"amount": "5000"}, nil)
-	w.Post("/v1/subscriptions", fixture.Body{"id": name, "account": name, "home": region, "login": name, "password": "secret", "offering": "leased-100"}, nil)
+	w.Post("/v1/customers", testkit.Body{"id": name, "kind": "company", "name": name}, nil)
+	w.Post("/v1/accounts", testkit.Body{"id": name, "customer": name, "currency": "EUR"}, nil)
+	w.Post("/v1/accounts/"+name+"/credit-limit", testkit.Body{"amount": "5000"}, nil)
+	w.Post("/v1/subscriptions", testkit.Body{"id": name, "account": name, "home": region, "login": name, "password": "secret", "offering": "leased-100"}, nil)
 	return s
 }
 
@@ -63,7 +62,7 @@ func rates(s testkit.Subscriber, offering string, from time.Time, n int, down, u
 }
 
 // executed places an order, and returns the region's result.
-func (w *billingWorld) executed(s testkit.Subscriber, when string, order fixture.Body) []journal.Entry {
+func (w *billingWorld) executed(s testkit.Subscriber, when string, order testkit.Body) []journal.Entry {
 	var placed struct{ ID string }
 	order["subscription"] = s.Subscription
 	w.Post("/v1/orders", order, &placed)
@@ -95,7 +94,7 @@ func burstLine(month, percentile, committed, rest string) string {
 func TestBurstIsChargedOnceForEachPeriod(t *testing.T) {
 	t.Parallel()
 	w := startBurst(t)
-	w.Post("/v1/billing/settings", fixture.Body{"outlier_factor": 0}, nil)
+	w.Post("/v1/billing/settings", testkit.Body{"outlier_factor": 0}, nil)
 	acme, quiet, mover, far := w.leasedLine("acme", "north"), w.leasedLine("quiet", "north"), w.leasedLine("mover", "north"), w.leasedLine("far", "south")
 	w.setClock("04-30 23:00")
 	w.manualExample(acme)
@@ -103,12 +102,12 @@ func TestBurstIsChargedOnceForEachPeriod(t *testing.T) {
 	w.Settle("south", rates(far, "leased-100", at("04-02"), 400, 0, 110_000)...)
 	// 10 days on the old plan, and 10 on the new. The day of the change is the new plan's, and the last day counts.
 	w.settle(rates(mover, "leased-100", at("04-05"), 152, 130_000, 0),
-		w.executed(mover, "04-11 12:00", fixture.Body{"action": "change_offering", "offering": "leased-200"}))
-	w.settle(rates(mover, "leased-200", at("04-12"), 127, 0, 260_000), w.executed(mover, "04-20 06:00", fixture.Body{"action": "terminate"}))
+		w.executed(mover, "04-11 12:00", testkit.Body{"action": "change_offering", "offering": "leased-200"}))
+	w.settle(rates(mover, "leased-200", at("04-12"), 127, 0, 260_000), w.executed(mover, "04-20 06:00", testkit.Body{"action": "terminate"}))
 	// An order for the plan that a line has moves it to the newest version. The days before it are still charged.
 	stayer := w.leasedLine("stayer", "north")
 	w.settle(rates(stayer, "leased-100", at("04-05"), 152, 130_000, 0),
-		w.executed(stayer, "04-11 12:00", fixture.Body{"action": "change_offering", "offering": "leased-100"}))
+		w.executed(stayer, "04-11 12:00", testkit.Body{"action": "change_offering", "offering": "leased-100"}))
 	w.Want("20.00", w.burstAt(stayer, "04-05").Amount)
 	running := w.burstAt(acme, "04-30")
 	w.Want("false 8628 143200000 86.40", running.Closed, running.Samples, running.PercentileBps, running.Amount)
@@ -165,7 +164,7 @@ func TestBurstIsChargedOnceForEachPeriod(t *testing.T) {
 
 	// Samples expire, and closed periods stay.
 	w.SetClock(at("06-01").AddDate(1, 0, 0))
-	w.settle([]journal.Entry{fixture.Watermark(w.Now())})
+	w.settle([]journal.Entry{testkit.Watermark(w.Now())})
 	w.run("", "cycles")
 	w.Want("0 0 86.40", w.Number(`SELECT count(*) FROM rate_samples`), len(w.burstAt(acme, "04-15").List), w.burstAt(acme, "04-15").Amount)
 

@@ -16,7 +16,6 @@ import (
 	"meridian/central/office/billing/collections"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/money"
 )
 
@@ -223,7 +222,7 @@ func TestAConsolidatedInvoiceNeedsAllItsRegions(t *testing.T) {
 			}}
 		return v, f.Server.Office().Invoices.Issue(ctx, tx, []*invoices.Invoice{v})
 	})
-	fixture.Must(f.T, err)
+	testkit.Must(f.T, err)
 	f.policy(`{"days":1,"action":"remind"}`)
 	f.run("2027-03-02")
 	var h collections.CollectionHold

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/journal"
 )
 
@@ -21,7 +21,7 @@ func TestARegionBelowLevelNine(t *testing.T) {
 		return credit.Warning
 	}
 	flagsSent := func() int {
-		rows := fixture.Values[[]byte](t, f.Env.DB, `SELECT body FROM feed_pending UNION SELECT body FROM feed_rows`)
+		rows := testkit.Values[[]byte](t, f.Env.DB, `SELECT body FROM feed_pending UNION SELECT body FROM feed_rows`)
 		return bytes.Count(bytes.Join(rows, nil), []byte(`"overdue":true`))
 	}
 	f.Contains(warning(), "Upgrade the region")
@@ -33,7 +33,7 @@ func TestARegionBelowLevelNine(t *testing.T) {
 	change := body{"subscription": s.Subscription, "action": "change_offering", "offering": "home"}
 	f.Contains(f.Refused(409, post, "/v1/orders", change).Remedy, "lift the bar first")
 
-	mark := fixture.Watermark(noon(t, "2027-03-07"))
+	mark := testkit.Watermark(noon(t, "2027-03-07"))
 	mark.Detail = journal.LevelDetail(9)
 	f.Settle("north", mark)
 	f.run("2027-03-08")

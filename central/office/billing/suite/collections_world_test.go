@@ -14,19 +14,18 @@ import (
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/kit/jobs"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 // collectionsWorld is a centre whose clock starts at noon of a chosen day.
-type collectionsWorld struct{ *fixture.World }
+type collectionsWorld struct{ *testkit.World }
 
 func startCollections(t *testing.T, day string, changes ...func(*central.Config)) *collectionsWorld {
-	return &collectionsWorld{fixture.StartAt(t, noon(t, day), changes...)}
+	return &collectionsWorld{testkit.StartAt(t, noon(t, day), changes...)}
 }
 
 func noon(t testing.TB, day string) time.Time {
 	midnight, err := time.Parse(time.DateOnly, day)
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	return midnight.Add(12 * time.Hour)
 }
 
@@ -49,7 +48,7 @@ func (f *collectionsWorld) bill(account, subscription, sum string) *invoices.Inv
 			Lines: []invoices.Line{{Kind: invoices.LineManual, Subscription: subscription, Description: "Service", Amount: amount(sum)}}}
 		return v, f.Server.Office().Invoices.Issue(ctx, tx, []*invoices.Invoice{v})
 	})
-	fixture.Must(f.T, err)
+	testkit.Must(f.T, err)
 	return v
 }
 
@@ -113,7 +112,7 @@ func (f *collectionsWorld) events(account string) (out []map[string]string) {
 	for _, row := range f.Texts(`SELECT amount::TEXT || ' ' || data FROM events WHERE account = $1 AND kind LIKE 'collection.%' ORDER BY at, id`, account) {
 		amount, text, _ := strings.Cut(row, " ")
 		data := map[string]string{"amount": amount}
-		fixture.Must(f.T, json.Unmarshal([]byte(text), &data))
+		testkit.Must(f.T, json.Unmarshal([]byte(text), &data))
 		out = append(out, data)
 	}
 	return out

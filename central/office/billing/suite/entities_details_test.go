@@ -14,12 +14,12 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/office/billing/entities"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 func TestDetailsAndLogo(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	var e entities.Entity
 	c.Post("/v1/entities", `{"id":"west","name":" <script>West ","regions":["south"],"address":{"country":"de"},`+
 		`"bank":{"iban":"de89 3704 0044 0532 0130 00","bic":"cobadeffxxx"}}`, &e)

@@ -18,7 +18,6 @@ import (
 	"meridian/central/office/billing/entities"
 	"meridian/central/office/kit/feature"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/replication/link"
 )
 
@@ -34,7 +33,7 @@ func take(t *testing.T, c *testkit.Centre, entity, kind string, n int) ([]entiti
 
 func TestAnInstallationStartsWithADefaultEntity(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	got, err := take(t, c.Centre, entities.DefaultID, entities.Invoice, 2)
 	if err != nil || got[0].Text != "INV-2027-000001" || got[1] != (entities.Number{Series: "invoice", Seq: 2, Text: "INV-2027-000002"}) {
 		t.Fatal(got, err)
@@ -43,7 +42,7 @@ func TestAnInstallationStartsWithADefaultEntity(t *testing.T) {
 
 func TestNumbersAreGaplessAndNeverRepeat(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	c.Post("/v1/entities", `{"id":"west","name":"West"}`, nil)
 	set := func(kind, prefix string, first int) map[string]any {
 		return map[string]any{"entity": "west", "kind": kind, "prefix": prefix, "first": first}
@@ -94,7 +93,7 @@ func TestNumbersAreGaplessAndNeverRepeat(t *testing.T) {
 // On CockroachDB, the release c652989c stored a mark without the server.
 func TestAnUpgradeIsNoRestore(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	c.Tx(func(ctx context.Context, tx store.Tx) error {
 		_, err := db.Exec(ctx, tx, "shorten the marks", `UPDATE number_series SET history = split_part(history, ' ', 1) || ' ' || split_part(history, ' ', 2)`)
 		return err
@@ -109,7 +108,7 @@ func TestAnUpgradeIsNoRestore(t *testing.T) {
 
 func TestARestoreStopsTheSeries(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	alarm := c.Env.Alarms()[slices.IndexFunc(c.Env.Alarms(), func(w feature.Watch) bool { return w.Name == "series_unconfirmed" })]
 	confirm := func(last int) map[string]any {
 		return map[string]any{"entity": "default", "kind": "invoice", "last": last}
@@ -161,7 +160,7 @@ func TestARestoreStopsTheSeries(t *testing.T) {
 //meridian:deep
 func TestLoadingADumpStopsTheSeries(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t, func(c *central.Config) { c.StoreURL = testdb.New(t) })
+	c := testkit.Start(t, func(c *central.Config) { c.StoreURL = testdb.New(t) })
 	for _, statement := range []string{`CREATE TABLE loaded (LIKE number_series INCLUDING ALL)`, `INSERT INTO loaded TABLE number_series`,
 		`DROP TABLE number_series`, `ALTER TABLE loaded RENAME TO number_series`} {
 		c.Exec(statement)

@@ -9,12 +9,12 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/office/billing/entities"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 func TestASeriesRestartsEachYear(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	goTo := func(year int) { c.SetClock(time.Date(year, time.June, 1, 0, 0, 0, 0, time.UTC)) }
 	next := func(year int) string {
 		n, err := store.Run(t.Context(), c.Env.DB, "take", func(ctx context.Context, tx store.Tx) ([]entities.Number, error) {

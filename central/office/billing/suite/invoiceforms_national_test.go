@@ -10,7 +10,6 @@ import (
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/billing/runs"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/central/office/testkit/portaltest"
 	"meridian/internal/format/pdf/pdftest"
 )
@@ -154,7 +153,7 @@ func (w taxWorld) saudiArabia(t *testing.T) {
 		{"sa-credit", w.note(path, "credit", "120.00"), "Tax Credit Note", "\x04\x06120.00\x05\x0520.00"}} {
 		file := pdftest.Open(t, c[0], []byte(fetch(t, w.Client, c[1]+"/pdf")))
 		code, err := base64.StdEncoding.DecodeString(file.QR(1))
-		fixture.Must(t, err)
+		testkit.Must(t, err)
 		w.Contains(file.Pages()[0], c[2], "310987654300003", "15 Prince Sultan Street", "1,000.00 SAR")
 		w.Contains(string(code), "\x01\x04Ufuq\x02\x0f310122393500003\x03\x14"+at("03-02").Format("2006-01-02T"), c[3])
 	}

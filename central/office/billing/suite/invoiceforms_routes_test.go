@@ -20,7 +20,6 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/format/pdf/pdftest"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
@@ -44,14 +43,14 @@ func logoFile() []byte {
 
 // formsWorld is a centre with three invoices of the run "r1" and a draft.
 type formsWorld struct {
-	*fixture.World
+	*testkit.World
 	anna                       testkit.Subscriber
 	kiel, bonn, nowhere, draft *invoices.Invoice
 	dates                      string // a query that selects them all
 }
 
 func startForms(t *testing.T, changes ...func(*central.Config)) *formsWorld {
-	o := &formsWorld{World: fixture.Start(t, changes...)}
+	o := &formsWorld{World: testkit.Start(t, changes...)}
 	o.Post("/v1/entities/default", map[string]any{"name": "Nordlicht Netz GmbH", "tax_id": "DE123456789",
 		"address": map[string]string{"city": "Kiel", "country": "DE"}, "bank": map[string]string{"iban": "DE89370400440532013000"}}, nil)
 	o.Post("/v1/entities/default/logo", map[string]any{"image": logoFile()}, nil)
@@ -99,18 +98,18 @@ func TestRoutesOfInvoiceForms(t *testing.T) {
 
 	step(t, o.World, "forms", func(t *testing.T) {
 		file := fetch(t, o.Client, path+"/pdf")
-		fixture.Contains(t, pdftest.Open(t, "stored", []byte(file)).Pages()[0], o.kiel.Number, "Lindenweg 7", "11.90 EUR", "DE89 3704")
-		fixture.Contains(t, file, "/Subtype/Image")
+		testkit.Contains(t, pdftest.Open(t, "stored", []byte(file)).Pages()[0], o.kiel.Number, "Lindenweg 7", "11.90 EUR", "DE89 3704")
+		testkit.Contains(t, file, "/Subtype/Image")
 		if page := o.Page(finance, "/console/invoices/"+o.kiel.ID+"/pdf"); page.Body != file ||
 			page.Header.Get("Content-Disposition") != "attachment; filename="+o.kiel.Number+".pdf" {
 			t.Errorf("the console hands over other bytes, or as %q", page.Header.Get("Content-Disposition"))
 		}
 		page := o.Page(finance, "/console/invoices/"+o.kiel.ID+"/html?language=ar")
-		fixture.Contains(t, page.Body+page.Header.Get("Content-Security-Policy"), `dir="rtl"`, "data:image/png",
+		testkit.Contains(t, page.Body+page.Header.Get("Content-Security-Policy"), `dir="rtl"`, "data:image/png",
 			"default-src 'none'; style-src 'unsafe-inline'")
-		fixture.Contains(t, fetch(t, o.Client, "/v1/invoices/"+o.kiel.Number+"/ubl"), "<cbc:ID>"+o.kiel.Number,
+		testkit.Contains(t, fetch(t, o.Client, "/v1/invoices/"+o.kiel.Number+"/ubl"), "<cbc:ID>"+o.kiel.Number,
 			"Lindenweg 7", `<cbc:PayableAmount currencyID="EUR">11.90<`)
-		fixture.Contains(t, fetch(t, o.Client, "/v1/invoices/"+o.draft.ID+"/html?lang=ru"), "черновик")
+		testkit.Contains(t, fetch(t, o.Client, "/v1/invoices/"+o.draft.ID+"/html?lang=ru"), "черновик")
 		o.Refused(http.StatusConflict, http.MethodGet, "/v1/invoices/"+o.draft.ID+"/ubl", nil)
 		o.Refused(http.StatusNotFound, http.MethodGet, "/v1/invoices/unknown/pdf", nil)
 		if got := o.Refused(http.StatusBadRequest, http.MethodGet, path+"/pdf?lang=de", nil); got.Field != "lang" {
@@ -129,12 +128,12 @@ func TestRoutesOfInvoiceForms(t *testing.T) {
 		}
 		cashier := o.User("cashier", access.Cashier)
 		cashier.Refused(http.StatusForbidden, http.MethodGet, "/v1/print-batch/pdf?run=r1", nil)
-		fixture.Contains(t, o.Page(cashier, "/console/invoices/print?run=r1&export=pdf").Text(), "needs the permission customers:export")
+		testkit.Contains(t, o.Page(cashier, "/console/invoices/print?run=r1&export=pdf").Text(), "needs the permission customers:export")
 		if page := fetch(t, cashier.Client, path+"/html"); strings.Contains(page, "Lindenweg") || !strings.Contains(page, "Anna") {
 			t.Error("a cashier should see the name, and not the street")
 		}
-		fixture.Contains(t, fetch(t, south.Client, "/v1/print-batch?"+o.dates), `"documents":1,`)
-		fixture.Contains(t, fetch(t, o.Client, "/v1/audit"), "customer/"+o.anna.Customer, o.kiel.Number)
+		testkit.Contains(t, fetch(t, south.Client, "/v1/print-batch?"+o.dates), `"documents":1,`)
+		testkit.Contains(t, fetch(t, o.Client, "/v1/audit"), "customer/"+o.anna.Customer, o.kiel.Number)
 
 		clerk := o.User("clerk", access.Finance)
 		for range 4 {
@@ -155,9 +154,9 @@ func TestRoutesOfInvoiceForms(t *testing.T) {
 		}
 		o.Refused(http.StatusBadRequest, http.MethodGet, "/v1/print-batch/pdf", nil)
 		o.Refused(http.StatusNotFound, http.MethodGet, "/v1/print-batch/pdf?run=r1&entity=other", nil)
-		fixture.Contains(t, o.Page(finance, "/console/invoices/print?run=r1").Text(), "3 documents", "without a postal address: 1")
-		fixture.Contains(t, o.Page(finance, "/console/invoices/print?from=2027-02-01&to=2027-01-01").Text(), "Choose a first and a last date")
-		fixture.Contains(t, o.Page(finance, "/console/invoices/print?run=r1&export=pdf").Body, "%%EOF")
+		testkit.Contains(t, o.Page(finance, "/console/invoices/print?run=r1").Text(), "3 documents", "without a postal address: 1")
+		testkit.Contains(t, o.Page(finance, "/console/invoices/print?from=2027-02-01&to=2027-01-01").Text(), "Choose a first and a last date")
+		testkit.Contains(t, o.Page(finance, "/console/invoices/print?run=r1&export=pdf").Body, "%%EOF")
 	})
 
 	step(t, o.World, "usage", func(t *testing.T) {
@@ -212,7 +211,7 @@ func TestDeepBatchOfMoreThanAPageOfIDs(t *testing.T) {
 		}
 		return o.Server.Office().Invoices.Issue(ctx, tx, docs)
 	})
-	fixture.Contains(t, fetch(t, o.Client, fmt.Sprintf("/v1/print-batch?from=%s&to=%[1]s", day.Format(time.DateOnly))), fmt.Sprintf(`"documents":%d,`, count))
+	testkit.Contains(t, fetch(t, o.Client, fmt.Sprintf("/v1/print-batch?from=%s&to=%[1]s", day.Format(time.DateOnly))), fmt.Sprintf(`"documents":%d,`, count))
 	pages := pdftest.Open(t, "large-batch", []byte(fetch(t, o.Client, "/v1/print-batch/pdf?run=r2"))).Pages()
 	numbers := db.Column(pages, regexp.MustCompile(`INV-[-\d]+`).FindString)
 	if len(pages) != count || !slices.IsSorted(numbers) || len(slices.Compact(numbers)) != count {

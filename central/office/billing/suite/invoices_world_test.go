@@ -9,18 +9,18 @@ import (
 	"meridian/central/core/payments"
 	"meridian/central/database/db"
 	"meridian/central/office/billing/invoices"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/tariff"
 )
 
 // invoicesWorld is a centre whose clock starts at noon on 1 March 2027.
 type invoicesWorld struct {
-	*fixture.World
+	*testkit.World
 	s *invoices.Service
 }
 
 func startInvoices(t *testing.T) invoicesWorld {
-	w := fixture.StartAt(t, noon(t, "2027-03-01"))
+	w := testkit.StartAt(t, noon(t, "2027-03-01"))
 	return invoicesWorld{w, w.Server.Office().Invoices}
 }
 

@@ -8,23 +8,22 @@ import (
 	"time"
 
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/money"
 )
 
-func TestMain(m *testing.M) { fixture.Main(m, fixture.Victims{"run": killedRun}) }
+func TestMain(m *testing.M) { testkit.Main(m, testkit.Victims{"run": killedRun}) }
 
-type body = fixture.Body
+type body = testkit.Body
 
 const (
 	post = http.MethodPost
 	day  = 24 * time.Hour
 )
 
-func amount(text string) money.Amount { return money.Amount(fixture.Micro(text)) }
+func amount(text string) money.Amount { return money.Amount(testkit.Micro(text)) }
 
 // step runs a subtest on a shared world, which reports to the subtest meanwhile.
-func step(t *testing.T, w *fixture.World, name string, run func(t *testing.T)) {
+func step(t *testing.T, w *testkit.World, name string, run func(t *testing.T)) {
 	t.Helper()
 	client := w.Client
 	defer func() { w.T, w.Client = t, client }()

@@ -15,12 +15,12 @@ import (
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/insight/reports"
 	"meridian/central/office/payments/books"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 // startToday leaves the office's clock alone, because the core dates deposits and write-offs by the real one.
 func startToday(t *testing.T) invoicesWorld {
-	w := fixture.Start(t)
+	w := testkit.Start(t)
 	return invoicesWorld{w, w.Server.Office().Invoices}
 }
 
@@ -104,8 +104,8 @@ func TestReadersOfOpenItems(t *testing.T) {
 	o.Want("850.00 50.00", report("adjustments", "credited"), fmt.Sprint(amount(report("adjustments", "debited"))-amount("20")))
 	o.Contains(o.Page(user, "/console/customers/olga/statement").Text(), "Write-off reversed")
 	history := o.Page(user, "/console/customers/olga/history?topic=invoices").Text()
-	fixture.Contains(t, history, "Debt brought forward "+debt.Number, "Written off", "Overdue")
-	fixture.Lacks(t, history, "Invoice "+debt.Number)
+	testkit.Contains(t, history, "Debt brought forward "+debt.Number, "Written off", "Overdue")
+	testkit.Lacks(t, history, "Invoice "+debt.Number)
 	o.Post("/v1/customers", body{"id": "again", "kind": "individual", "name": "Mx olga"}, nil)
 	o.Contains(o.Do(http.MethodPost, "/v1/screenings", "screen", body{"customer": "again"}).Body, `"amount":"800.00"`)
 	o.verify()

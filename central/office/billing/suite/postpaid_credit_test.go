@@ -15,11 +15,10 @@ import (
 	"meridian/central/office/billing/postpaid"
 	"meridian/central/office/customers/care/fixedlimit"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/tariff"
 )
 
-type postpaidWorld struct{ *fixture.World }
+type postpaidWorld struct{ *testkit.World }
 
 func route(s testkit.Subscriber, name string) string {
 	return "/v1/accounts/" + s.Account + "/" + name
@@ -60,7 +59,7 @@ func (w postpaidWorld) expect(t *testing.T, s testkit.Subscriber, want string) {
 
 func TestPostpaid(t *testing.T) {
 	t.Parallel()
-	w := postpaidWorld{fixture.Start(t)}
+	w := postpaidWorld{testkit.Start(t)}
 	step(t, w.World, "billing", func(t *testing.T) { testBilling(t, w) }) // first, while no second person can approve net prices
 	for name, test := range map[string]func(*testing.T, postpaidWorld){
 		"small": testSmallLimit, "limit": testLimit, "classes": testClasses, "adjustments": testAdjustments, "approval": testApproval, "pages": testPages,
@@ -260,7 +259,7 @@ func testPages(t *testing.T, w postpaidWorld) {
 
 //meridian:deep
 func TestBrowserCredit(t *testing.T) {
-	w := postpaidWorld{fixture.Start(t)}
+	w := postpaidWorld{testkit.Start(t)}
 	s, b := w.Subscriber("Anna Petrova", "anna", "north", "12.00"), w.Browser(access.Finance)
 	b.Open("/console/customers/" + s.Customer + "/credit-limit")
 	b.Check("credit-limit")

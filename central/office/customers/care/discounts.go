@@ -12,7 +12,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/core/access/author"
 	"meridian/central/core/accounts"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/discounts"
@@ -139,7 +138,7 @@ func (s *service) draftDiscount(
 	if saving.Most == 0 {
 		return x, fault.Bad("until", in.Until, "no fee begins in that time", "choose a later last day, or book a credit")
 	}
-	d := storedDiscount{Discount: terms, Reason: strings.TrimSpace(in.Reason), By: by, ApprovedBy: author.Of(ctx).Approver}
+	d := storedDiscount{Discount: terms, Reason: strings.TrimSpace(in.Reason), By: by, ApprovedBy: access.AuthorsOf(ctx).Approver}
 	x.list, x.shown, x.worth = append(x.list, d), x.view(d), saving.Most
 	x.shown.Worth, x.shown.Fees = saving.Sum.String(), saving.Fees
 	x.shown.EndsAt, x.shown.Cancels = unix(saving.EndsAt), unix(saving.Cancels)
@@ -182,7 +181,7 @@ func EstimateDiscount(
 func (s *service) giveDiscount(
 	ctx context.Context, tx store.Tx, c *api.Call, in discounts.DiscountRequest,
 ) (discounts.ServiceDiscount, error) {
-	x, err := s.draftDiscount(ctx, tx, author.Of(ctx).Author, &in)
+	x, err := s.draftDiscount(ctx, tx, access.AuthorsOf(ctx).Author, &in)
 	if err != nil {
 		return x.shown, err
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"meridian/central/base/store"
-	"meridian/central/core/access/author"
+	"meridian/central/core/access"
 	"meridian/central/core/accounts"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/feed"
@@ -23,7 +23,7 @@ func (c ComingDiscounts) Replace(
 	if err != nil {
 		return err
 	}
-	names := author.Of(ctx)
+	names := access.AuthorsOf(ctx)
 	replaced := func(d storedDiscount) bool { return slices.Contains(old, d.Discount) }
 	if i := slices.IndexFunc(list, replaced); i >= 0 { // a move that shifts keeps the author of its discounts
 		names.Author, names.Approver = list[i].By, list[i].ApprovedBy

@@ -10,7 +10,6 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
 	"meridian/central/core/orders"
-	"meridian/central/core/orders/cause"
 	"meridian/central/office/customers/timeline"
 	"meridian/central/office/kit/regionlevel"
 	"meridian/central/office/platform/projection"
@@ -95,7 +94,7 @@ func (s *service) barredBeforeStart(ctx context.Context, tx store.Tx, sub *timel
 	if err != nil {
 		return false, err
 	}
-	repeats := func(o orders.Order) bool { return o.Cause == cause.Repeat }
+	repeats := func(o orders.Order) bool { return o.Cause == orders.Repeated }
 	if bars = slices.DeleteFunc(bars, repeats); len(bars) == 0 { // its import has barred it
 		return sub.CutOver != 0, nil
 	}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/base/isolation"
 	"meridian/central/base/store"
 	"meridian/central/database/corerows"
 	"meridian/central/database/db"
@@ -21,7 +20,7 @@ const balancesJob = "balances.compare"
 func scheduleBalanceOrder(env *feature.Env) {
 	started := env.Now()
 	env.Jobs.ScheduleChore(jobs.Kind{Name: balancesJob, Irrevocable: true, Run: func(ctx context.Context, r *jobs.Run) error {
-		return jobs.Steps(compareBalances)(isolation.Snapshot(ctx), r)
+		return jobs.Steps(compareBalances)(store.WithSnapshot(ctx), r)
 	}}, func(time.Time) (start, end time.Time) { return started, started })
 }
 

@@ -10,7 +10,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/office/customers/records/normal"
 	"meridian/central/office/customers/records/ownfields"
-	"meridian/central/office/customers/records/taxnumber"
 )
 
 // recordField says what masking, merging and the audit log do with one field of a record.
@@ -158,7 +157,7 @@ func agreed[T comparable](message string, key func(T) string) func(own, other T)
 
 // mergeTaxNumbers keeps the notation that has the country's prefix.
 func mergeTaxNumbers(own, other string) (string, error) {
-	if !taxnumber.Same(own, other) {
+	if !normal.SameTaxNumber(own, other) {
 		return agreed("their tax numbers differ", normal.Code)(own, other)
 	}
 	if len(normal.Code(other)) > len(normal.Code(own)) {

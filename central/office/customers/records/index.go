@@ -16,7 +16,6 @@ import (
 	"meridian/central/database/corerows"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/records/normal"
-	"meridian/central/office/customers/records/taxnumber"
 )
 
 // The first character of a term that is no word of a name.
@@ -119,7 +118,9 @@ func (h *hasher) email(email string) string      { return h.word("email", string
 func (h *hasher) code(code string) string        { return h.word("code", normal.Code(code)) }
 
 // taxForms hashes each notation of a tax number, because the index has only the one that was entered.
-func (h *hasher) taxForms(number string) []string { return db.Column(taxnumber.Forms(number), h.code) }
+func (h *hasher) taxForms(number string) []string {
+	return db.Column(normal.TaxNumberForms(number), h.code)
+}
 
 // phone hashes the last four digits as the word, and each longer tail as the next part of other.
 // One row then serves every length: the hashes of a shorter tail are a prefix.

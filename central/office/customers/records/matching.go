@@ -9,7 +9,6 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/records/normal"
-	"meridian/central/office/customers/records/taxnumber"
 )
 
 // ByNameAndAddress is the weakest reason for which two records are likely duplicates. The others are kinds of Mark.
@@ -43,7 +42,7 @@ func (p *Personal) Marks() (out []Mark) {
 }
 
 func (m Mark) same(other Mark) bool {
-	return m == other || m.Kind == "tax_id" && other.Kind == m.Kind && taxnumber.Same(m.Value, other.Value)
+	return m == other || m.Kind == "tax_id" && other.Kind == m.Kind && normal.SameTaxNumber(m.Value, other.Value)
 }
 
 // Joins reports whether a shared mark makes two records likely duplicates. Strangers can share a contact, so their

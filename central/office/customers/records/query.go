@@ -12,7 +12,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/database/clause"
 	"meridian/central/database/corerows"
 	"meridian/central/database/db"
 	"meridian/internal/pure/feed"
@@ -47,7 +46,7 @@ const (
 // query collects the conditions and arguments of a statement, and the faults of its filters.
 // Unused filters stay out of the text, so that a cached plan uses the index of those that are given.
 type query struct {
-	clause.Where
+	db.Where
 	user   access.Principal
 	faults fault.Collector
 
@@ -61,7 +60,7 @@ func (q *query) narrows() bool { return q.SQL() != "true" }
 // exists adds the conditions that build makes as a subquery, unless it makes none.
 func (q *query) exists(from string, build func()) {
 	outer := q.Where
-	q.Where = clause.Where{Args: outer.Args}
+	q.Where = db.Where{Args: outer.Args}
 	if build(); q.narrows() {
 		outer.Args = q.Args
 		outer.And("EXISTS (SELECT 1" + from + " AND " + q.SQL() + ")")

@@ -6,14 +6,14 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/office/customers/records"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/journal"
 )
 
 // A credit limit is no balance, and the pages go on past zero, where the index ends.
 func TestBalancesAreSortedAsTheyChange(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	c.RunJob("balances.compare")
 	var accounts []string
 	for i, deposit := range []string{"30.00", "", "20.00", "20.00", "", "5.00"} {
@@ -22,7 +22,7 @@ func TestBalancesAreSortedAsTheyChange(t *testing.T) {
 	c.Post("/v1/accounts/"+accounts[1]+"/credit-limit", `{"amount":"200.00"}`, nil)
 	for _, account := range accounts[:2] {
 		c.Settle("north", journal.Entry{Kind: journal.KindCharge, Account: account, Bucket: account + "/cash",
-			Unit: "EUR", Amount: fixture.Micro("12.00")})
+			Unit: "EUR", Amount: testkit.Micro("12.00")})
 	}
 	c.Equal("the copies", c.Texts(`SELECT (balance / 1000000)::INT8::TEXT FROM balance_order ORDER BY balance`),
 		"[-12 5 18 20 20]")

@@ -13,7 +13,6 @@ import (
 	"meridian/central/office/customers/care"
 	"meridian/central/office/customers/care/status"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 // The price of these plans does not depend on the day of the month.
@@ -45,7 +44,7 @@ profile: {session_limit: 1, interim: 60s}
 overrun: owed
 `
 
-type careWorld struct{ *fixture.World }
+type careWorld struct{ *testkit.World }
 
 func (c careWorld) customer(id, name string) {
 	c.Post("/v1/customers", map[string]string{"id": id, "name": name, "kind": "individual"}, nil)
@@ -65,7 +64,7 @@ func (c careWorld) pay(account, amount string) {
 // TestCare runs on a centre whose regions have never connected. internal/testkit/acceptance covers a live region.
 func TestCare(t *testing.T) {
 	t.Parallel()
-	c := careWorld{fixture.Start(t)}
+	c := careWorld{testkit.Start(t)}
 	c.Post("/v1/offerings", carePlans, nil)
 	for name, test := range map[string]func(*testing.T, careWorld){
 		"add a service": testAddService, "preview": testPreview, "roles": testRoles, "many services": testManyServices,
@@ -80,31 +79,31 @@ func testAddService(t *testing.T, c careWorld) {
 	c.customer("new", "New")
 	var o status.Overview
 	c.Get("/v1/customers/new/overview", &o)
-	fixture.Equal(t, "accounts and services at first", len(o.Accounts)+len(o.Services), 0)
+	testkit.Equal(t, "accounts and services at first", len(o.Accounts)+len(o.Services), 0)
 
 	var offers api.List[status.Plan]
 	c.Get("/v1/customers/new/offers?region=north", &offers)
-	fixture.Equal(t, "offers", fmt.Sprint(db.Column(offers.Items, func(p status.Plan) string { return p.ID })), "[basic home metered premium]")
+	testkit.Equal(t, "offers", fmt.Sprint(db.Column(offers.Items, func(p status.Plan) string { return p.ID })), "[basic home metered premium]")
 
 	added := c.service("new", "", "north", "premium", "new")
-	fixture.Contains(t, strings.Join(added.Warnings, " "), "logins are refused until 45.00 EUR is paid")
+	testkit.Contains(t, strings.Join(added.Warnings, " "), "logins are refused until 45.00 EUR is paid")
 	for field, body := range map[string]string{
 		"login":    `{"region":"north","offering":"basic","login":"new","password":"x"}`,
 		"offering": `{"region":"north","offering":"southern","login":"other","password":"x"}`,
 		"region":   `{"region":"south","offering":"basic","login":"other","password":"x","account":"` + added.Account + `"}`,
 	} {
-		fixture.Contains(t, c.Do(http.MethodPost, "/v1/customers/new/services", "", body).Body, `"field":"`+field+`"`)
+		testkit.Contains(t, c.Do(http.MethodPost, "/v1/customers/new/services", "", body).Body, `"field":"`+field+`"`)
 	}
 	c.customer("stranger", "Stranger")
 	refused := c.Refused(http.StatusBadRequest, http.MethodPost, "/v1/customers/stranger/services",
 		`{"region":"north","offering":"basic","login":"other","password":"x","account":"`+added.Account+`"}`)
-	fixture.Equal(t, "another customer's account", refused.Field, "account")
+	testkit.Equal(t, "another customer's account", refused.Field, "account")
 
 	c.Get("/v1/customers/new/overview", &o)
-	fixture.Equal(t, "accounts after refused requests", len(o.Accounts), 1)
+	testkit.Equal(t, "accounts after refused requests", len(o.Accounts), 1)
 	s := o.Services[0]
-	fixture.Equal(t, "service", fmt.Sprintln(s.State, s.Live, s.ToPay, o.Accounts[0].ToPay, o.Accounts[0].Balance), "pending false 45.00 45.00 0.00\n")
-	fixture.Equal(t, "disconnect", c.Refused(http.StatusServiceUnavailable, http.MethodPost, "/v1/subscriptions/"+s.ID+"/disconnect", nil).Field, "region")
+	testkit.Equal(t, "service", fmt.Sprintln(s.State, s.Live, s.ToPay, o.Accounts[0].ToPay, o.Accounts[0].Balance), "pending false 45.00 45.00 0.00\n")
+	testkit.Equal(t, "disconnect", c.Refused(http.StatusServiceUnavailable, http.MethodPost, "/v1/subscriptions/"+s.ID+"/disconnect", nil).Field, "region")
 }
 
 func testPreview(t *testing.T, c careWorld) {
@@ -115,18 +114,18 @@ func testPreview(t *testing.T, c careWorld) {
 	preview := "/v1/subscriptions/" + s.Subscription + "/order-preview?offering="
 	c.Get(preview+"premium", &p)
 	// The first fee of 10.00 is charged and refunded in full; then 5.00 + 40.00 are due from 30.00.
-	fixture.Equal(t, "preview", fmt.Sprintln(p.Exact, p.Short, p.Total, p.Available, p.ToPay, len(p.Lines)), "false true 35.00 20.00 15.00 3\n")
-	fixture.Equal(t, "a plan of another region", c.Refused(http.StatusBadRequest, http.MethodGet, preview+"southern", nil).Field, "offering")
+	testkit.Equal(t, "preview", fmt.Sprintln(p.Exact, p.Short, p.Total, p.Available, p.ToPay, len(p.Lines)), "false true 35.00 20.00 15.00 3\n")
+	testkit.Equal(t, "a plan of another region", c.Refused(http.StatusBadRequest, http.MethodGet, preview+"southern", nil).Field, "offering")
 
 	change := map[string]string{"subscription": s.Subscription, "action": "change_offering", "offering": "premium"}
-	fixture.Contains(t, c.Do(http.MethodPost, "/v1/orders", "", change).Body, `"status":"open"`, "logins are refused until 15.00 EUR is paid")
+	testkit.Contains(t, c.Do(http.MethodPost, "/v1/orders", "", change).Body, `"status":"open"`, "logins are refused until 15.00 EUR is paid")
 	c.pay(s.Account, "15.00")
-	fixture.Lacks(t, c.Do(http.MethodPost, "/v1/orders", "", change).Body, "warnings", `"code"`)
+	testkit.Lacks(t, c.Do(http.MethodPost, "/v1/orders", "", change).Body, "warnings", `"code"`)
 
 	var history api.List[care.HistoryEntry]
 	c.Get("/v1/customers/mover/history?topic=services&limit=1", &history)
 	e := history.Items[0]
-	fixture.Equal(t, "newest entry", fmt.Sprintln(e.Action, e.Plan, e.Status, e.Actor, history.Next != ""), "change_offering Premium open admin true\n")
+	testkit.Equal(t, "newest entry", fmt.Sprintln(e.Action, e.Plan, e.Status, e.Actor, history.Next != ""), "change_offering Premium open admin true\n")
 }
 
 func testRoles(t *testing.T, c careWorld) {
@@ -140,19 +139,19 @@ func testRoles(t *testing.T, c careWorld) {
 			u.Do(http.MethodGet, "/v1/subscriptions/"+north.Subscription+"/order-preview?offering=basic", "", nil).Body +
 			c.Page(u, "/console/customers/two").Text() + c.Page(u, "/console/").Text()
 	}
-	fixture.Contains(t, read(c.User("all", access.Agent)), "Twofold", "two-north", "two-south", "12.34", "56.78", "prefers mornings")
+	testkit.Contains(t, read(c.User("all", access.Agent)), "Twofold", "two-north", "two-south", "12.34", "56.78", "prefers mornings")
 
 	noc := read(c.User("noc", access.NOC))
-	fixture.Contains(t, noc, "Twofold", "two-north")
-	fixture.Lacks(t, noc, `"12.34"`, "12.34 EUR", "56.78 EUR", `"40.00"`, "40.00 EUR", "payment.received", `"balance"`, "to_pay")
+	testkit.Contains(t, noc, "Twofold", "two-north")
+	testkit.Lacks(t, noc, `"12.34"`, "12.34 EUR", "56.78 EUR", `"40.00"`, "40.00 EUR", "payment.received", `"balance"`, "to_pay")
 
 	analyst := read(c.User("analyst", access.Analyst))
-	fixture.Contains(t, analyst, "12.34 EUR")
-	fixture.Lacks(t, analyst, "Twofold", "two-north", "prefers mornings", "receipt 7")
+	testkit.Contains(t, analyst, "12.34 EUR")
+	testkit.Lacks(t, analyst, "Twofold", "two-north", "prefers mornings", "receipt 7")
 
 	southern := read(c.User("southern", access.Agent, "south"))
-	fixture.Contains(t, southern, "two-south", "56.78 EUR")
-	fixture.Lacks(t, southern, "two-north", "12.34 EUR", `"12.34"`, north.Account)
+	testkit.Contains(t, southern, "two-south", "56.78 EUR")
+	testkit.Lacks(t, southern, "two-north", "12.34 EUR", `"12.34"`, north.Account)
 }
 
 func testManyServices(t *testing.T, c careWorld) {
@@ -165,31 +164,31 @@ func testManyServices(t *testing.T, c careWorld) {
 	c.Get("/v1/customers/firm/overview", &first)
 	c.Get("/v1/customers/firm/overview?after="+first.Next, &second)
 	c.Get("/v1/customers/firm/overview?login=M-07", &found)
-	fixture.Equal(t, "pages", fmt.Sprintln(first.Total, len(first.Services), len(second.Services),
+	testkit.Equal(t, "pages", fmt.Sprintln(first.Total, len(first.Services), len(second.Services),
 		second.Services[1].Login, second.Next == ""), "12 10 2 firm-11 true\n")
-	fixture.Equal(t, "found by login", found.Services[0].Login, "firm-07")
+	testkit.Equal(t, "found by login", found.Services[0].Login, "firm-07")
 }
 
 func testNotes(t *testing.T, c careWorld) {
 	const text = "<script>alert(1)</script> has a dog"
 	c.customer("noted", "Noted")
 	for range 2 {
-		fixture.Lacks(t, c.Do(http.MethodPost, "/v1/customers/noted/notes", "one-key", map[string]string{"text": text}).Body, "dog", `"code"`)
+		testkit.Lacks(t, c.Do(http.MethodPost, "/v1/customers/noted/notes", "one-key", map[string]string{"text": text}).Body, "dog", `"code"`)
 	}
-	fixture.Equal(t, "a blank note", c.Refused(http.StatusBadRequest, http.MethodPost, "/v1/customers/noted/notes", `{"text":" "}`).Field, "text")
+	testkit.Equal(t, "a blank note", c.Refused(http.StatusBadRequest, http.MethodPost, "/v1/customers/noted/notes", `{"text":" "}`).Field, "text")
 	stored := func() [][]byte {
-		return fixture.Values[[]byte](t, c.Env.DB, `SELECT sealed FROM customer_notes WHERE customer = 'noted'`)
+		return testkit.Values[[]byte](t, c.Env.DB, `SELECT sealed FROM customer_notes WHERE customer = 'noted'`)
 	}
-	fixture.Equal(t, "stored notes", len(stored()), 1)
-	fixture.Lacks(t, string(stored()[0])+c.Do(http.MethodGet, "/v1/audit?limit=500", "", nil).Body, "has a dog")
+	testkit.Equal(t, "stored notes", len(stored()), 1)
+	testkit.Lacks(t, string(stored()[0])+c.Do(http.MethodGet, "/v1/audit?limit=500", "", nil).Body, "has a dog")
 	page := c.Page(c.User("noter", access.Agent), "/console/customers/noted/history")
-	fixture.Contains(t, page.Text(), text, "Became a customer")
-	fixture.Lacks(t, page.Body, "<script>alert")
-	fixture.Contains(t, c.Do(http.MethodGet, "/v1/customers/noted/export", "", nil).Body, "has a dog")
+	testkit.Contains(t, page.Text(), text, "Became a customer")
+	testkit.Lacks(t, page.Body, "<script>alert")
+	testkit.Contains(t, c.Do(http.MethodGet, "/v1/customers/noted/export", "", nil).Body, "has a dog")
 
 	c.Post("/v1/customers/noted/erase", nil, nil)
-	fixture.Equal(t, "stored notes after erasure", len(stored()), 0)
-	fixture.Lacks(t, c.Do(http.MethodGet, "/v1/customers/noted/history", "", nil).Body, "has a dog", `"code"`)
+	testkit.Equal(t, "stored notes after erasure", len(stored()), 0)
+	testkit.Lacks(t, c.Do(http.MethodGet, "/v1/customers/noted/history", "", nil).Body, "has a dog", `"code"`)
 	c.Refused(http.StatusConflict, http.MethodPost, "/v1/customers/noted/notes", `{"text":"again"}`)
 }
 
@@ -204,7 +203,7 @@ func testActivity(t *testing.T, c careWorld) {
 	if want := []string{"payment 7.00 7.00", "chargeback -7.00 0.00", "payment 3.00 3.00"}; !slices.Equal(rows, want) {
 		t.Errorf("rows: got %q, want %q", rows, want)
 	}
-	fixture.Equal(t, "since the last payment", fmt.Sprintln(last.Opening, last.Closing, len(last.Rows), last.Rows[0].Text), "0.00 3.00 1 receipt 7\n")
-	fixture.Equal(t, "an empty period", c.Refused(http.StatusBadRequest, http.MethodGet,
+	testkit.Equal(t, "since the last payment", fmt.Sprintln(last.Opening, last.Closing, len(last.Rows), last.Rows[0].Text), "0.00 3.00 1 receipt 7\n")
+	testkit.Equal(t, "an empty period", c.Refused(http.StatusBadRequest, http.MethodGet,
 		"/v1/accounts/"+s.Account+"/activity?from=2026-02-01T00:00:00Z&to=2026-01-01T00:00:00Z", nil).Field, "to")
 }

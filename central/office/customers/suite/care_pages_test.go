@@ -8,37 +8,36 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/office/customers/care/status"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 func testPages(t *testing.T, c careWorld) {
 	const page = "/console/customers/paged"
 	agent := c.User("pager", access.Agent)
 	c.customer("paged", "=1+1")
-	fixture.Contains(t, c.Page(agent, page).Text(), "=1+1", "No services", "This customer has no services yet.", "Add service")
-	fixture.Contains(t, c.Page(agent, page+"/statement").Text(), "no account yet")
+	testkit.Contains(t, c.Page(agent, page).Text(), "=1+1", "No services", "This customer has no services yet.", "Add service")
+	testkit.Contains(t, c.Page(agent, page+"/statement").Text(), "no account yet")
 
 	generated := regexp.MustCompile(`name="generated" value="(\w{12})"`).FindStringSubmatch(c.Page(agent, page+"/add-service").Body)[1]
 	form := []string{"_key", "add", "generated", generated, "offering", "premium", "region", "north", "login", "paged"}
 	preview := c.SubmitPage(agent, page+"/add-service", form...).Text()
-	fixture.Contains(t, preview, "Charged now 45.00 EUR", "Logins will be refused until 45.00 EUR is paid.")
+	testkit.Contains(t, preview, "Charged now 45.00 EUR", "Logins will be refused until 45.00 EUR is paid.")
 	for range 2 {
-		fixture.Contains(t, c.SubmitPage(agent, page+"/add-service", append(form, "_step", "confirm")...).Text(), "The service was added", generated)
+		testkit.Contains(t, c.SubmitPage(agent, page+"/add-service", append(form, "_step", "confirm")...).Text(), "The service was added", generated)
 	}
 	var o status.Overview
 	c.Get("/v1/customers/paged/overview", &o)
-	fixture.Equal(t, "services after submitting twice", o.Total, 1)
-	fixture.Lacks(t, c.Do(http.MethodGet, "/v1/audit?limit=500", "", nil).Body+c.Page(agent, page).Body, generated)
+	testkit.Equal(t, "services after submitting twice", o.Total, 1)
+	testkit.Lacks(t, c.Do(http.MethodGet, "/v1/audit?limit=500", "", nil).Body+c.Page(agent, page).Body, generated)
 
 	service := "?service=" + o.Services[0].ID
-	fixture.Equal(t, "barring", c.SubmitPage(agent, page+"/bar"+service, "_key", "bar", "reason", "on holiday").Status, http.StatusSeeOther)
-	fixture.Contains(t, c.Page(agent, page).Text(), "region north has not received this service yet", "waits for region north", "on holiday")
-	fixture.Contains(t, c.Page(agent, page+"/terminate").Text(), "Which service?")
-	fixture.Contains(t, c.Page(agent, page+"/statement?period=soon").Text(), "Choose a period from the list.")
+	testkit.Equal(t, "barring", c.SubmitPage(agent, page+"/bar"+service, "_key", "bar", "reason", "on holiday").Status, http.StatusSeeOther)
+	testkit.Contains(t, c.Page(agent, page).Text(), "region north has not received this service yet", "waits for region north", "on holiday")
+	testkit.Contains(t, c.Page(agent, page+"/terminate").Text(), "Which service?")
+	testkit.Contains(t, c.Page(agent, page+"/statement?period=soon").Text(), "Choose a period from the list.")
 	c.customer("bystander", "Bystander")
-	fixture.Equal(t, "another customer's service", c.SubmitPage(agent, "/console/customers/bystander/terminate"+service,
+	testkit.Equal(t, "another customer's service", c.SubmitPage(agent, "/console/customers/bystander/terminate"+service,
 		"_key", "end").Status, http.StatusNotFound)
-	fixture.Equal(t, "an unknown customer", c.Page(agent, "/console/customers/nobody").Status, http.StatusNotFound)
+	testkit.Equal(t, "an unknown customer", c.Page(agent, "/console/customers/nobody").Status, http.StatusNotFound)
 }
 
 func testPaymentPage(t *testing.T, c careWorld) {
@@ -55,23 +54,23 @@ func testPaymentPage(t *testing.T, c careWorld) {
 		"1,250": "what the comma means",
 	} {
 		text, _ := pay("bad", bad, "confirm")
-		fixture.Contains(t, text, want)
+		testkit.Contains(t, text, want)
 	}
 	text, _ := pay("large", "900000", "")
-	fixture.Contains(t, text, "above your limit of 1,000.00 EUR", "Send 900,000.00 EUR for approval")
-	fixture.Lacks(t, text, "service is restored")
+	testkit.Contains(t, text, "above your limit of 1,000.00 EUR", "Send 900,000.00 EUR for approval")
+	testkit.Lacks(t, text, "service is restored")
 	text, _ = pay("first", "4,50", "")
-	fixture.Contains(t, text, "Take 4.50 EUR", "5.50 EUR more is needed")
+	testkit.Contains(t, text, "Take 4.50 EUR", "5.50 EUR more is needed")
 	for _, submit := range [][2]string{{"first", "4,50"}, {"first", "4,50"}, {"large", "900000"}} {
 		_, code := pay(submit[0], submit[1], "confirm")
-		fixture.Equal(t, "status of "+submit[0], code, http.StatusSeeOther)
+		testkit.Equal(t, "status of "+submit[0], code, http.StatusSeeOther)
 	}
 	var o status.Overview
 	c.Get("/v1/customers/cash/overview", &o)
-	fixture.Equal(t, "balance after a repeated payment and one above the limit", o.Accounts[0].Balance, "4.50")
-	fixture.Contains(t, cashier.Do(http.MethodGet, "/v1/approvals?view=mine", "", nil).Body, `"900000.00"`)
-	fixture.Contains(t, c.Page(cashier, page+"/statement?export=csv").Body, "Payment · Cash", "-0001 =1+1", "4.50")
-	fixture.Lacks(t, c.Page(cashier, page).Text(), "Change plan", "Terminate", "Add note", "Reverse payment")
+	testkit.Equal(t, "balance after a repeated payment and one above the limit", o.Accounts[0].Balance, "4.50")
+	testkit.Contains(t, cashier.Do(http.MethodGet, "/v1/approvals?view=mine", "", nil).Body, `"900000.00"`)
+	testkit.Contains(t, c.Page(cashier, page+"/statement?export=csv").Body, "Payment · Cash", "-0001 =1+1", "4.50")
+	testkit.Lacks(t, c.Page(cashier, page).Text(), "Change plan", "Terminate", "Add note", "Reverse payment")
 }
 
 func testReversalPage(t *testing.T, c careWorld) {
@@ -84,31 +83,31 @@ func testReversalPage(t *testing.T, c careWorld) {
 	c.Post("/v1/deposits", map[string]string{"account": account, "amount": "5000.00", "method": "cash"}, &payment)
 	c.Post("/v1/deposits", map[string]string{"account": account, "amount": "7.00", "method": "cash"}, nil)
 	query := "?payment=" + payment.ID
-	fixture.Contains(t, c.Page(finance, "/console/customers/mistyped").Body, page)
-	fixture.Contains(t, c.Page(finance, page).Body, query)
+	testkit.Contains(t, c.Page(finance, "/console/customers/mistyped").Body, page)
+	testkit.Contains(t, c.Page(finance, page).Body, query)
 
 	reverse := func(key, amount, reason string) testkit.Page {
 		return c.SubmitPage(finance, page+query, "_key", key, "amount", amount, "reason", reason)
 	}
-	fixture.Contains(t, reverse("no reason", "4950", "").Text(), "Fill in this field.")
-	fixture.Contains(t, reverse("zero", "0", "typo").Text(), "above zero")
+	testkit.Contains(t, reverse("no reason", "4950", "").Text(), "Fill in this field.")
+	testkit.Contains(t, reverse("zero", "0", "typo").Text(), "above zero")
 	for range 2 {
-		fixture.Equal(t, "status of a reversal", reverse("once", "4 950", "typo").Status, http.StatusSeeOther)
+		testkit.Equal(t, "status of a reversal", reverse("once", "4 950", "typo").Status, http.StatusSeeOther)
 	}
-	fixture.Contains(t, reverse("too much", "51", "typo").Text(), "Only 50.00 of this payment")
+	testkit.Contains(t, reverse("too much", "51", "typo").Text(), "Only 50.00 of this payment")
 	form := c.Page(finance, page+query)
-	fixture.Contains(t, form.Text(), "Already reversed 4,950.00 EUR")
-	fixture.Contains(t, form.Body, `value="50.00"`)
-	fixture.Equal(t, "another customer's payment", c.Page(finance, "/console/customers/unrelated/reverse-payment"+query).Status, http.StatusNotFound)
-	fixture.Equal(t, "a cashier", c.Page(c.User("no-reverser", access.Cashier), page+query).Status, http.StatusForbidden)
+	testkit.Contains(t, form.Text(), "Already reversed 4,950.00 EUR")
+	testkit.Contains(t, form.Body, `value="50.00"`)
+	testkit.Equal(t, "another customer's payment", c.Page(finance, "/console/customers/unrelated/reverse-payment"+query).Status, http.StatusNotFound)
+	testkit.Equal(t, "a cashier", c.Page(c.User("no-reverser", access.Cashier), page+query).Status, http.StatusForbidden)
 }
 
 func testPageHints(t *testing.T, c careWorld) {
 	agent := c.User("hinted", access.Agent)
 	c.Post("/v1/customers", `{"id":"head","kind":"company","name":"Head Ltd"}`, nil)
 	c.Post("/v1/customers", `{"id":"depot","kind":"company","name":"Harbour Depot","parent":"head","unit":"branch"}`, nil)
-	fixture.Contains(t, c.Page(agent, "/console/customers/head").Text(), "Subsidiaries and departments", "Harbour Depot")
-	fixture.Lacks(t, c.Page(agent, "/console/customers/depot").Text(), "Subsidiaries and departments")
-	fixture.Contains(t, c.Page(agent, "/console/search?q=192.0.2.99").Body, "/console/sessions?q=192.0.2.99")
-	fixture.Lacks(t, c.Page(agent, "/console/search?q=nobody").Text(), "Search open sessions")
+	testkit.Contains(t, c.Page(agent, "/console/customers/head").Text(), "Subsidiaries and departments", "Harbour Depot")
+	testkit.Lacks(t, c.Page(agent, "/console/customers/depot").Text(), "Subsidiaries and departments")
+	testkit.Contains(t, c.Page(agent, "/console/search?q=192.0.2.99").Body, "/console/sessions?q=192.0.2.99")
+	testkit.Lacks(t, c.Page(agent, "/console/search?q=nobody").Text(), "Search open sessions")
 }

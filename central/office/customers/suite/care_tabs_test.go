@@ -8,7 +8,6 @@ import (
 
 	"meridian/central/core/access"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 var (
@@ -29,7 +28,7 @@ func labelsOf(bar *regexp.Regexp, page testkit.Page) string {
 }
 
 func TestCustomerPageShowsTheTabsThatFeaturesAdd(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	const page = "/console/customers/tess"
 	subscriber(c, "tess", "Tess Lee", "north", nil)
 

@@ -11,15 +11,15 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/core/access/auditchain"
 	"meridian/central/office/customers/records"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
-func person(c *fixture.World) {
+func person(c *testkit.World) {
 	c.T.Helper()
 	c.Post("/v1/customers", `{"id":"c1","kind":"individual","name":"Zelda Quimby","phones":["+447700900123"],"emails":["zq@postbox.example"]}`, nil)
 }
 
-func created(c *fixture.World, path string, body object) string {
+func created(c *testkit.World, path string, body object) string {
 	c.T.Helper()
 	var out struct{ ID string }
 	c.Post(path, body, &out)
@@ -28,7 +28,7 @@ func created(c *fixture.World, path string, body object) string {
 
 func TestErasureShowsDuplicatesAndErasesUnlinkedRecords(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	person(c)
 	names := map[string]string{
 		created(c, "/v1/leads", object{"name": "Z. Quimby", "phone": "07700 900123", "email": "ZQ@postbox.example"}):  "both",
@@ -74,7 +74,7 @@ func TestErasureShowsDuplicatesAndErasesUnlinkedRecords(t *testing.T) {
 //meridian:deep
 func TestErasureLeavesNoLoginOrIdentifier(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	person(c)
 	c.Post("/v1/accounts", `{"id":"a1","customer":"c1"}`, nil)
 	c.Post("/v1/subscriptions", `{"id":"s1","account":"a1","home":"north","login":"zelda@line","password":"secret","offering":"home","birthday":"02-27"}`, nil)
@@ -117,10 +117,10 @@ func TestErasureLeavesNoLoginOrIdentifier(t *testing.T) {
 	c.Equal("texts in the database", left(), []string(nil))
 
 	key, err := access.LoadKey(c.Config.AuditKeyFile)
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	chain := auditchain.Chain{Runner: c.Env.DB, Stores: c.Env.DB.AuditChain, Key: key}
 	_, err = chain.Verify(context.Background())
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	c.Exec(`UPDATE audit_log SET operator = 'somebody' WHERE redaction IS NOT NULL`)
 	if _, err := chain.Verify(context.Background()); !errors.Is(err, auditchain.ErrBroken) {
 		t.Errorf("after an edit of a redacted row, the check gives %v", err)

@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 func TestListedCustomersAreErasedAgain(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "erasures")
-	c := fixture.Start(t, func(cfg *central.Config) { cfg.Backups.ErasureFile = file })
+	c := testkit.Start(t, func(cfg *central.Config) { cfg.Backups.ErasureFile = file })
 	for id, name := range map[string]string{"restored": "Zelda Quimby", "reused": "Yves Yardley", "erased": "Xena Xu", "odd": "Erased customer"} {
 		c.Post("/v1/customers", fmt.Sprintf(`{"id":%q,"kind":"individual","name":%q}`, id, name), nil)
 	}
@@ -23,7 +23,7 @@ func TestListedCustomersAreErasedAgain(t *testing.T) {
 	c.Post("/v1/subscriptions", `{"id":"s1","account":"a1","home":"north","login":"u1","password":"secret","offering":"home"}`, nil)
 	created := c.Texts(`SELECT created_at::TEXT FROM customers WHERE id = 'restored'`)[0]
 	lines := `{"customer":"restored","created_us":` + created + "}\n" + `{"customer":"reused","created_us":1}` + "\n" + `{"customer":"to`
-	fixture.Must(t, os.WriteFile(file, []byte(lines), 0o600))
+	testkit.Must(t, os.WriteFile(file, []byte(lines), 0o600))
 	c.Post("/v1/customers/erased/erase", nil, nil)
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
 		data, _ := os.ReadFile(file)

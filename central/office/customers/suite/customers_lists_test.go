@@ -10,13 +10,12 @@ import (
 	"meridian/central/core/accounts/imports"
 	"meridian/central/office/customers/records"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/money"
 )
 
 func TestLists(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	subscriber(c, "a", "Zoe", "north", object{"deposit": "30.00"})
 	subscriber(c, "b", "Yan", "south", object{"offering": "metered"})
 	subscriber(c, "c", "Xenia", "north", nil)
@@ -76,7 +75,7 @@ func TestLists(t *testing.T) {
 	c.Get("/v1/accounts", &accounts)
 	for _, a := range accounts.Items {
 		s, err := c.Env.Core.Statement.Of(t.Context(), a.ID, 0, 0)
-		fixture.Must(t, err)
+		testkit.Must(t, err)
 		if want, _ := money.Sub(s.Closing, s.DebtClosing); a.Balance != want.String() {
 			t.Errorf("account %s is listed with %s, and its statement says %s", a.ID, a.Balance, want)
 		}

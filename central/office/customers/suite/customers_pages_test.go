@@ -10,10 +10,10 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/core/accounts/imports"
 	"meridian/central/office/customers/records"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
-func populate(c *fixture.World) *fixture.World {
+func populate(c *testkit.World) *testkit.World {
 	c.T.Helper()
 	var rows []imports.Row
 	for _, r := range [][5]string{
@@ -36,7 +36,7 @@ func populate(c *fixture.World) *fixture.World {
 //meridian:deep
 func TestAgentFindsCreatesAndEditsCustomers(t *testing.T) {
 	t.Parallel()
-	c := populate(fixture.Start(t))
+	c := populate(testkit.Start(t))
 	b := c.Browser(access.Agent)
 	b.Open("/console/customers")
 	b.See("Anna Petrova", "<script>alert(1)</script>", "' OR 1=1", "−29.90 EUR", "+447•••••••23")
@@ -115,7 +115,7 @@ func TestAgentFindsCreatesAndEditsCustomers(t *testing.T) {
 
 func TestListsExportAndFilterByDay(t *testing.T) {
 	t.Parallel()
-	c := populate(fixture.Start(t))
+	c := populate(testkit.Start(t))
 	finance := c.User("finance", access.Finance)
 	file := c.Page(finance, "/console/customers?export=csv&region=north").Body
 	if !strings.Contains(file, "Anna Petrova") || !strings.Contains(file, "-29.90") ||
@@ -143,7 +143,7 @@ func TestListsExportAndFilterByDay(t *testing.T) {
 }
 
 func TestEditingWithoutRevealKeepsTheContacts(t *testing.T) {
-	c := populate(fixture.Shared(t))
+	c := populate(testkit.Shared(t))
 	operator := c.User("operator", access.Writer)
 	if page := c.Page(operator, "/console/customers/anna/edit"); strings.Contains(page.Body, "900123") || !strings.Contains(page.Body, `name="blind"`) {
 		t.Fatalf("the form is %s", page.Body)

@@ -10,11 +10,11 @@ import (
 	"meridian/central"
 	"meridian/central/core/access"
 	"meridian/central/office/customers/records"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 // traces lists the tables that contain a text, in a text or a binary column.
-func traces(c *fixture.World, text string) (tables []string) {
+func traces(c *testkit.World, text string) (tables []string) {
 	c.T.Helper()
 	for _, table := range c.Texts(`SELECT table_name::TEXT FROM information_schema.tables WHERE table_schema = 'public' ORDER BY 1`) {
 		rows := strings.Join(c.Texts(`SELECT to_json(t)::TEXT FROM `+table+` AS t`), "\n")
@@ -27,7 +27,7 @@ func traces(c *fixture.World, text string) (tables []string) {
 
 func TestErasureLeavesNoNameOrContact(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	const create = `{"id":"c1","kind":"individual","name":"Zelda Quimby","phones":["+447700900123"],"emails":["zq@postbox.example"],
 		"addresses":[{"street":"1 Mill Lane","city":"Whitby"}],"document":{"number":"XK482913"}}`
 	first := c.Do(http.MethodPost, "/v1/customers", "create", create)
@@ -81,7 +81,7 @@ func TestErasureLeavesNoNameOrContact(t *testing.T) {
 }
 
 func TestNotesOfExpiredResponsesAreDropped(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	c.Do(http.MethodPost, "/v1/customers", "expired", `{"id":"z1","kind":"individual","name":"Zelda"}`)
 	c.Do(http.MethodPost, "/v1/customers/change", "kept", `{"customer":"z1","segment":"gold"}`)
 	c.Exec(`DELETE FROM idempotency WHERE key = 'expired'`)
@@ -92,7 +92,7 @@ func TestNotesOfExpiredResponsesAreDropped(t *testing.T) {
 }
 
 func TestAParentInAnotherRegionIsNotNamed(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	subscriber(c, "head", "Acme Holding", "south", object{"kind": "company"})
 	subscriber(c, "shop", "Corner Shop", "north", object{"kind": "company"})
 	c.Post("/v1/customers/change", `{"customer":"shop","parent":"head"}`, nil)
@@ -111,7 +111,7 @@ func TestAParentInAnotherRegionIsNotNamed(t *testing.T) {
 
 func TestRevealIsAuditedAndLimited(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t, func(cfg *central.Config) { cfg.Security.RevealsPerHour = 2 })
+	c := testkit.Start(t, func(cfg *central.Config) { cfg.Security.RevealsPerHour = 2 })
 	subscriber(c, "ann", "Ann Lee", "north", object{"phone": "+447700900123"})
 	c.User("cashier", access.Cashier).Refused(http.StatusForbidden, http.MethodGet, "/v1/customers/ann/personal", nil)
 	agent := c.User("omar", access.Agent)

@@ -14,11 +14,10 @@ import (
 	"meridian/central/office/customers/records"
 	"meridian/central/office/customers/records/normal"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 // subscriber creates a customer, an account and a subscription, which all have the id of the login.
-func subscriber(c *fixture.World, id, name, region string, more object) {
+func subscriber(c *testkit.World, id, name, region string, more object) {
 	row := object{
 		"customer_id": id, "account_id": id, "subscription_id": id, "login": id, "name": name, "password": "secret",
 		"home": region, "offering": "home",
@@ -64,7 +63,7 @@ func finds(t *testing.T, c *testkit.Client, want map[string]string) {
 }
 
 func TestProfileIsMaskedAndChangedFieldByField(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	var made records.Created
 	c.Post("/v1/customers", `{"id":"ann","kind":"individual","name":"Ann Lee","phones":["+44 7700 900823","+447700900823"],"emails":["Ann@example.com"],
 		"addresses":[{"street":"1 Mill Lane","city":"York","postcode":"YO1 7HH"}],"document":{"number":"AB 123456"},"tax_number":"7712345678",
@@ -106,7 +105,7 @@ func TestProfileIsMaskedAndChangedFieldByField(t *testing.T) {
 
 func TestServerWithoutTheDataKeyServesNamesAndLosesNothing(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	c.Post("/v1/customers", `{"id":"ann","kind":"individual","name":"Ann Lee","phones":["+447700900123"]}`, nil)
 	keyless := func(cfg central.Config) central.Config { cfg.DataKeyFile = ""; return cfg }
 	other := testkit.Serve(t, keyless(c.Config))
@@ -129,7 +128,7 @@ func TestServerWithoutTheDataKeyServesNamesAndLosesNothing(t *testing.T) {
 
 func TestRowsOfAnEarlierReleaseAreFoundAndNumbered(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	subscriber(c, "new", "Olga Smirnova", "north", nil)
 	c.Exec(`INSERT INTO customers (id, kind, name, created_at) VALUES ('old', 'individual', 'Omar Haddad', 1)`)
 	c.Exec(`INSERT INTO accounts (id, customer, currency, created_at) SELECT 'old' || n::TEXT, 'old', 'EUR', 1 FROM generate_series(1, 600) AS n`)
@@ -153,7 +152,7 @@ func TestRowsOfAnEarlierReleaseAreFoundAndNumbered(t *testing.T) {
 }
 
 func TestImportStoresContacts(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	row := func(login, customer, phone, email string) imports.Row {
 		return imports.Row{
 			Name: "Name " + customer, Login: login, Password: "secret", Offering: "metered", Region: "north",
@@ -181,7 +180,7 @@ func TestImportStoresContacts(t *testing.T) {
 }
 
 func TestCompanyTreeAndPayers(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	for _, fields := range []string{
 		`"id":"hq"`, `"id":"york","parent":"hq"`, `"id":"it","parent":"york","unit":"department"`,
 		`"id":"bath","parent":"hq"`, `"id":"rival"`,

@@ -5,12 +5,12 @@ import (
 	"net/http"
 	"testing"
 
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 // The typed handlers have replaced those of the first release, which read bodies as encoding/json does.
 func TestRequestsOfTheFirstReleaseStillWork(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	for _, test := range []struct{ path, body, name, segment string }{
 		{"/v1/customers", `{"ID":"c1","Kind":"individual","NAME":"Ann","Segment":""}`, "Ann", ""},
 		{"/v1/customers", `{"id":null,"kind":"company","name":"Acme","segment":null}`, "Acme", ""},

@@ -12,7 +12,6 @@ import (
 	"meridian/central/database/cockroach"
 	"meridian/central/office/insight/reports"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 // largeBase is more than a filter may have as candidates.
@@ -20,7 +19,7 @@ const largeBase = 10_500
 
 // fillBase writes customers 00001 and up. Each has a balance of their number in cents, and a payment of as much. A few
 // are different. Account 00003 owes 2.00 beside its money, and the 40 from 00101 owe as many euros as their number.
-func fillBase(c *fixture.World) {
+func fillBase(c *testkit.World) {
 	const each = ` FROM (SELECT n, lpad(n::TEXT, 5, '0') AS id, $2::INT8 + n AS created
 		FROM generate_series(1, $1::INT8) AS g (n)) AS c`
 	for _, insert := range []string{
@@ -58,7 +57,7 @@ func fillBase(c *fixture.World) {
 //meridian:deep
 func TestListsAndPagesDoNotReadTheWholeBase(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	fillBase(c)
 	mostRows := int64(largeBase / 2)
 	cost := func(h http.Handler, path string, statements int64) {
@@ -157,7 +156,7 @@ func TestListsAndPagesDoNotReadTheWholeBase(t *testing.T) {
 }
 
 // fillMonth gives each customer of fillBase a fee and a paid invoice today, and rolls them up.
-func fillMonth(c *fixture.World) {
+func fillMonth(c *testkit.World) {
 	const each = ` FROM subscriptions, (SELECT $1::TIMESTAMPTZ AS at, ($1::TIMESTAMPTZ AT TIME ZONE 'UTC')::DATE AS day) AS t`
 	for _, insert := range []string{
 		`daily_charges (account, day, subscription, kind, offering, component, currency, invoice, amount, first_at, last_at, period_start, period_end)
@@ -171,7 +170,7 @@ func fillMonth(c *fixture.World) {
 	} {
 		c.Exec(`INSERT INTO `+insert+each, c.Now())
 	}
-	fixture.Must(c.T, c.Server.Office().Reports.RollUp(c.T.Context()))
+	testkit.Must(c.T, c.Server.Office().Reports.RollUp(c.T.Context()))
 	for _, table := range c.Texts(`SELECT table_name::TEXT FROM information_schema.tables WHERE table_schema = 'public' AND table_type = 'BASE TABLE'`) {
 		c.Exec(`ANALYZE ` + table)
 	}

@@ -10,12 +10,12 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/core/accounts/imports"
 	"meridian/central/office/customers/records"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 func TestSearch(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	subscriber(c, "apetrova", "Anna Petrova", "north", object{"phone": "+44 7700 900123", "email": "Anna.P@example.com", "address": "192.0.2.7"})
 	subscriber(c, "apetrova2", "Anna-Maria O'Brien Müller", "south", object{"phone": "8 (916) 555-01-23"})
 	subscriber(c, "fedor", "Ёлкин Фёдор Петрович", "north", object{"phone": "+7 495 790-01-23"})
@@ -65,7 +65,7 @@ func TestSearch(t *testing.T) {
 
 func TestSearchPagesThroughCommonNames(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	for _, table := range []string{"customers", "accounts", "subscriptions"} {
 		c.Exec("ANALYZE " + table) // the planner knows only the empty tables, as in the minute after a first import
 	}

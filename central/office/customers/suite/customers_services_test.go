@@ -5,18 +5,18 @@ import (
 	"testing"
 
 	"meridian/central/core/access"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 func TestTheListHasPlansSessionsAndACount(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
-	c.Post("/v1/customers", fixture.Body{"id": "firm", "kind": "company", "name": "Firm"}, nil)
+	c := testkit.Start(t)
+	c.Post("/v1/customers", testkit.Body{"id": "firm", "kind": "company", "name": "Firm"}, nil)
 	for _, id := range []string{"depot", "office", "yard"} {
-		c.Post("/v1/customers", fixture.Body{"id": id, "kind": "company", "name": id, "parent": "firm"}, nil)
-		c.Post("/v1/accounts", fixture.Body{"id": id, "customer": id, "currency": "EUR"}, nil)
+		c.Post("/v1/customers", testkit.Body{"id": id, "kind": "company", "name": id, "parent": "firm"}, nil)
+		c.Post("/v1/accounts", testkit.Body{"id": id, "customer": id, "currency": "EUR"}, nil)
 		c.Post("/v1/subscriptions",
-			fixture.Body{"id": id, "account": id, "home": "north", "login": id, "password": "secret",
+			testkit.Body{"id": id, "account": id, "home": "north", "login": id, "password": "secret",
 				"offering": "home"}, nil)
 	}
 	agent := c.User("omar", access.Agent)
@@ -27,8 +27,8 @@ func TestTheListHasPlansSessionsAndACount(t *testing.T) {
 	c.Lacks(c.Page(c.User("sara", access.Agent, "south"), "/console/customers").Text(), "3 services")
 
 	var ticket struct{ ID string }
-	c.Post("/v1/deposits", fixture.Body{"account": "yard", "amount": "12.34", "method": "bank"}, nil)
-	agent.Post("/v1/tickets", fixture.Body{"customer": "yard", "category": "question", "subject": "Slow",
+	c.Post("/v1/deposits", testkit.Body{"account": "yard", "amount": "12.34", "method": "bank"}, nil)
+	agent.Post("/v1/tickets", testkit.Body{"customer": "yard", "category": "question", "subject": "Slow",
 		"text": "Why?"}, &ticket)
 	c.Contains(text("tickets/"+ticket.ID), "Line and balance", "yard Balance 12.34 EUR")
 

@@ -8,12 +8,12 @@ import (
 	"meridian/central/api"
 	"meridian/central/core/access"
 	"meridian/central/office/customers/records"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 func TestSearchBySimilarNameAndAddress(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	for _, p := range [][5]string{
 		{"c1", "Иванов Сергей Петрович", "north", "ул. Ленина, д. 12, кв. 5", "Тверь"},
 		{"c2", "Sergei Ivanov", "south", "Ленина 5-12", "Тверь"},

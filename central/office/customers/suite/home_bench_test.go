@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"meridian/central/core/access"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 // fillYears writes n customers who joined within three years. One in ten has left, one in fifty is unpaid, and one in
 // five had three discounted fees. Only those have charges.
-func fillYears(c *fixture.World, n int) {
+func fillYears(c *testkit.World, n int) {
 	const each = ` FROM (SELECT n, md5(n::TEXT) AS id, $2::INT8 - n % 1093 * 86400000000 AS since
 		FROM generate_series(1, $1::INT8) AS g (n) ORDER BY 2) AS c`
 	const fees = each + `, generate_series(0, 5) AS g (m), to_timestamp(since / 1000000 + m * 2592000) AS t (at)
@@ -45,13 +45,13 @@ func fillYears(c *fixture.World, n int) {
 // BenchmarkHome times an admin's home page. CUSTOMERS sets the size of the base.
 func BenchmarkHome(b *testing.B) {
 	n, _ := strconv.Atoi(os.Getenv("CUSTOMERS"))
-	c := fixture.Start(b)
+	c := testkit.Start(b)
 	fillYears(c, cmp.Or(n, 20_000))
 	filled := time.Now()
-	fixture.Must(b, c.Server.Office().Reports.RollUp(b.Context()))
+	testkit.Must(b, c.Server.Office().Reports.RollUp(b.Context()))
 	rolled := time.Since(filled)
 	c.Exec(`ANALYZE`)
-	c.Post("/v1/installation/settings", fixture.Body{"checklist_hidden": true}, nil)
+	c.Post("/v1/installation/settings", testkit.Body{"checklist_hidden": true}, nil)
 	owner := c.User("owner", access.Admin)
 	complete := func(address string) time.Duration {
 		began := time.Now()

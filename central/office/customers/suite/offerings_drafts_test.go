@@ -10,21 +10,21 @@ import (
 	"meridian/central/api"
 	"meridian/central/core/access"
 	"meridian/central/office/customers/offerings"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 const drafts = "/v1/catalog/drafts"
 
 // startWithLeadTime returns a centre with one subscriber, so that the lead time applies.
-func startWithLeadTime(t *testing.T) *fixture.World {
+func startWithLeadTime(t *testing.T) *testkit.World {
 	t.Helper()
-	c := fixture.Start(t, func(cfg *central.Config) { cfg.Catalog.LeadTime, cfg.Catalog.FirstAtOnce = 72*time.Hour, true })
+	c := testkit.Start(t, func(cfg *central.Config) { cfg.Catalog.LeadTime, cfg.Catalog.FirstAtOnce = 72*time.Hour, true })
 	c.Subscriber("Ann", "ann", "north", "")
 	return c
 }
 
 func TestErrorsHaveTheirPlace(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	edit := func(from, to string) offerings.Content {
 		return offerings.Content{YAML: strings.Replace(evening, from, to, 1)}
 	}

@@ -6,11 +6,11 @@ import (
 
 	"meridian/central/core/access"
 	"meridian/central/office/customers/offerings"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 func TestNamesAreTranslatedAtTheCentreOnly(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	const plan = `{id: night, name: Night, currency: EUR, service: internet, overrun: absorbed, profile: {session_limit: 1, interim: 60s},
 		recurring: [{name: line, price: 9.00, every: month}]}`
 	translated := strings.NewReplacer("name: Night,",

@@ -19,7 +19,6 @@ import (
 	"meridian/central/core/ledger"
 	"meridian/central/office/customers/offerings"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	examples "meridian/deploy/catalog"
 	"meridian/internal/format/sheet"
 	"meridian/internal/pure/journal"
@@ -28,7 +27,7 @@ import (
 )
 
 // metered subscribes one person for each volume to the plan metered, at 1.00 per GB, and books that usage now.
-func metered(t *testing.T, c *fixture.World, gigabytes ...int64) {
+func metered(t *testing.T, c *testkit.World, gigabytes ...int64) {
 	t.Helper()
 	var records []ledger.Record
 	for i, gb := range gigabytes {
@@ -48,10 +47,10 @@ func metered(t *testing.T, c *fixture.World, gigabytes ...int64) {
 	c.Tx(func(ctx context.Context, tx store.Tx) error { return c.Env.DB.Ledger(tx).AppendEntries(ctx, records) })
 }
 
-func publishExample(t *testing.T, c *fixture.World, file string) {
+func publishExample(t *testing.T, c *testkit.World, file string) {
 	t.Helper()
 	text, err := os.ReadFile("../../../../deploy/catalog/" + file)
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	c.Post("/v1/offerings", string(text)+"valid_from: 2099-01-01T00:00:00Z\n", nil)
 }
 
@@ -150,13 +149,13 @@ func formOf(page testkit.Page, changes ...string) (fields []string) {
 //meridian:deep
 func TestEveryExampleOpensInTheFormAndIsSavedAsItWas(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	mona := c.User("mona", access.Marketer)
 	canonical := func(content offerings.Content) string {
 		var checked offerings.Checked
 		mona.Post("/v1/catalog/check", content, &checked)
 		list, err := sheet.Read("draft", []byte(checked.YAML), nil)
-		fixture.Must(t, err)
+		testkit.Must(t, err)
 		return string(sheet.Write(&list[0]))
 	}
 	for i, e := range examples.Examples() {
@@ -175,7 +174,7 @@ func TestEveryExampleOpensInTheFormAndIsSavedAsItWas(t *testing.T) {
 }
 
 func TestACopyKeepsWhatTheFormCannotShow(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	publishExample(t, c, "demo/family.yaml")
 	mona := c.User("mona", access.Marketer)
 	page := c.Page(mona, "/console/catalog/drafts/new?from=family&copy=true")
@@ -227,7 +226,7 @@ func TestALaunchTellsSubscribersOnce(t *testing.T) {
 
 func TestALargePlanIsNotReadForEveryPage(t *testing.T) {
 	t.Parallel()
-	c := fixture.StartAt(t, time.Now())
+	c := testkit.StartAt(t, time.Now())
 	ann := c.Subscriber("Ann", "ann", "north", "")
 	grow := func(from, to int) {
 		c.Exec(`INSERT INTO subscriptions (id, account, home, login, password, offering, barred, terminated, version, created_at)
@@ -256,7 +255,7 @@ func TestALargePlanIsNotReadForEveryPage(t *testing.T) {
 }
 
 func TestAColleaguesChangeLosesNoInput(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	mina := c.User("mina", access.Marketer)
 	form := func(name string, more ...string) []string {
 		return formOf(c.Page(mina, "/console/catalog/drafts/new?view=form"),

@@ -15,7 +15,7 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/core/catalog"
 	"meridian/central/office/customers/offerings"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/tariff"
 )
 
@@ -36,7 +36,7 @@ overrun: owed
 
 func TestTheListSummarizesTheVersionOnSale(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	c.Subscriber("Ann", "ann", "north", "")
 	c.Subscriber("Bob", "bob", "south", "")
 	c.Post("/v1/offerings", evening, nil)
@@ -64,7 +64,7 @@ func TestTheListSummarizesTheVersionOnSale(t *testing.T) {
 
 func TestAVersionIsReadBackAndPublishesTheSameOffering(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	c.Post("/v1/offerings", evening, nil)
 	c.Post("/v1/offerings", strings.Replace(evening, "19.90", "24.90", 1), nil)
 	read := func(version int) (out offerings.Published) {
@@ -90,7 +90,7 @@ func TestAVersionIsReadBackAndPublishesTheSameOffering(t *testing.T) {
 //meridian:deep
 func TestOfferingsStoredByTheReleasedVersionAreReadBack(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	analyst := c.User("ana", access.Analyst)
 	file, err := os.ReadFile("testdata/released_offerings.jsonl")
 	if err != nil || strings.Count(string(file), "\n") < 15 {
@@ -99,7 +99,7 @@ func TestOfferingsStoredByTheReleasedVersionAreReadBack(t *testing.T) {
 	for body := range strings.Lines(string(file)) {
 		var stored tariff.Offering
 		body = strings.TrimSpace(body)
-		fixture.Must(t, json.Unmarshal([]byte(body), &stored))
+		testkit.Must(t, json.Unmarshal([]byte(body), &stored))
 		c.Exec(`INSERT INTO offerings (id, version, valid_from, body, hash, published_at) VALUES ($1, $2, $3, $4, $5, 1)`,
 			stored.ID, int64(stored.Version), stored.ValidFrom, body, make([]byte, 32))
 		var got offerings.Published

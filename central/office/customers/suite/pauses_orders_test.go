@@ -15,11 +15,10 @@ import (
 	"meridian/central/office/customers/care"
 	"meridian/central/office/customers/pauses"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/feed"
 )
 
-type pauseWorld struct{ *fixture.World }
+type pauseWorld struct{ *testkit.World }
 
 func (c pauseWorld) day(ahead int) string {
 	return c.Env.Now().UTC().AddDate(0, 0, ahead).Format(time.DateOnly)
@@ -75,7 +74,7 @@ func (c pauseWorld) wantState(s testkit.Subscriber, state string) {
 
 func TestPauses(t *testing.T) {
 	t.Parallel()
-	c := pauseWorld{fixture.Start(t)}
+	c := pauseWorld{testkit.Start(t)}
 	admin := c.User("boss", access.Admin)
 	s := c.Subscriber("Ada", "ada", "north", "50.00")
 	route, page := "/v1/subscriptions/"+s.Subscription+"/pauses", "/console/customers/"+s.Customer+"/pause?service="+s.Subscription
@@ -136,7 +135,7 @@ func TestPauses(t *testing.T) {
 
 //meridian:deep
 func TestBrowserPausesAService(t *testing.T) {
-	c := pauseWorld{fixture.Start(t)}
+	c := pauseWorld{testkit.Start(t)}
 	s := c.Subscriber("Ada Lovelace", "ada", "north", "50.00")
 	b := c.Browser(access.Admin)
 	b.Open("/console/customers/" + s.Customer + "/pause")

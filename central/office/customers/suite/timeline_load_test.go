@@ -8,11 +8,11 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/database/cockroach"
 	"meridian/central/office/customers/timeline"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 func TestTheTimelineLoadsABatchInAsManyStatementsAsOneService(t *testing.T) {
-	c := &warningWorld{World: fixture.Shared(t)}
+	c := &warningWorld{World: testkit.Shared(t)}
 	var ids []string
 	for n := range 6 {
 		name := fmt.Sprint("timeline-batch-", n)

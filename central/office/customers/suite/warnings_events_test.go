@@ -15,7 +15,6 @@ import (
 	"meridian/central/office/customers/warnings"
 	"meridian/central/office/kit/events"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 )
@@ -37,7 +36,7 @@ overrun: owed
 
 // warningWorld has a clock that stands still.
 type warningWorld struct {
-	*fixture.World
+	*testkit.World
 	now time.Time
 	seq int64
 }
@@ -74,7 +73,7 @@ func (c *warningWorld) settle(s testkit.Subscriber, age time.Duration, e journal
 
 func (c *warningWorld) await(what, condition string, args ...any) {
 	c.T.Helper()
-	c.Await(what, func() bool { return fixture.Value[bool](c.T, c.Env.DB, "SELECT "+condition, args...) })
+	c.Await(what, func() bool { return testkit.Value[bool](c.T, c.Env.DB, "SELECT "+condition, args...) })
 }
 
 // look saves the settings, which wakes the loop and starts a scan, and waits for both.
@@ -110,7 +109,7 @@ func TestWarnings(t *testing.T) {
 	t.Parallel()
 	const day = 24 * time.Hour
 	now := time.Now().Add(40 * day).Truncate(time.Second)
-	c := &warningWorld{now: now, World: fixture.Start(t, func(cfg *central.Config) { cfg.OfficeClock = func() time.Time { return now } })}
+	c := &warningWorld{now: now, World: testkit.Start(t, func(cfg *central.Config) { cfg.OfficeClock = func() time.Time { return now } })}
 	c.Post("/v1/offerings", fmt.Sprintf(fibrePlan, "fibre", "20.00", "100Mbit", ""), nil)
 	c.Post("/v1/offerings", fmt.Sprintf(fibrePlan, "kept", "20.00", "100Mbit", "grandfathered: true"), nil)
 	poor, rich, late, kept := c.subscriber("poor", "fibre", "3"), c.subscriber("rich", "fibre", "50"),
@@ -168,7 +167,7 @@ func TestWarnings(t *testing.T) {
 	warningPages(t, c.World, poor)
 }
 
-func warningPages(t *testing.T, c *fixture.World, warned testkit.Subscriber) {
+func warningPages(t *testing.T, c *testkit.World, warned testkit.Subscriber) {
 	t.Helper()
 	admin := c.User("ada", access.Admin)
 	history := c.Page(admin, "/console/customers/"+warned.Customer+"/history").Text()

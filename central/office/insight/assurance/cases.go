@@ -8,7 +8,6 @@ import (
 	"meridian/central/api"
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 	"meridian/internal/pure/money"
 )
@@ -73,7 +72,7 @@ func get(ctx context.Context, tx store.Tx, _ *api.Call, in caseRef) (AssuranceCa
 }
 
 func list(ctx context.Context, tx store.Tx, _ *api.Call, in caseFilter) (out api.List[AssuranceCase], _ error) {
-	where := clause.Where{Args: []any{in.Limit + 1}}
+	where := db.Where{Args: []any{in.Limit + 1}}
 	if err := where.After(in.After, `(abs(amount), id) < (?::INT8, ?::TEXT)`, new(int64), new(string)); err != nil {
 		return out, err
 	}

@@ -9,7 +9,6 @@ import (
 
 	"meridian/central/core/access"
 	"meridian/central/office/kit/console"
-	"meridian/central/office/kit/console/branchfilter"
 	"meridian/central/office/platform/regionactions"
 	"meridian/internal/takeover/check"
 	"meridian/internal/web"
@@ -181,7 +180,7 @@ func listPage(r *console.Request) error {
 		Filters: []web.Field{
 			{Name: "state", Label: web.T(r, "Status"), Options: append([]web.Option{{Value: "open", Label: web.T(r, "Open")}}, outcomes(r)...)},
 			{Name: "rule", Label: web.T(r, "Rule"), Options: names}, {Name: "owner", Label: web.T(r, "Owner")}, {Name: "region", Label: web.T(r, "Region")},
-			branchfilter.Field(r, web.T(r, "Acquired branch")),
+			console.BranchFilter(r, web.T(r, "Acquired branch")),
 		},
 	}.Serve(r)
 }

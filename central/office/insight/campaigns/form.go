@@ -14,7 +14,6 @@ import (
 	"meridian/central/office/customers/records/idfile"
 	"meridian/central/office/insight/churn"
 	"meridian/central/office/kit/console"
-	"meridian/central/office/kit/console/branchfilter"
 	"meridian/internal/web"
 )
 
@@ -144,7 +143,7 @@ func audienceFields(r *console.Request, plan, status string) ([]web.Field, error
 	for _, x := range web.Languages() {
 		languages = append(languages, web.Option{Value: x.Code, Label: x.Name})
 	}
-	branch := branchfilter.Field(r, web.T(r, "Acquired branch"))
+	branch := console.BranchFilter(r, web.T(r, "Acquired branch"))
 	branch.Label, branch.Options = web.T(r, "Acquired branch"), choice(branch.Options)
 	states := options(r, "active", "unpaid", "suspended", "paused", "barred", "terminated")
 	fields := []web.Field{

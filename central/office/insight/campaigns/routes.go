@@ -10,7 +10,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/records"
 	"meridian/central/office/customers/records/idfile"
@@ -64,7 +63,7 @@ func (s *service) routes() {
 }
 
 func (s *service) list(ctx context.Context, tx store.Tx, _ *api.Call, in api.Page) (api.List[Campaign], error) {
-	where := clause.Where{Args: []any{in.Limit + 1}}
+	where := db.Where{Args: []any{in.Limit + 1}}
 	if err := where.After(in.After, `(created_at, id) < (?, ?)`, new(time.Time), new(string)); err != nil {
 		return api.List[Campaign]{}, err
 	}

@@ -8,7 +8,6 @@ import (
 	"meridian/central/api"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/jobs/long"
 	"meridian/central/office/kit/readtx"
@@ -69,7 +68,7 @@ func (s *service) start(ctx context.Context, tx store.Tx, _ *api.Call, in ChurnR
 }
 
 func listScores(ctx context.Context, tx store.Tx, _ *api.Call, in scoreFilter) (api.List[ChurnScore], error) {
-	where := clause.Where{Args: []any{in.Limit + 1}}
+	where := db.Where{Args: []any{in.Limit + 1}}
 	where.Filter(`s.risk_group = ?`, in.Group)
 	where.Filter(`s.customer = ?`, in.Customer)
 	where.Filter(`EXISTS (SELECT 1 FROM published.accounts AS a JOIN published.subscriptions AS l ON l.account = a.id

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"meridian/central/database/testdb"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 const manualDir = "../../../../docs/"
@@ -20,14 +20,14 @@ var update = flag.Bool("update", false, "rewrite docs/reference/views.md")
 // TestTwentyQuestions in internal/testkit/moneytest checks the answers after a year.
 func TestTheManualsQueriesRun(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	furnish(c, time.Now().Add(-2*time.Hour))
-	fixture.Must(t, c.Server.Office().Reports.RollUp(t.Context()))
+	testkit.Must(t, c.Server.Office().Reports.RollUp(t.Context()))
 	manual, err := os.ReadFile(manualDir + "analysis/sql.md")
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	var last []string
 	for _, q := range regexp.MustCompile("(?s)```sql\n(.*?);\n```").FindAllStringSubmatch(string(manual), -1) {
-		last = append(last, fixture.Value[string](t, c.Env.Reports, `SELECT coalesce(max(q::TEXT), '') FROM (`+q[1]+`) AS q`))
+		last = append(last, testkit.Value[string](t, c.Env.Reports, `SELECT coalesce(max(q::TEXT), '') FROM (`+q[1]+`) AS q`))
 	}
 	c.Equal("queries", len(last), 20)
 	c.Contains(last[0], "-01,2)")
@@ -37,11 +37,11 @@ func TestTheManualsQueriesRun(t *testing.T) {
 func TestViewsAreDocumented(t *testing.T) {
 	if testdb.Cockroach(t) { // it gets no comments, so only the views' names can be compared
 		page := string(must(os.ReadFile(manualDir + "reference/views.md")))
-		fixture.Contains(t, page, fixture.Values[string](t, fixture.Shared(t).Env.Reports,
+		testkit.Contains(t, page, testkit.Values[string](t, testkit.Shared(t).Env.Reports,
 			`SELECT table_name::TEXT FROM information_schema.views WHERE table_schema = 'analytics'`)...)
 		return
 	}
-	columns := fixture.Values[[]string](t, fixture.Shared(t).Env.Reports, `SELECT ARRAY[v.relname::TEXT,
+	columns := testkit.Values[[]string](t, testkit.Shared(t).Env.Reports, `SELECT ARRAY[v.relname::TEXT,
 			coalesce(obj_description(v.oid, 'pg_class'), ''), a.attname::TEXT, a.atttypid::REGTYPE::TEXT,
 			coalesce(col_description(v.oid, a.attnum), '')]
 		FROM pg_class AS v JOIN pg_attribute AS a ON a.attrelid = v.oid
@@ -60,7 +60,7 @@ func TestViewsAreDocumented(t *testing.T) {
 	}
 	const file = manualDir + "reference/views.md"
 	if *update {
-		fixture.Must(t, os.WriteFile(file, []byte(want), 0o644))
+		testkit.Must(t, os.WriteFile(file, []byte(want), 0o644))
 	}
 	if got, _ := os.ReadFile(file); string(got) != want {
 		t.Error("docs/reference/views.md is out of date: run make docs")

@@ -22,7 +22,6 @@ import (
 	"meridian/central/office/kit/feature"
 	"meridian/central/office/kit/jobs"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/rating"
 )
@@ -41,7 +40,7 @@ func query(t *testing.T, conn *pgx.Conn, sql string) (out string) {
 }
 
 // furnish gives the north a customer who paid 10, got 4 reversed and used 2.50, and the south one who owes an invoice of 7.
-func furnish(c *fixture.World, start time.Time) {
+func furnish(c *testkit.World, start time.Time) {
 	north, south := c.Subscriber("Ann Northway", "ann-login", "north", ""), c.Subscriber("Bob Southway", "bob-login", "south", "")
 	var paid struct{ ID string }
 	c.Post("/v1/deposits", map[string]string{"account": north.Account, "amount": "10", "method": "bank", "channel": "kiosk", "channel_payment_id": "1"}, &paid)
@@ -65,25 +64,25 @@ func furnish(c *fixture.World, start time.Time) {
 //meridian:deep
 func TestAnalytics(t *testing.T) {
 	dir := t.TempDir()
-	c := fixture.Start(t, func(cfg *central.Config) {
+	c := testkit.Start(t, func(cfg *central.Config) {
 		cfg.Analytics = feature.Analytics{ReplicaURL: cfg.StoreURL + "&lock_timeout=4321", ExportDir: dir, ExportDays: 7}
 	})
 	start := time.Now().UTC().Truncate(24 * time.Hour).Add(-38 * time.Hour)
 	furnish(c, start)
 	connect := func(l analytics.Login) (*pgx.Conn, error) {
 		u, err := url.Parse(c.Config.StoreURL)
-		fixture.Must(t, err)
+		testkit.Must(t, err)
 		u.User = url.UserPassword(l.User, l.Password)
 		return pgx.Connect(t.Context(), u.String())
 	}
 	// As CockroachDB and PostgreSQL 14 make a new database.
 	owner, err := pgx.Connect(t.Context(), c.Config.StoreURL)
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	defer owner.Close(context.Background())
 	query(t, owner, `GRANT CREATE ON SCHEMA public TO public`)
 	login := createLogin(t, c, owner, 90*time.Second)
 	conn, err := connect(login)
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	defer conn.Close(context.Background())
 	if testdb.Cockroach(t) { // the test reads what it just wrote
 		query(t, conn, `SET default_transaction_use_follower_reads = off`)
@@ -113,7 +112,7 @@ func TestAnalytics(t *testing.T) {
 	t.Run("changes", func(t *testing.T) { checkChangedDays(t, c, dir, start) })
 	t.Run("upgrade", func(t *testing.T) { checkUpgrade(t, c, owner) })
 	t.Run("replica", func(t *testing.T) {
-		if got := fixture.Value[string](t, c.Env.Replica, `SHOW lock_timeout`); !strings.HasPrefix(got, "4321") {
+		if got := testkit.Value[string](t, c.Env.Replica, `SHOW lock_timeout`); !strings.HasPrefix(got, "4321") {
 			t.Errorf("the pool does not use the replica's URL: %q", got)
 		}
 	})
@@ -137,7 +136,7 @@ func TestAnalytics(t *testing.T) {
 		} else if _, err := connect(login); err == nil {
 			t.Error("the old password still works")
 		}
-		fixture.Must(t, analytics.RemoveLogin(t.Context(), c.Env.DB, "tool"))
+		testkit.Must(t, analytics.RemoveLogin(t.Context(), c.Env.DB, "tool"))
 		if _, err := connect(renewed); err == nil {
 			t.Error("a removed login still works")
 		}
@@ -146,14 +145,14 @@ func TestAnalytics(t *testing.T) {
 
 // createLogin creates or renews the login "tool". The tests' CockroachDB runs without TLS, so it refuses the last
 // statement, which sets the password. There the test lets the user log in without one.
-func createLogin(t *testing.T, c *fixture.World, owner *pgx.Conn, timeout time.Duration) analytics.Login {
+func createLogin(t *testing.T, c *testkit.World, owner *pgx.Conn, timeout time.Duration) analytics.Login {
 	t.Helper()
 	login, err := analytics.CreateLogin(t.Context(), c.Env.DB, "tool", timeout)
 	if testdb.Cockroach(t) && err != nil && strings.Contains(err.Error(), "secure") {
 		query(t, owner, `ALTER ROLE `+login.User+` WITH LOGIN`)
 		return login
 	}
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	return login
 }
 
@@ -168,7 +167,7 @@ func checkNothingPersonal(t *testing.T, conn *pgx.Conn) {
 }
 
 // checkUpgrade restarts the centre with a login as an earlier release left it, and then with one that an admin narrowed.
-func checkUpgrade(t *testing.T, c *fixture.World, owner *pgx.Conn) {
+func checkUpgrade(t *testing.T, c *testkit.World, owner *pgx.Conn) {
 	query(t, owner, `DELETE FROM analytics_state`)
 	for _, want := range []string{"t;", "f;"} {
 		query(t, owner, `REVOKE SELECT ON analytics.service_months FROM bi_tool`)
@@ -181,7 +180,7 @@ func checkUpgrade(t *testing.T, c *fixture.World, owner *pgx.Conn) {
 }
 
 // checkChangedDays exports a period without rows, so that only changes are written.
-func checkChangedDays(t *testing.T, c *fixture.World, dir string, start time.Time) {
+func checkChangedDays(t *testing.T, c *testkit.World, dir string, start time.Time) {
 	export := func() {
 		var job jobs.Job
 		c.Post("/v1/analytics/exports", "{}", &job)
@@ -214,7 +213,7 @@ func checkChangedDays(t *testing.T, c *fixture.World, dir string, start time.Tim
 	}
 }
 
-func checkExport(t *testing.T, c *fixture.World, dir string, start time.Time) {
+func checkExport(t *testing.T, c *testkit.World, dir string, start time.Time) {
 	await := func(kind string, count int) {
 		testkit.Eventually(t, kind+" is done", func() bool {
 			var list struct{ Items []jobs.Job }
@@ -228,7 +227,7 @@ func checkExport(t *testing.T, c *fixture.World, dir string, start time.Time) {
 		t.Errorf("an empty period: %+v", got)
 	}
 	moved := filepath.Join(dir, "sessions", "day="+day, "region=south")
-	fixture.Must(t, os.MkdirAll(moved, 0o750))
+	testkit.Must(t, os.MkdirAll(moved, 0o750))
 	c.Post("/v1/analytics/exports", map[string]string{"from": day, "to": start.AddDate(0, 0, 5).Format(time.DateOnly)}, nil)
 	await("analytics.export", 1)
 	if _, err := os.Stat(moved); err == nil {
@@ -245,7 +244,7 @@ func checkExport(t *testing.T, c *fixture.World, dir string, start time.Time) {
 	parents, err := parquet.ReadFile[struct {
 		Parent *string `parquet:"parent,optional"`
 	}](customers[0])
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	if parents[0].Parent == nil {
 		t.Error("absent text in a released column is NULL, and no longer empty")
 	}

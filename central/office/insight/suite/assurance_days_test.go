@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"meridian/central/office/insight/assurance"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/region/uptime"
 	"meridian/internal/web/lang"
 )
@@ -15,7 +15,7 @@ import (
 func (w *assuranceWorld) wantDays(id, text string) {
 	w.T.Helper()
 	findings, err := assurance.VerifyDays(w.T.Context(), w.Env.DB)
-	fixture.Must(w.T, err)
+	testkit.Must(w.T, err)
 	w.Equal("findings", len(findings), 2)
 	for _, f := range findings {
 		if f.ID == id {

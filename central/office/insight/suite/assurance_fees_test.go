@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 )
@@ -76,7 +76,7 @@ func (l feeLedger) entry(kind journal.Kind, fee, from, to, amount string) *journ
 	plan, rest, _ := strings.Cut(fee, "@")
 	start, end := in2025(from), in2025(to)
 	e := journal.Entry{Kind: kind, At: start.UnixMicro(), Account: l.account, Subscription: l.id, Bucket: l.account + "/cash",
-		Unit: "EUR", Amount: fixture.Micro(amount), Quantity: end.Unix() - start.Unix(),
+		Unit: "EUR", Amount: testkit.Micro(amount), Quantity: end.Unix() - start.Unix(),
 		Ref: fmt.Sprintf("%s/%s/%d", l.id, rest[2:], start.Unix()), Offering: plan, Version: uint32(rest[0] - '0')}
 	if slices.Contains([]string{"rising", "falling", "retitled"}, plan) {
 		e.At = end.UnixMicro()

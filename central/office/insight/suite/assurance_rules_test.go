@@ -11,7 +11,7 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/office/customers/care"
 	"meridian/central/office/insight/assurance"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
@@ -46,7 +46,7 @@ func TestAssurance(t *testing.T) {
 // discount stores one that Fay has given from today on.
 func (w *assuranceWorld) discount(service string, d contract.Discount, days int) {
 	d.From, d.Until = w.day.Unix(), w.day.AddDate(0, 0, days).Unix()
-	fixture.Must(w.T, w.Env.DB.Do(w.T.Context(), "test", func(ctx context.Context, tx store.Tx) error {
+	testkit.Must(w.T, w.Env.DB.Do(w.T.Context(), "test", func(ctx context.Context, tx store.Tx) error {
 		return care.ImportDiscount(ctx, tx, w.Env, w.region, service, d, "loyal", "fay")
 	}))
 }

@@ -16,7 +16,6 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/insight/assurance"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/rating"
@@ -37,7 +36,7 @@ const (
 
 // assuranceWorld gives a customer, their account, subscription and login one name. It stands in for one region at a time.
 type assuranceWorld struct {
-	*fixture.World
+	*testkit.World
 	finance, cashier testkit.User
 	day              time.Time // three days ago, when the sessions ran
 	region           string
@@ -46,7 +45,7 @@ type assuranceWorld struct {
 }
 
 func newAssuranceWorld(t *testing.T) *assuranceWorld {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	var published struct{ Proposal struct{ ID string } } // a free plan needs a second person
 	c.Post("/v1/offerings", assurancePlans, &published)
 	c.User("second", access.Admin).Post("/v1/proposals/decide", body{"id": published.Proposal.ID, "outcome": "approved"}, nil)
@@ -126,7 +125,7 @@ func (w *assuranceWorld) total(nas string, bytes uint64) {
 // settle sends the region's ledger through the centre's real ingestion and projection.
 func (w *assuranceWorld) settle() {
 	beginLedger(w.World, w.region, w.day.Add(-200*day))
-	w.entries = append(w.entries, fixture.Watermark(w.day.Add(2*day)))
+	w.entries = append(w.entries, testkit.Watermark(w.day.Add(2*day)))
 	slices.SortStableFunc(w.entries, func(a, b journal.Entry) int { return cmp.Compare(a.At, b.At) })
 	w.Settle(w.region, w.entries...)
 	w.entries = nil

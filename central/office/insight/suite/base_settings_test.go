@@ -7,12 +7,12 @@ import (
 
 	"meridian/central/core/access"
 	"meridian/central/office/customers/records/basesettings"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 func TestSettingsOfTheCustomerBase(t *testing.T) {
 	t.Parallel()
-	w := fixture.StartWithFields(t)
+	w := testkit.StartWithFields(t)
 	const (
 		page   = "/console/own-fields/analysis"
 		labels = `SELECT concat_ws('/', customer, town, tags) FROM published.customer_labels ORDER BY 1`
@@ -61,7 +61,7 @@ func TestSettingsOfTheCustomerBase(t *testing.T) {
 	w.Equal("labels after erasure", rows(labels), "")
 }
 
-func moneyOnItsWayPreventsAnEnd(w *fixture.World, account string) {
+func moneyOnItsWayPreventsAnEnd(w *testkit.World, account string) {
 	endsAfter := func(want int, sql string, args ...any) {
 		w.Exec(sql, args...)
 		var preview struct{ Services int }

@@ -19,7 +19,6 @@ import (
 	"meridian/central/office/insight/campaigns"
 	"meridian/central/office/sales/mass"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/send/mail/mailtest"
 )
 
@@ -34,7 +33,7 @@ type fileWorld struct {
 func TestFilesSelectForMassChangesAndCampaigns(t *testing.T) {
 	t.Parallel()
 	f := fileWorld{campaignWorld: &campaignWorld{smtp: mailtest.Start(t)}, people: map[string]testkit.Subscriber{}}
-	f.World = fixture.Start(t, func(cfg *central.Config) { cfg.Outside.PublicURL = publicURL })
+	f.World = testkit.Start(t, func(cfg *central.Config) { cfg.Outside.PublicURL = publicURL })
 	f.marketer, f.boss = f.User("mia", access.Marketer), f.User("boss", access.Admin)
 	f.Exec(`INSERT INTO branches (id, name, region, settings, revision, created_at)
 		VALUES ('lake', 'Lake Net', 'north', '{}', 1, $1), ('hill', 'Hill Net', 'south', '{}', 1, $1)`, f.Now())
@@ -129,12 +128,12 @@ func (f fileWorld) upload(subject, file string) *httptest.ResponseRecorder {
 	form := multipart.NewWriter(&data)
 	fields := map[string]string{"name": "Heavy", "channel": "email", "subject": subject, "text": "Hi", "source": "all"}
 	for name, value := range fields {
-		fixture.Must(f.T, form.WriteField(name, value))
+		testkit.Must(f.T, form.WriteField(name, value))
 	}
 	part, err := form.CreateFormFile("file", "heavy.csv")
-	fixture.Must(f.T, err)
+	testkit.Must(f.T, err)
 	fmt.Fprint(part, file)
-	fixture.Must(f.T, form.Close())
+	testkit.Must(f.T, form.Close())
 	r, w := httptest.NewRequest(http.MethodPost, "/console/campaigns/new", &data), httptest.NewRecorder()
 	r.Header.Set("Content-Type", form.FormDataContentType())
 	f.Env.Console.As(f.marketer.Principal).ServeHTTP(w, r)

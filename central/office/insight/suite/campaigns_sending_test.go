@@ -18,7 +18,6 @@ import (
 	"meridian/central/office/insight/campaigns"
 	"meridian/central/office/support/notify"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/send/mail/mailtest"
 )
 
@@ -26,7 +25,7 @@ const publicURL = "https://pay.example.net"
 
 // campaignWorld has five customers. Four are in the north, and all but Dora have agreed to marketing.
 type campaignWorld struct {
-	*fixture.World
+	*testkit.World
 	smtp     *mailtest.Server
 	marketer testkit.User
 	ids      map[string]string
@@ -37,7 +36,7 @@ type campaignWorld struct {
 func TestCampaigns(t *testing.T) {
 	t.Parallel()
 	f := &campaignWorld{smtp: mailtest.Start(t), ids: map[string]string{}}
-	f.World = fixture.Start(t, func(cfg *central.Config) {
+	f.World = testkit.Start(t, func(cfg *central.Config) {
 		cfg.Outside.PublicURL = publicURL
 		cfg.OfficeClock = func() time.Time { return time.Date(2027, time.March, 1, 12, int(f.minutes.Load()), 0, 0, time.UTC) }
 	})
@@ -154,9 +153,9 @@ func (f *campaignWorld) unsubscribing(t *testing.T) {
 		{http.MethodPost, link, "You are unsubscribed", "boris", false},
 	} {
 		req, err := http.NewRequestWithContext(t.Context(), c.method, c.link, strings.NewReader("List-Unsubscribe=One-Click"))
-		fixture.Must(t, err)
+		testkit.Must(t, err)
 		resp, err := http.DefaultClient.Do(req)
-		fixture.Must(t, err)
+		testkit.Must(t, err)
 		page, err := io.ReadAll(resp.Body)
 		_ = resp.Body.Close()
 		var record records.Record

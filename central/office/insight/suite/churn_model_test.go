@@ -15,18 +15,17 @@ import (
 	"meridian/central/office/insight/campaigns"
 	"meridian/central/office/insight/churn"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/send/mail/mailtest"
 )
 
 // churnWorld begins on 20 January 2026.
 type churnWorld struct {
-	*fixture.World
+	*testkit.World
 	analyst testkit.User
 }
 
 func newChurnWorld(t *testing.T) *churnWorld {
-	w := fixture.StartAt(t, time.Date(2026, time.January, 20, 12, 0, 0, 0, time.UTC),
+	w := testkit.StartAt(t, time.Date(2026, time.January, 20, 12, 0, 0, 0, time.UTC),
 		func(cfg *central.Config) { cfg.Outside.PublicURL = publicURL })
 	return &churnWorld{World: w, analyst: w.User("ann", access.Analyst)}
 }

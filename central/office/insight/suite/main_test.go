@@ -7,15 +7,15 @@ import (
 	"time"
 
 	"meridian/central/database/storetest"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
-func TestMain(m *testing.M) { fixture.Main(m, nil) }
+func TestMain(m *testing.M) { testkit.Main(m, nil) }
 
-type body = fixture.Body
+type body = testkit.Body
 
 // beginLedger returns a region's ledger, whose first epoch begins at an instant of the test's choice.
-func beginLedger(w *fixture.World, region string, at time.Time) *fixture.Ledger {
+func beginLedger(w *testkit.World, region string, at time.Time) *testkit.Ledger {
 	l, epoch := w.Ledger(region), storetest.Epoch()
 	l.Edge, epoch.At = storetest.NewEdge(region), at.UnixMicro()
 	l.Add(epoch)

@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"meridian/central/core/access"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 // takeOver adds the branch old, whose history begins in September and which was taken over on 20 January. Each customer
@@ -81,7 +81,7 @@ func (w *reportsWorld) testTakeover(t *testing.T) {
 		expect(t, w.Client, query, want)
 	}
 	page := w.Page(w.User("ana", access.Analyst), "/console/reports/revenue?by=branch&period=last_month")
-	fixture.Contains(t, page.Text(), "Own customers", "Old Town", "Acme Net")
+	testkit.Contains(t, page.Text(), "Own customers", "Old Town", "Acme Net")
 
 	conn := must(pgx.Connect(t.Context(), w.Config.StoreURL))
 	defer conn.Close(context.Background())

@@ -13,7 +13,6 @@ import (
 	"meridian/central/office/insight/reports"
 	"meridian/central/office/network/live"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/region/uptime"
 	"meridian/internal/send/mail/mailtest"
@@ -183,17 +182,17 @@ func (w *reportsWorld) testFigures(t *testing.T) {
 					t.Errorf("%s by %v: totals %v, want %v", info.Name, by, got.Totals, want.Totals)
 				}
 			}
-			fixture.Lacks(t, string(must(json.Marshal(got))), "south", `"cat"`, `"dan"`, "acme", "nas-3")
+			testkit.Lacks(t, string(must(json.Marshal(got))), "south", `"cat"`, `"dan"`, "acme", "nas-3")
 		}
 		if file := w.Do("GET", february(info.Name+"?format=parquet&compare=previous"), "", nil).Body; !strings.HasSuffix(file, "PAR1") {
 			t.Errorf("%s as Parquet: %.200q", info.Name, file)
 		}
 		page := w.Page(admin, "/console/reports/"+info.Name+"?period=last_month").Text()
-		if fixture.Contains(t, page, "Total"); !slices.Contains(info.Dimensions, "queue") {
-			fixture.Contains(t, page, "region south is complete only until")
+		if testkit.Contains(t, page, "Total"); !slices.Contains(info.Dimensions, "queue") {
+			testkit.Contains(t, page, "region south is complete only until")
 		}
 	}
-	fixture.Contains(t, w.Page(w.User("anna", access.Analyst),
+	testkit.Contains(t, w.Page(w.User("anna", access.Analyst),
 		"/console/reports/tickets?period=last_month&by=category,priority").Text(), "Connection problem High")
 }
 
@@ -205,11 +204,11 @@ func (w *reportsWorld) testLedger(t *testing.T) {
 	for _, total := range r.Totals {
 		booked := -w.Number(`SELECT sum(amount)::INT8 FROM ledger_balances WHERE unit = '` + total["currency"] + `'
 			AND (account LIKE 'income/%' OR account LIKE 'liability/partner:%' OR account = '` + journal.OverrunAbsorbed + `')`)
-		if fixture.Micro(total["revenue"]) != booked {
+		if testkit.Micro(total["revenue"]) != booked {
 			t.Errorf("revenue is %v, and the general ledger has %d", total, booked)
 		}
 	}
-	fixture.Contains(t, w.Do("GET", "/v1/books/receivables?through=2025-02-28", "", nil).Body, `"149.50"`)
+	testkit.Contains(t, w.Do("GET", "/v1/books/receivables?through=2025-02-28", "", nil).Body, `"149.50"`)
 }
 
 func (w *reportsWorld) testPeriods(t *testing.T) {
@@ -243,17 +242,17 @@ func (w *reportsWorld) testPeriods(t *testing.T) {
 
 	// A new region is incomplete only once its first watermark is overdue.
 	beginLedger(w.World, "east", at("03-15")).Ingest()
-	fixture.Lacks(t, w.Do("GET", "/v1/reports/revenue", "", nil).Body, `"east"`)
+	testkit.Lacks(t, w.Do("GET", "/v1/reports/revenue", "", nil).Body, `"east"`)
 	w.Exec(`UPDATE epochs SET started_at = $1 WHERE region = 'east'`, at("03-14").UnixMicro())
-	fixture.Contains(t, w.Do("GET", "/v1/reports/revenue", "", nil).Body, `"east"`)
+	testkit.Contains(t, w.Do("GET", "/v1/reports/revenue", "", nil).Body, `"east"`)
 	w.Exec(`UPDATE regions SET revoked = TRUE WHERE name = 'east'`)
 }
 
 func (w *reportsWorld) testAccess(t *testing.T) {
 	noc, marketer, analyst := w.User("noc", access.NOC), w.User("marketer", access.Marketer), w.User("analyst", access.Analyst, "north")
-	fixture.Lacks(t, noc.Do("GET", "/v1/reports", "", nil).Body, "currency")
-	fixture.Contains(t, noc.Do("GET", february("top-users"), "", nil).Body, "=BOB")
-	fixture.Lacks(t, analyst.Do("GET", february("top-users?format=csv"), "", nil).Body, "BOB")
+	testkit.Lacks(t, noc.Do("GET", "/v1/reports", "", nil).Body, "currency")
+	testkit.Contains(t, noc.Do("GET", february("top-users"), "", nil).Body, "=BOB")
+	testkit.Lacks(t, analyst.Do("GET", february("top-users?format=csv"), "", nil).Body, "BOB")
 	noc.Refused(403, "GET", february("revenue"), nil)
 	noc.Refused(403, "GET", february("top-users?format=csv"), nil)
 	noc.Refused(403, "POST", "/v1/saved-reports", body{"title": "x", "report": "traffic", "schedule": "daily"})
@@ -267,11 +266,11 @@ func (w *reportsWorld) testAccess(t *testing.T) {
 func (w *reportsWorld) testFiles(t *testing.T) {
 	const query = "revenue?by=customer&customer=ann&compare=previous&format="
 	file := w.Do("GET", february(query+"csv"), "", nil)
-	fixture.Contains(t, file.Body, "customer,customer_name,currency,source,revenue,previous_revenue,charged,"+
+	testkit.Contains(t, file.Body, "customer,customer_name,currency,source,revenue,previous_revenue,charged,"+
 		"previous_charged,incomplete_regions\r\nann,'=ANN,EUR,meridian,22.00,20.00,22.00,20.00,south\r\n")
-	fixture.Contains(t, w.Do("GET", february(query+"xlsx"), "", nil).Body, "xl/worksheets/sheet1.xml")
+	testkit.Contains(t, w.Do("GET", february(query+"xlsx"), "", nil).Body, "xl/worksheets/sheet1.xml")
 	page := w.Page(w.User("exporter", access.Analyst), "/console/reports/payments?period=last_month&export=csv")
-	fixture.Contains(t, page.Header.Get("Content-Type")+page.Body, "text/csv", "kiosk,EUR,meridian,1,10.00")
+	testkit.Contains(t, page.Header.Get("Content-Type")+page.Body, "text/csv", "kiosk,EUR,meridian,1,10.00")
 	if n := w.Number(`SELECT count(*) FROM audit_log WHERE operator = 'exporter' AND object = 'report/payments'`); n != 1 {
 		t.Errorf("the export has %d audit rows", n)
 	}
@@ -290,7 +289,7 @@ func (w *reportsWorld) homeAt(user testkit.User, address string) (page testkit.P
 // The last 30 days begin on 14 February.
 func (w *reportsWorld) testDashboard(t *testing.T) {
 	cfo := w.User("cfo", access.Finance)
-	fixture.Contains(t, w.home(cfo).Text(), "Monthly recurring revenue 63 EUR", "Customers 4 ", "region south",
+	testkit.Contains(t, w.home(cfo).Text(), "Monthly recurring revenue 63 EUR", "Customers 4 ", "region south",
 		"Churn · February 2025 40.0 %", "Revenue · this month")
 	var board api.List[reports.DashboardPanel]
 	w.Await("the dashboard is computed", func() bool {
@@ -299,11 +298,11 @@ func (w *reportsWorld) testDashboard(t *testing.T) {
 	})
 	w.Equal("the dashboard's revenue", board.Items[0].Result.Totals[0]["revenue"], "8.00")
 	north := w.home(w.User("cfo-north", access.Finance, "north")).Text()
-	fixture.Contains(t, north, "Customers 2 ")
-	fixture.Lacks(t, north, "south", "63 EUR")
+	testkit.Contains(t, north, "Customers 2 ")
+	testkit.Lacks(t, north, "south", "63 EUR")
 	noc := w.home(w.User("engineer", access.NOC)).Text()
-	fixture.Contains(t, noc, "Traffic", "Drops")
-	fixture.Lacks(t, noc, "EUR", "Not available")
+	testkit.Contains(t, noc, "Traffic", "Drops")
+	testkit.Lacks(t, noc, "EUR", "Not available")
 }
 
 func (w *reportsWorld) testSchedule(t *testing.T) {
@@ -335,10 +334,10 @@ func (w *reportsWorld) testSchedule(t *testing.T) {
 		return w.Number(`SELECT count(*) FROM jobs WHERE kind = 'reports.deliver' AND state = 'done'`) == 4
 	})
 	const name = "revenue_2025-01-01_2025-12-31.csv"
-	fixture.Contains(t, string(smtp.Wait(t, "Fees, usage", "region south").Files[name]), "south,EUR,meridian,59.00", "north,EUR,meridian,47.495")
+	testkit.Contains(t, string(smtp.Wait(t, "Fees, usage", "region south").Files[name]), "south,EUR,meridian,59.00", "north,EUR,meridian,47.495")
 	limited := smtp.Wait(t, "Выручка")
-	fixture.Contains(t, limited.To[0]+string(limited.Files[name]), "nils@example.net", "47.495")
-	fixture.Lacks(t, limited.Text+string(limited.Files[name]), "south")
+	testkit.Contains(t, limited.To[0]+string(limited.Files[name]), "nils@example.net", "47.495")
+	testkit.Lacks(t, limited.Text+string(limited.Files[name]), "south")
 	if files := smtp.Wait(t, "Payments by channel").Files; len(files["payments_2025-04-21_2025-04-27.xlsx"]) == 0 || len(smtp.Messages()) != 3 {
 		t.Errorf("%d e-mails; the weekly one has %d files", len(smtp.Messages()), len(files))
 	}
@@ -348,10 +347,10 @@ func (w *reportsWorld) testSchedule(t *testing.T) {
 	remove := "/v1/saved-reports/" + saved.ID + "/delete"
 	w.Refused(404, "POST", remove, body{})
 	guest.Post(remove, body{}, nil)
-	fixture.Lacks(t, list(guest), "Year")
-	fixture.Contains(t, list(owner), "mia: this needs the permission money:read", "2025-06-01")
+	testkit.Lacks(t, list(guest), "Year")
+	testkit.Contains(t, list(owner), "mia: this needs the permission money:read", "2025-06-01")
 	owner.Post(remove, body{}, nil)
-	fixture.Lacks(t, list(owner), "Year", "Mine")
+	testkit.Lacks(t, list(owner), "Year", "Mine")
 }
 
 //meridian:deep

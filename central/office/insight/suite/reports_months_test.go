@@ -9,7 +9,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/core/access"
 	"meridian/central/office/insight/reports"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 // testMonths follows max, on a plan of 16.81 without tax. max is unpaid from 5 November, counts as left from 4 January,
@@ -45,10 +45,10 @@ func (w *reportsWorld) testMonths(t *testing.T) {
 	}
 	analyst := w.User("alma", access.Analyst)
 	page := func(path string) string { return w.Page(analyst, "/console/reports/"+path).Text() }
-	fixture.Contains(t, page("customer-base?by=town&then=field_port"), "Switch port", "Ely 7&8")
-	fixture.Contains(t, page("recurring-revenue?by=month"+months), "Gained", "Lost revenue")
-	fixture.Contains(t, page("recurring-revenue?by=month&then=town"+months), "At the end · EUR", "Month None Ely")
-	fixture.Contains(t, page("arpu?by=region"), "Region ARPU Customers")
+	testkit.Contains(t, page("customer-base?by=town&then=field_port"), "Switch port", "Ely 7&8")
+	testkit.Contains(t, page("recurring-revenue?by=month"+months), "Gained", "Lost revenue")
+	testkit.Contains(t, page("recurring-revenue?by=month&then=town"+months), "At the end · EUR", "Month None Ely")
+	testkit.Contains(t, page("arpu?by=region"), "Region ARPU Customers")
 
 	conn := must(pgx.Connect(t.Context(), w.Config.StoreURL))
 	defer conn.Close(context.Background())

@@ -13,7 +13,7 @@ import (
 	"meridian/central/core/accounts/imports"
 	"meridian/central/database/corerows"
 	"meridian/central/office/insight/reports"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 // rolledQueries use each roll-up, and groupings that only the source can answer.
@@ -70,7 +70,7 @@ func (w *reportsWorld) afterChange(t *testing.T, name string, change func()) {
 	})
 	w.Equal("changes left", w.Number(`SELECT count(*) FROM rollup_changes`), int64(0))
 	rolled := w.answers(t)
-	fixture.Must(t, w.verifyRollUps())
+	testkit.Must(t, w.verifyRollUps())
 	w.Exec(`UPDATE rollups SET ready = FALSE`)
 	source := w.answers(t)
 	w.Exec(`UPDATE rollups SET ready = TRUE`)
@@ -85,7 +85,7 @@ func (w *reportsWorld) withoutRollUps(t *testing.T, change func()) {
 	query(t, conn, `BEGIN; UPDATE rollups SET version = version + 1`) // as another server would
 	change()
 	query(t, conn, `COMMIT`)
-	fixture.Must(t, w.Server.Office().Reports.RollUp(t.Context()))
+	testkit.Must(t, w.Server.Office().Reports.RollUp(t.Context()))
 }
 
 //meridian:deep
@@ -130,7 +130,7 @@ func (w *reportsWorld) testRolledChanges(t *testing.T) {
 // Damage shows that reports do read the roll-ups.
 func (w *reportsWorld) testRolledDamage(t *testing.T) {
 	service, good := w.Server.Office().Reports, w.answers(t)
-	recheck := func() { fixture.Must(t, service.RecheckRollUps(t.Context())) }
+	recheck := func() { testkit.Must(t, service.RecheckRollUps(t.Context())) }
 	rebuild := func() {
 		w.Post("/v1/projections/rebuild", body{}, nil)
 		w.Await("the rebuild ends", func() bool { return w.Number(`SELECT count(*) FROM projection_state WHERE rebuilding`) == 0 })
@@ -149,8 +149,8 @@ func (w *reportsWorld) testRolledDamage(t *testing.T) {
 			t.Errorf("after %s, the report is unchanged, or verify finds nothing", c.damage)
 		}
 		c.repair()
-		fixture.Must(t, service.RollUp(t.Context()))
-		fixture.Must(t, w.verifyRollUps())
+		testkit.Must(t, service.RollUp(t.Context()))
+		testkit.Must(t, w.verifyRollUps())
 	}
 	sameAnswers(t, "after the repairs", w.answers(t), good)
 }

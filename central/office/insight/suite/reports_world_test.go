@@ -17,7 +17,6 @@ import (
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/insight/reports"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/rating"
@@ -34,7 +33,7 @@ recurring: [{name: monthly fee, price: "3000", every: 3 months}]}`
 
 // reportsWorld is a small operator in Dubai on 15 March 2025. The core stamps its rows with the real time, so they are backdated.
 type reportsWorld struct {
-	*fixture.World
+	*testkit.World
 	// now is the office's clock, which stands still. The allocation to bob's invoice may be corrected after its issue,
 	// and February's figures count the correction only if it has the invoice's time.
 	now   atomic.Int64
@@ -59,7 +58,7 @@ func at(text string) time.Time {
 func newReportsWorld(t *testing.T) *reportsWorld {
 	w := &reportsWorld{homes: map[string]string{}}
 	w.now.Store(at("03-15").Unix())
-	w.World = fixture.Start(t, func(c *central.Config) {
+	w.World = testkit.Start(t, func(c *central.Config) {
 		c.Installation.Zone, c.OfficeClock = "Asia/Dubai", func() time.Time { return time.Unix(w.now.Load(), 0) }
 	})
 	w.Post("/v1/offerings", reportsPlans, nil)
@@ -157,19 +156,19 @@ func (w *reportsWorld) trade() {
 	w.fee("fay", "yen", "02-06", "3000", "")
 	w.order("cat", "02-15", body{"action": "change_offering", "offering": "home"})
 
-	record, charge := session("bob", "nas-1", "02-03 10:00", "02-03 12:00", 9e9, 2), storetest.Charge("bob", fixture.Micro("4.995"))
+	record, charge := session("bob", "nas-1", "02-03 10:00", "02-03 12:00", 9e9, 2), storetest.Charge("bob", testkit.Micro("4.995"))
 	record.Usage.Parts = []journal.UsagePart{{Component: "usage", Slices: []journal.PaidSlice{
 		{Rule: "loyal", Kind: rating.KindOff, Amount: -250_000}, {Rule: "metered@1/usage", Quantity: 1, Amount: 5_245_000}}}}
 	charge.Session = record.Session
 	w.ingest("north", "02-03", record, charge)
-	w.ingest("north", "02-04", storetest.Overrun("bob", fixture.Micro("1.50"), "absorbed"), storetest.Moved(journal.KindExpired, "bob", fixture.Micro("0.50")),
+	w.ingest("north", "02-04", storetest.Overrun("bob", testkit.Micro("1.50"), "absorbed"), storetest.Moved(journal.KindExpired, "bob", testkit.Micro("0.50")),
 		session("eve", "nas-1", "02-03 12:00", "02-03 13:00", 45e8, 1), session("eve", "nas-2", "02-03 11:00", "02-03 11:30", 9e8, 1))
 	w.ingest("south", "02-01", session("cat", "nas-3", "01-31 18:00", "02-01 06:00", 54e9, 9))
 
-	bonus, back := storetest.Moved(journal.KindBonus, "cat", fixture.Micro("5")), storetest.Moved(journal.KindBonusBack, "cat", fixture.Micro("2"))
+	bonus, back := storetest.Moved(journal.KindBonus, "cat", testkit.Micro("5")), storetest.Moved(journal.KindBonusBack, "cat", testkit.Micro("2"))
 	bonus.Detail, back.Detail, bonus.Ref, back.Ref = "Friend (friend)", "Friend (friend)", "p", "p"
 	w.ingest("south", "02-08", bonus, back)
-	w.order("dan", "02-19", body{"action": "debit", "amount": "3", "reason": "router"}, storetest.Moved(journal.KindOrderDebit, "dan", fixture.Micro("3")))
+	w.order("dan", "02-19", body{"action": "debit", "amount": "3", "reason": "router"}, storetest.Moved(journal.KindOrderDebit, "dan", testkit.Micro("3")))
 	w.order("bob", "02-20", body{"action": "terminate"})
 	w.order("eve", "02-25", body{"action": "terminate"})
 
@@ -190,7 +189,7 @@ func (w *reportsWorld) migrate() {
 	for _, r := range [][3]string{{"charge", "fee", "11"}, {"payment", "cash", "12"}, {"payment", "adjustment", "4"}} {
 		w.Exec(`INSERT INTO branch_history (account, side, source_id, branch, source, at, amount, currency, kind,
 			offering, reference, employee, note, booked_wave)
-			VALUES ('a-cat', $1, $2, 'acme', '', $3, $4, 'EUR', $2, 'tv', '', 'oleg', '', 0)`, r[0], r[1], at("02-02"), fixture.Micro(r[2]))
+			VALUES ('a-cat', $1, $2, 'acme', '', $3, $4, 'EUR', $2, 'tv', '', 'oleg', '', 0)`, r[0], r[1], at("02-02"), testkit.Micro(r[2]))
 	}
 	w.Exec(`INSERT INTO branch_sessions (account, started_at, line, branch, source, login, stopped_at, up_bytes, down_bytes, nas, address, mac)
 		VALUES ('a-cat', $1, 1, 'acme', '', 'cat', $2, 30, 70, 'old', '', '')`, at("02-02 10:00"), at("02-02 10:01"))
@@ -205,7 +204,7 @@ func (w *reportsWorld) ingest(region, when string, entries ...journal.Entry) {
 }
 
 func (w *reportsWorld) fee(name, plan, when, amount, detail string) {
-	e := storetest.Moved(journal.KindRecurring, name, fixture.Micro(amount))
+	e := storetest.Moved(journal.KindRecurring, name, testkit.Micro(amount))
 	e.Offering, e.Version, e.Detail, e.Ref = plan, 1, detail, fmt.Sprintf("s-%s/monthly fee/%d", name, at(when).Unix())
 	if e.Quantity = 30 * 86400; plan == "yen" {
 		e.Unit = "JPY"
@@ -236,7 +235,7 @@ func session(name, nas, from, to string, download uint64, cause uint32) journal.
 
 func (w *reportsWorld) invoice(name, date, due, amount string) {
 	w.Tx(func(ctx context.Context, tx store.Tx) error {
-		sum := money.Amount(fixture.Micro(amount))
+		sum := money.Amount(testkit.Micro(amount))
 		return w.Server.Office().Invoices.Issue(ctx, tx, []*invoices.Invoice{{Kind: invoices.KindInvoice, Account: "a-" + name, Currency: "EUR",
 			Date: invoices.Day(at(date)), Due: invoices.Day(at(due)),
 			Lines: []invoices.Line{{Kind: invoices.LineManual, Description: "Service", Exact: sum, Amount: sum}}}})

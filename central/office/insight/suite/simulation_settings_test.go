@@ -8,7 +8,7 @@ import (
 
 	"meridian/central"
 	"meridian/central/office/insight/simulation"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/process/clockfile"
 )
 
@@ -16,7 +16,7 @@ const simulationPath = "/v1/clock/simulation"
 
 func TestProductionInventsNothing(t *testing.T) {
 	t.Parallel()
-	w := fixture.Start(t)
+	w := testkit.Start(t)
 	w.Refused(http.StatusConflict, http.MethodPost, simulationPath, map[string]any{"enabled": true})
 }
 
@@ -24,11 +24,11 @@ func TestSimulationSettingsAreCheckedAndKept(t *testing.T) {
 	t.Parallel()
 	type object = map[string]any
 	path := filepath.Join(t.TempDir(), "clock")
-	fixture.Must(t, clockfile.Create(path, time.Now()))
+	testkit.Must(t, clockfile.Create(path, time.Now()))
 	clock, err := clockfile.Open(path)
-	fixture.Must(t, err)
-	t.Cleanup(func() { fixture.Must(t, clock.Close()) })
-	w := fixture.Start(t, func(c *central.Config) { c.Sandbox = clock })
+	testkit.Must(t, err)
+	t.Cleanup(func() { testkit.Must(t, clock.Close()) })
+	w := testkit.Start(t, func(c *central.Config) { c.Sandbox = clock })
 	w.Post("/v1/customers", object{"id": "ann", "kind": "individual", "name": "Ann"}, nil)
 	w.Post("/v1/accounts", object{"id": "ann", "customer": "ann", "currency": "EUR"}, nil)
 	stored := func() (s simulation.Simulation) {

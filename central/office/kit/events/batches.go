@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/base/isolation"
 	"meridian/central/base/store"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/jobs"
@@ -16,7 +15,7 @@ const (
 	smallJob = 2000
 )
 
-// ConsumeBatches is ConsumeIf for a consumer that takes many events at a time, under isolation.Snapshot. An event that
+// ConsumeBatches is ConsumeIf for a consumer that takes many events at a time, under store.WithSnapshot. An event that
 // is emitted twice reaches it twice.
 //
 // A job of the kind batch holds the events of one transaction, and absorbs the small jobs that wait behind it. A batch
@@ -39,7 +38,7 @@ func (l *Log) ConsumeBatches(batch, single string, kinds []Kind, condition strin
 		return err
 	})
 	l.queue.Register(jobs.Kind{Name: batch, Run: func(ctx context.Context, r *jobs.Run) error {
-		return run(isolation.Snapshot(ctx), r)
+		return run(store.WithSnapshot(ctx), r)
 	}})
 	l.consumers = append(l.consumers, consumer{job: batch, batched: true, kinds: kinds, condition: condition})
 }

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"meridian/central/base/store"
-	"meridian/central/core/access/author"
+	"meridian/central/core/access"
 	"meridian/central/database/cockroach"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/agenda"
@@ -182,7 +182,7 @@ func (q *Queue) Enqueue(ctx context.Context, tx store.Tx, requests ...Request) (
 		FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::TIMESTAMPTZ[], $5::TIMESTAMPTZ[]) AS t (id, kind, args, run_at, period_end)
 		ON CONFLICT (id) DO NOTHING`,
 		ids, db.Column(requests, func(r Request) string { return r.Kind }), args, runAt,
-		db.Column(requests, func(r Request) *time.Time { return r.periodEnd }), author.Of(ctx).Author, now)
+		db.Column(requests, func(r Request) *time.Time { return r.periodEnd }), access.AuthorsOf(ctx).Author, now)
 	tx.AfterCommit(q.poke)
 	return ids, err
 }

@@ -10,7 +10,6 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/base/isolation"
 	"meridian/central/base/store"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/hold"
@@ -132,7 +131,7 @@ func (q *Queue) claim(ctx context.Context, kinds []string) (*Run, error) {
 		return nil, err
 	}
 	// A claim changes one row. If it were serializable, it would abort running jobs that enqueue others.
-	ctx = isolation.Snapshot(ctx)
+	ctx = store.WithSnapshot(ctx)
 	for i := range due {
 		job, err := store.Run(ctx, q.DB, "jobs.claim", func(ctx context.Context, tx store.Tx) (Job, error) { return q.take(ctx, tx, &due[i], now) })
 		switch {

@@ -11,7 +11,6 @@ import (
 
 	"meridian/central/base/readahead"
 	"meridian/central/base/store"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 )
 
@@ -55,7 +54,7 @@ func Change[T any](field, requested *T) {
 
 // Read returns the stored bytes, or nil if there is no row.
 func (r Row) Read(ctx context.Context, tx store.Tx) ([]byte, error) {
-	var where clause.Where
+	var where db.Where
 	for _, column := range slices.Sorted(maps.Keys(r.Key)) {
 		where.And(column+" = ?", r.Key[column])
 	}
@@ -71,7 +70,7 @@ func (r Row) Read(ctx context.Context, tx store.Tx) ([]byte, error) {
 
 // Write replaces the stored bytes.
 func (r Row) Write(ctx context.Context, tx store.Tx, content []byte) error {
-	var values clause.Where
+	var values db.Where
 	columns := slices.Sorted(maps.Keys(r.Key))
 	marks := db.Column(columns, func(column string) string { return values.Arg(r.Key[column]) })
 	sql := fmt.Sprintf(`INSERT INTO %s (%s, %s) VALUES (%s, %s) ON CONFLICT (%[2]s) DO UPDATE SET %[3]s = excluded.%[3]s`,

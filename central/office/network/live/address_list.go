@@ -13,8 +13,8 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/kit/readtx"
 	"meridian/central/office/platform/regionsettings"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/addrlist"
-	"meridian/internal/setting"
 	"meridian/internal/setting/flowrule"
 )
 
@@ -56,12 +56,12 @@ func (s service) addressListRoutes() {
 // loadAddressList returns nil for a NAS without a list.
 func (s service) loadAddressList(
 	ctx context.Context, tx store.Tx, c *api.Call, id string,
-) (setting.Ref, *addrlist.Settings, error) {
+) (feed.SettingRef, *addrlist.Settings, error) {
 	nas, err := s.getNAS(ctx, tx, c, nasRequest{id})
 	if err != nil {
-		return setting.Ref{}, nil, err
+		return feed.SettingRef{}, nil, err
 	}
-	ref := setting.Ref{Kind: addrlist.Kind, Region: nas.Region, Key: id}
+	ref := feed.SettingRef{Kind: addrlist.Kind, Region: nas.Region, Key: id}
 	stored, err := regionsettings.Get[addrlist.Settings](ctx, tx, ref)
 	return ref, stored, err
 }

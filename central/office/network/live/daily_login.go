@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/kit/console"
 	"meridian/central/office/kit/readtx"
 	"meridian/central/office/platform/regionsettings"
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 	"meridian/internal/setting/reply"
 	"meridian/internal/web"
 )
@@ -21,8 +21,8 @@ type dailyLogin struct {
 	Enabled bool   `doc:"Without a CoA address, sessions end after about a day. It is true for a new NAS." json:"enabled"`
 }
 
-func dailyLoginRef(region, nas string) setting.Ref {
-	return setting.Ref{Kind: reply.KindDailyLogin, Region: region, Key: nas}
+func dailyLoginRef(region, nas string) feed.SettingRef {
+	return feed.SettingRef{Kind: reply.KindDailyLogin, Region: region, Key: nas}
 }
 
 func (s service) dailyLoginRoutes() {

@@ -10,14 +10,13 @@ import (
 	"meridian/central/base/observe"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/core/orders/cause"
+	"meridian/central/core/orders"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/readtx"
 	"meridian/central/office/platform/regionsettings"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/addrlist"
 	"meridian/internal/pure/region/pool"
-	"meridian/internal/setting"
 	"meridian/internal/setting/flowrule"
 	"meridian/internal/setting/reply"
 )
@@ -52,8 +51,8 @@ func (s service) endedAddressRoutes() {
 		access.NASWrite), s.releaseEnded)
 }
 
-func endedRef(region string, p netip.Prefix) setting.Ref {
-	return setting.Ref{Kind: addrlist.KindEnded, Region: region, Key: p.String()}
+func endedRef(region string, p netip.Prefix) feed.SettingRef {
+	return feed.SettingRef{Kind: addrlist.KindEnded, Region: region, Key: p.String()}
 }
 
 // hostPrefix returns nothing for an empty address.
@@ -68,7 +67,7 @@ func hostPrefix(address string) []netip.Prefix {
 // followEnds is an observe.Observer.
 func (s service) followEnds(ctx context.Context, tx store.Tx, changes []observe.Change) error {
 	var ends []string
-	var given []setting.Ref
+	var given []feed.SettingRef
 	for i := range changes {
 		switch c := &changes[i]; c.Kind {
 		case observe.OrderPlaced, observe.OrderExecuted:
@@ -94,9 +93,9 @@ func (s service) followEnds(ctx context.Context, tx store.Tx, changes []observe.
 			return err
 		}
 	}
-	orders, err := s.DB.Orders(tx).Get(ctx, ends)
-	for i := 0; err == nil && i < len(orders); i++ {
-		err = s.blockEnded(ctx, tx, lists, orders[i].Subscription, orders[i].Cause == cause.Takeover)
+	placed, err := s.DB.Orders(tx).Get(ctx, ends)
+	for i := 0; err == nil && i < len(placed); i++ {
+		err = s.blockEnded(ctx, tx, lists, placed[i].Subscription, placed[i].Cause == orders.ByTakeover)
 	}
 	return err
 }
@@ -111,7 +110,7 @@ func (s service) blockEnded(
 		return err
 	}
 	prefixes := hostPrefix(sub.Address)
-	own, err := regionsettings.Get[reply.Extra](ctx, tx, setting.Ref{Kind: reply.KindSubscription, Key: id})
+	own, err := regionsettings.Get[reply.Extra](ctx, tx, feed.SettingRef{Kind: reply.KindSubscription, Key: id})
 	if own != nil {
 		prefixes = append(prefixes, pool.PrefixesIn(own.Attributes)...)
 	}

@@ -12,7 +12,7 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/office/platform/regionsettings"
 	"meridian/internal/process/expiry"
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 	"meridian/internal/setting/realm"
 	"meridian/ops/alarm"
 )
@@ -20,7 +20,7 @@ import (
 // watchCertificates adds the alarm for the certificates of EAP and RadSec. It reads them again when a probe says so.
 func (s *service) watchCertificates() {
 	var current atomic.Bool
-	for _, kind := range []setting.Kind{realm.KindCertificate, realm.KindOptions, realm.KindClientCA, realm.KindClient} {
+	for _, kind := range []feed.SettingKind{realm.KindCertificate, realm.KindOptions, realm.KindClientCA, realm.KindClient} {
 		probe := regionsettings.Changed(kind)
 		probe.Every = time.Second
 		s.env.When(probe, func() { current.Store(false) })

@@ -15,7 +15,7 @@ import (
 	"meridian/central/office/kit/feature"
 	"meridian/central/office/kit/readtx"
 	"meridian/central/office/platform/regionsettings"
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 	"meridian/internal/setting/realm"
 )
 
@@ -85,7 +85,7 @@ func Register(env *feature.Env) {
 
 func (in InRegion) region() string { return in.Region }
 
-func (in InRegion) ref(kind setting.Kind, key string) regionsettings.Ref {
+func (in InRegion) ref(kind feed.SettingKind, key string) regionsettings.Ref {
 	return regionsettings.Ref{Kind: kind, Region: in.Region, Key: key}
 }
 

@@ -10,10 +10,9 @@ import (
 	"meridian/central/api"
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 	"meridian/central/office/platform/regionsettings"
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 	"meridian/internal/setting/reply"
 	"meridian/radius/nasprofile"
 )
@@ -62,7 +61,7 @@ func listAttributes(ctx context.Context, tx store.Tx, c *api.Call, in attributes
 	}
 	after := append(strings.SplitN(in.After, "/", 3), "", "") // kind, region, key
 	kinds := []string{string(reply.KindNAS), string(reply.KindOffering), string(reply.KindSubscription)}
-	var where clause.Where
+	var where db.Where
 	if in.NAS+in.Offering+in.Subscription != "" {
 		ref, err := ownerOf(in.NAS, in.Offering, in.Subscription)
 		if err != nil {
@@ -86,7 +85,7 @@ func listAttributes(ctx context.Context, tx store.Tx, c *api.Call, in attributes
 	out.Items, out.Next = make([]ListedAttributes, len(page.Items)), page.Next
 	for i, r := range page.Items {
 		item := &out.Items[i]
-		switch item.Region, item.Login = r.Home, r.Login; setting.Kind(r.Kind) {
+		switch item.Region, item.Login = r.Home, r.Login; feed.SettingKind(r.Kind) {
 		case reply.KindNAS:
 			item.NAS = r.Key
 		case reply.KindOffering:

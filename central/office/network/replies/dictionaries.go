@@ -10,7 +10,7 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/office/platform/regionsettings"
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 	"meridian/internal/setting/reply"
 	"meridian/radius/dictionary"
 	"meridian/radius/nasprofile"
@@ -135,7 +135,7 @@ func (s service) removeDictionary(ctx context.Context, tx store.Tx, c *api.Call,
 // checkUsers refuses a dictionary under which a stored line would no longer compile.
 func checkUsers(ctx context.Context, tx store.Tx, d *dictionary.Dictionary) error {
 	for _, users := range []struct {
-		kind setting.Kind
+		kind feed.SettingKind
 		what string
 	}{
 		{reply.KindProfile, "profile"}, {reply.KindGarden, "the walled garden of"},

@@ -16,7 +16,7 @@ import (
 	"meridian/central/database/testdb"
 	"meridian/central/office/kit/feature"
 	"meridian/central/office/network/alerts"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/send/mail/mailtest"
 	"meridian/internal/send/telegram/telegramtest"
 	"meridian/internal/setting/alerting/notifier"
@@ -28,7 +28,7 @@ import (
 func TestTheCentreSendsItsAlarms(t *testing.T) {
 	t.Parallel()
 	var database *testdb.Proxy
-	c := fixture.Start(t, func(cfg *central.Config) {
+	c := testkit.Start(t, func(cfg *central.Config) {
 		database = testdb.NewProxy(t, cfg.StoreURL)
 		cfg.StoreURL, cfg.Outside.PrivateTargets = database.URL(), []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
 	})
@@ -73,7 +73,7 @@ func TestTheCentreSendsItsAlarms(t *testing.T) {
 
 func TestTheLossOfARegionIsAnAlarm(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	away := c.Env.Alarms()[slices.IndexFunc(c.Env.Alarms(), func(w feature.Watch) bool { return w.Name == "region_away" })]
 	c.Exec(`INSERT INTO region_contacts (region, heard_at, node, backlog) VALUES ('north', $1, 'n1', 0)`, c.Now().Add(-time.Hour))
 	c.Want("<nil>", away.Find(t.Context())) // the server has only just started

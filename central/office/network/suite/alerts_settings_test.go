@@ -9,7 +9,7 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/core/accounts"
 	"meridian/central/office/network/alerts"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 // No region runs here, so nothing is sent.
@@ -18,7 +18,7 @@ import (
 func TestAlertSettings(t *testing.T) {
 	t.Parallel()
 	const page = "/console/region-alarms/north"
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	noc := c.User("nina", access.NOC, "north")
 	submit := func(path string, fields ...string) {
 		t.Helper()

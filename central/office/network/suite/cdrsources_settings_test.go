@@ -8,16 +8,15 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/office/network/cdrsources"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
-func withPBX(c *fixture.World) *fixture.World {
+func withPBX(c *testkit.World) *testkit.World {
 	c.Post("/v1/nas", `{"id":"pbx","address":"192.0.2.1","region":"north","vendor":"generic","secret":"a-long-enough-nas-secret"}`, nil)
 	return c
 }
 
 func TestSourcesAreSetUpAndChecked(t *testing.T) {
-	c := withPBX(fixture.Shared(t))
+	c := withPBX(testkit.Shared(t))
 	noc, stranger := c.User("cora", access.NOC, "north"), c.User("sam", access.NOC, "south")
 	listed := func(u testkit.User) bool {
 		return strings.Contains(u.Do("GET", cdrsources.Path, "", nil).Body, "pbx")

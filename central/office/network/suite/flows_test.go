@@ -10,16 +10,16 @@ import (
 	"meridian/central/api"
 	"meridian/central/core/access"
 	"meridian/central/office/network/exporters"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 func TestExportersAndClassTablesAreSetUpAndChecked(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	c.Subscriber("Ada", "ada", "north", "1.00")
 	noc := c.User("nina", access.NOC, "north")
 	for i, id := range []string{"border", "probe"} {
-		noc.Post("/v1/nas", fixture.Body{
+		noc.Post("/v1/nas", testkit.Body{
 			"id": id, "region": "north", "address": fmt.Sprint("192.0.2.", i+1), "vendor": "mikrotik",
 			"secret": "a-long-secret",
 		}, nil)
@@ -34,7 +34,7 @@ func TestExportersAndClassTablesAreSetUpAndChecked(t *testing.T) {
 	const tables = "/v1/traffic-classes"
 	c.SubmitPage(noc, "/console/traffic-classes/edit", "region", "north", "default", "world", "content", "192.0.2.0/24 local\r\n198.51.100.0/24 peering")
 	file, later := []byte("prefix;class\n198.51.100.0/24;local\n"), c.Now().Add(time.Hour).UTC().Truncate(time.Second)
-	noc.Post(tables, fixture.Body{"region": "north", "from": later, "content": file}, nil)
+	noc.Post(tables, testkit.Body{"region": "north", "from": later, "content": file}, nil)
 	var list api.List[exporters.ClassTable]
 	noc.Get(tables, &list)
 	if len(list.Items) != 2 {
@@ -49,16 +49,16 @@ func TestExportersAndClassTablesAreSetUpAndChecked(t *testing.T) {
 
 	for _, bad := range []struct {
 		path, want string
-		body       fixture.Body
+		body       testkit.Body
 	}{
-		{"/v1/nas/probe/flows", "never charged", fixture.Body{"charge": true, "sampled": true}},
-		{"/v1/nas/probe/flows", "flows of NAS border", fixture.Body{"source": "192.0.2.1"}},
-		{"/v1/nas/probe/flows", "host bits", fixture.Body{"networks": []string{"10.0.0.1/8"}}},
-		{tables, "cannot change all regions", fixture.Body{"content": file}},
-		{tables, "in the past", fixture.Body{"region": "north", "content": file, "from": later.Add(-2 * time.Hour)}},
-		{tables, "file:3: prefix", fixture.Body{"region": "north", "content": append(file, "10.0.0/8;local\n"...)}},
-		{tables, "rows[0].class", fixture.Body{"region": "north", "rows": []fixture.Body{{"prefix": "::/0", "class": "=1"}}}},
-		{tables + "/remove", "has begun", fixture.Body{"region": "north", "from": table.From}},
+		{"/v1/nas/probe/flows", "never charged", testkit.Body{"charge": true, "sampled": true}},
+		{"/v1/nas/probe/flows", "flows of NAS border", testkit.Body{"source": "192.0.2.1"}},
+		{"/v1/nas/probe/flows", "host bits", testkit.Body{"networks": []string{"10.0.0.1/8"}}},
+		{tables, "cannot change all regions", testkit.Body{"content": file}},
+		{tables, "in the past", testkit.Body{"region": "north", "content": file, "from": later.Add(-2 * time.Hour)}},
+		{tables, "file:3: prefix", testkit.Body{"region": "north", "content": append(file, "10.0.0/8;local\n"...)}},
+		{tables, "rows[0].class", testkit.Body{"region": "north", "rows": []testkit.Body{{"prefix": "::/0", "class": "=1"}}}},
+		{tables + "/remove", "has begun", testkit.Body{"region": "north", "from": table.From}},
 	} {
 		if r := noc.Do(http.MethodPost, bad.path, strings.Map(keyRune, bad.want),
 			bad.body); r.Status < http.StatusBadRequest ||
@@ -66,7 +66,7 @@ func TestExportersAndClassTablesAreSetUpAndChecked(t *testing.T) {
 			t.Errorf("%s: %d %s", bad.want, r.Status, r.Body)
 		}
 	}
-	noc.Post(tables+"/remove", fixture.Body{"region": "north", "from": later}, nil)
+	noc.Post(tables+"/remove", testkit.Body{"region": "north", "from": later}, nil)
 	c.Lacks(c.Page(noc, "/console/traffic-classes").Text(), "Scheduled")
 	c.SubmitPage(noc, "/console/nas/border/flows/edit", "use", "none")
 	c.Contains(c.Page(noc, "/console/nas/border/flows").Text(), "No flows are taken")

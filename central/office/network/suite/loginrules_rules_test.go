@@ -10,11 +10,10 @@ import (
 	"meridian/central/core/accounts"
 	"meridian/central/office/network/loginrules"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
-func startWithAccessPoints(t *testing.T) (*fixture.World, testkit.Subscriber) {
-	c := fixture.Start(t)
+func startWithAccessPoints(t *testing.T) (*testkit.World, testkit.Subscriber) {
+	c := testkit.Start(t)
 	ada := c.Subscriber("Ada", "ada", "north", "1.00")
 	c.Post("/v1/nas", `{"id":"aps","region":"north","address":"127.0.9.0/24","coa":":3799","vendor":"generic","secret":"first-secret"}`, nil)
 	return c, ada

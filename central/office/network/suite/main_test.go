@@ -5,7 +5,7 @@ package suite_test
 import (
 	"testing"
 
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
-func TestMain(m *testing.M) { fixture.Main(m, nil) }
+func TestMain(m *testing.M) { testkit.Main(m, nil) }

@@ -6,11 +6,11 @@ import (
 	"testing"
 
 	"meridian/central/core/access"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 func TestANASCanHaveAnyName(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	noc := c.User("nils", access.NOC)
 	others := c.Number(`SELECT count(*) FROM nas`)
 	names := []string{"Core router 1", "Ядро 1", "Узел 1", "<b>x</b>", "BNG_2"}

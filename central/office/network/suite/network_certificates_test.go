@@ -8,11 +8,11 @@ import (
 
 	"meridian/central/core/access"
 	"meridian/central/office/network/live"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 func TestRevokeCertificate(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	in := live.CertificateRevocation{Region: "north", Node: "north-2", Reason: "the server was stolen"}
 	c.User("rita", access.NOC).Refused(http.StatusForbidden, "POST", live.RevokePath, in)
 	c.Refused(http.StatusNotFound, "POST", live.RevokePath, live.CertificateRevocation{Region: "nowhere", Node: "all", Reason: "x"})
@@ -32,7 +32,7 @@ func TestRevokeCertificate(t *testing.T) {
 
 //meridian:deep
 func TestRevokeCertificatePage(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	b := c.Browser(access.Admin)
 	b.Open("/console/regions/north")
 	b.Click("Revoke a certificate")

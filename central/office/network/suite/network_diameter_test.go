@@ -8,12 +8,12 @@ import (
 
 	"meridian/central/core/access"
 	"meridian/central/office/network/live"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/setting/diameter/peer"
 )
 
 func TestDiameterPeers(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	const route, add = "/v1/nas/ims/diameter", "/console/regions/north/add-nas"
 	admin := c.User("dina", access.Admin)
 	form := func(groups string) []string {

@@ -7,7 +7,6 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/core/orders"
-	"meridian/central/core/orders/cause"
 	"meridian/central/office/testkit"
 	"meridian/internal/pure/feed"
 )
@@ -19,7 +18,7 @@ func TestTheAddressesOfEndedLinesStayBlocked(t *testing.T) {
 	give := func(s testkit.Subscriber, address string) {
 		w.Post("/v1/subscriptions/address", map[string]string{"subscription": s.Subscription, "address": address}, nil)
 	}
-	end := func(login, address string, why cause.Cause) {
+	end := func(login, address string, why orders.Cause) {
 		s := w.Subscriber(login, login, "north", "1.00")
 		give(s, address)
 		if login == "routed" {
@@ -42,10 +41,10 @@ func TestTheAddressesOfEndedLinesStayBlocked(t *testing.T) {
 			t.Errorf("blocked are %q, want %q", got, blocked)
 		}
 	}
-	end("debtor", "10.7.0.2", cause.Collections)
-	end("routed", "10.7.0.3", cause.Customer)
-	end("rolled-back", "10.7.0.4", cause.Takeover)
-	end("elsewhere", "10.9.0.5", cause.Customer)
+	end("debtor", "10.7.0.2", orders.ByCollections)
+	end("routed", "10.7.0.3", orders.ByCustomer)
+	end("rolled-back", "10.7.0.4", orders.ByTakeover)
+	end("elsewhere", "10.9.0.5", orders.ByCustomer)
 	want("10.7.0.2/32 10.7.0.3/32 10.7.8.0/29")
 	noc := w.User("noc", access.NOC, "north")
 	w.Contains(w.Page(noc, "/console/nas/aps/address-list").Text(), "10.7.0.2/32", "debtor", "Release the address")

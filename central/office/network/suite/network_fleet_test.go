@@ -9,18 +9,18 @@ import (
 	"meridian/central"
 	"meridian/central/api"
 	"meridian/central/core/access"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/replication/identity"
 )
 
 func TestAnOfflineRegionIsListedAsItLastReported(t *testing.T) {
 	ca, err := identity.NewCA("test", time.Now(), 48*time.Hour)
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	bundle, err := ca.Issue(identity.Centre(), time.Now(), time.Hour)
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	dir := t.TempDir()
-	fixture.Must(t, bundle.Save(dir, "centre"))
-	c := fixture.Start(t, func(cfg *central.Config) {
+	testkit.Must(t, bundle.Save(dir, "centre"))
+	c := testkit.Start(t, func(cfg *central.Config) {
 		cfg.LinkTLS, cfg.CertFile, cfg.KeyFile, cfg.CAFile = nil, dir+"/centre.crt", dir+"/centre.key", dir+"/ca.crt"
 	})
 	left := time.Now().Add(-47 * time.Hour)

@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"testing"
 
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 func TestWhatARegionCannotExecuteStaysOutOfItsFeed(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	anna := c.Subscriber("Anna", "anna", "north", "100")
 	report := func(region string, level int) {
 		c.Exec(`DELETE FROM fleet_reports WHERE name = $1`, region)
@@ -18,7 +18,7 @@ func TestWhatARegionCannotExecuteStaysOutOfItsFeed(t *testing.T) {
 	const plan = `{id: intro, name: Intro, currency: EUR, service: internet, profile: {session_limit: 1, interim: 60s},
 recurring: [{name: fee, price: 20, every: month, anchor: calendar, proration: actual-days}],
 promotions: [{id: half, name: Half, kind: discount, percent: 50%, periods: 3, part_period: extra}]}`
-	move := fixture.Body{"subscription": anna.Subscription, "action": "move", "to": "south"}
+	move := testkit.Body{"subscription": anna.Subscription, "action": "move", "to": "south"}
 
 	report("north", 8)
 	report("south", 6)

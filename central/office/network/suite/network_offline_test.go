@@ -13,7 +13,6 @@ import (
 	"meridian/central/core/buckets/settlement"
 	"meridian/central/core/regions"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 	"meridian/replication/identity"
 	"meridian/replication/link"
@@ -32,7 +31,7 @@ type offlinePeriod struct {
 
 // absence is a centre that last heard the region north an hour ago.
 type absence struct {
-	*fixture.World
+	*testkit.World
 	ca   *identity.CA
 	lost time.Time
 	line testkit.Subscriber
@@ -40,9 +39,9 @@ type absence struct {
 
 func startAbsence(t *testing.T, changes ...func(*central.Config)) *absence {
 	ca, err := identity.NewCA("nodes", time.Now().Add(-2*time.Hour), 4*time.Hour)
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	trust := func(cfg *central.Config) { cfg.Authority = ca.Certificate() }
-	a := &absence{World: fixture.Start(t, append(changes, trust)...), ca: ca, lost: time.Now().Add(-time.Hour)}
+	a := &absence{World: testkit.Start(t, append(changes, trust)...), ca: ca, lost: time.Now().Add(-time.Hour)}
 	a.line = a.Subscriber("Anna", "anna", "north", "100.00")
 	a.Exec(`INSERT INTO region_contacts (region, heard_at, node, backlog) VALUES ('north', $1, 'n1', 0)`, a.lost)
 	return a
@@ -76,7 +75,7 @@ func (a *absence) minute(n int) time.Time { return a.lost.Add(time.Duration(n) *
 // money is an entry that the region wrote some minutes after its last heartbeat.
 func (a *absence) money(minute int, kind journal.Kind, amount, detail string) journal.Entry {
 	return journal.Entry{
-		Kind: kind, At: a.minute(minute).UnixMicro(), Unit: "EUR", Amount: fixture.Micro(amount),
+		Kind: kind, At: a.minute(minute).UnixMicro(), Unit: "EUR", Amount: testkit.Micro(amount),
 		Account: a.line.Account, Subscription: a.line.Subscription, Bucket: a.line.Account + "/cash", Detail: detail,
 	}
 }
@@ -95,18 +94,18 @@ func (a *absence) usage(minute, start int, number uint32) journal.Entry {
 // sign sends a node's checkpoint of the whole ledger, with the hash of the entry at a position.
 func (a *absence) sign(node string, position int) {
 	bundle, err := a.ca.Issue(identity.Node("north", node), a.lost, 3*time.Hour)
-	fixture.Must(a.T, err)
+	testkit.Must(a.T, err)
 	key, err := bundle.Signer()
-	fixture.Must(a.T, err)
+	testkit.Must(a.T, err)
 	ledger := a.Ledger("north")
 	head := journal.SignedHead{Certificate: key.Certificate(), Head: journal.Head{
 		Region: "north", Node: node, Epoch: 1, Seq: uint64(len(ledger.Raw)), Hash: ledger.Hashes[position],
 		Index: 1, At: time.Now().UnixMicro(),
 	}}
 	head.Signature, err = key.Sign(head.Message())
-	fixture.Must(a.T, err)
+	testkit.Must(a.T, err)
 	_, err = a.Env.Core.Regions.Heads(a.T.Context(), "north", [][]byte{head.Encode()})
-	fixture.Must(a.T, err)
+	testkit.Must(a.T, err)
 }
 
 //meridian:deep
@@ -195,7 +194,7 @@ func TestOnlyASilenceIsAnOfflinePeriod(t *testing.T) {
 	})
 	t.Run("a sandbox", func(t *testing.T) {
 		start := time.Now().AddDate(-1, 0, 0)
-		a := startAbsence(t, fixture.SandboxAt(t, start))
+		a := startAbsence(t, testkit.SandboxAt(t, start))
 		a.heartbeat("north", "connected", 0) // it was stopped together with the centre
 		a.Want("0", len(a.periods("north")))
 

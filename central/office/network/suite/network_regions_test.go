@@ -9,12 +9,11 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/office/network/live"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/replication/link"
 )
 
 func TestEveryServerKnowsAHeartbeat(t *testing.T) {
-	first := fixture.Start(t)
+	first := testkit.Start(t)
 	second := testkit.Serve(t, first.Config)
 	testkit.Eventually(t, "the second server sees north online", func() bool {
 		first.Env.Core.Regions.Health(t.Context(), "north", link.Health{BacklogEntries: 12})
@@ -26,7 +25,7 @@ func TestEveryServerKnowsAHeartbeat(t *testing.T) {
 
 //meridian:deep
 func TestNetworkPages(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	c.Exec(`INSERT INTO region_contacts (region, heard_at, node, backlog) VALUES ('south', $1, 'south-1', 3)`, time.Now().Add(-49*time.Hour))
 	c.Post("/v1/nas", `{"id":"south-bng","region":"south","address":"192.0.2.9","vendor":"generic","secret":"a long secret"}`, nil)
 

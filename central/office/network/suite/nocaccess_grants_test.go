@@ -15,14 +15,13 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/office/network/nocaccess"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/feed"
 	"meridian/internal/setting/grant"
 )
 
 // sees reads a region's whole feed and returns the grant that a node would find for a secret. It fails the test if a
 // node of the first release would find the secret too.
-func sees(t *testing.T, c *fixture.World, region, secret string) (g grant.Grant, found bool) {
+func sees(t *testing.T, c *testkit.World, region, secret string) (g grant.Grant, found bool) {
 	t.Helper()
 	var rows []feed.Row
 	testkit.Eventually(t, "the feed is numbered", func() bool {
@@ -40,7 +39,7 @@ func sees(t *testing.T, c *fixture.World, region, secret string) (g grant.Grant,
 			t.Errorf("the feed holds the secret: %s", row.Body)
 		}
 		entity, err := row.Decode()
-		fixture.Must(t, err)
+		testkit.Must(t, err)
 		if o, ok := entity.(*feed.Operator); ok && row.Version > versions[o.ID] {
 			newest[o.ID], versions[o.ID] = o, row.Version
 		}
@@ -53,14 +52,14 @@ func sees(t *testing.T, c *fixture.World, region, secret string) (g grant.Grant,
 			t.Errorf("a released node of %s admits %s", region, o.Login)
 		case bytes.Equal(o.TokenHash, grant.Token.Key(hash)), bytes.Equal(o.TokenHash, grant.Credential.Key(hash)):
 			g, err := grant.Read(*o)
-			fixture.Must(t, err)
+			testkit.Must(t, err)
 			return g, true
 		}
 	}
 	return g, false
 }
 
-func expectIn(t *testing.T, c *fixture.World, secret string, want ...string) {
+func expectIn(t *testing.T, c *testkit.World, secret string, want ...string) {
 	t.Helper()
 	for _, region := range []string{"north", "south"} {
 		if _, found := sees(t, c, region, secret); found != slices.Contains(want, region) {
@@ -90,7 +89,7 @@ func TestEdgesUseTheCentresPermissionNames(t *testing.T) {
 }
 
 func TestTokensFollowScopeRoleAndRevocation(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	fay, lee := c.User("fay", access.Finance), c.User("lee", access.Admin, "north")
 	expectIn(t, c, fay.Token, "north", "south")
 	expectIn(t, c, lee.Token, "north")
@@ -123,7 +122,7 @@ func TestTokensFollowScopeRoleAndRevocation(t *testing.T) {
 }
 
 func TestRegionalCredential(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	nina, ada := c.User("nina", access.NOC, "north"), c.User("ada", access.Admin)
 	request := nocaccess.CredentialRequest{Region: "north"}
 	c.User("carl", access.Cashier).Refused(http.StatusForbidden, "POST", nocaccess.Path, request)
@@ -174,7 +173,7 @@ func TestRegionalCredential(t *testing.T) {
 }
 
 func TestARegionalCredentialEndsWithThePassword(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	const password = `{"password":"correct horse battery"}`
 	olga, colleague := c.User("olga", access.NOC), issue(c.User("omar", access.NOC), "north")
 	first := issue(olga, "north")
@@ -192,7 +191,7 @@ func TestARegionalCredentialEndsWithThePassword(t *testing.T) {
 
 //meridian:deep
 func TestRegionalAccessPage(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	b := c.Browser(access.NOC, "north")
 	b.Open("/console/profile/regional")
 	b.NotSee("south")

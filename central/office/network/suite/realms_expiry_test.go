@@ -9,14 +9,14 @@ import (
 
 	"meridian/central/office/kit/feature"
 	"meridian/central/office/network/realms"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 // Each certificate is passed, and then replaced as the runbook says.
 func TestCertificatesOfEAPAndRadSecRaiseAnAlarm(t *testing.T) {
 	t.Parallel()
 	const day = 24 * time.Hour
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	alarms := c.Env.Alarms()
 	alarm := alarms[slices.IndexFunc(alarms, func(w feature.Watch) bool { return w.Name == "radius_certificate_expiring" })]
 	says := func(want string) {

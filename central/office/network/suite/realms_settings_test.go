@@ -16,14 +16,14 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/core/accounts"
 	"meridian/central/office/network/realms"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 const radiusRoute, radiusPage = realms.Path + "/north", "/console/radius-access/north"
 
 func keyPair(t *testing.T, name string, lasts time.Duration) (certificate, key string) {
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	template := &x509.Certificate{Subject: pkix.Name{CommonName: name}, NotBefore: time.Now().Add(-48 * time.Hour), NotAfter: time.Now().Add(lasts),
 		BasicConstraintsValid: true, IsCA: strings.HasSuffix(name, " CA")}
 	der, certErr := x509.CreateCertificate(rand.Reader, template, template, private.Public(), private)
@@ -35,7 +35,7 @@ func keyPair(t *testing.T, name string, lasts time.Duration) (certificate, key s
 }
 
 func TestRealmSettings(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	admin := c.User("ada", access.Admin)
 	for _, nas := range []string{
 		`"id":"one","address":"192.0.2.1","region":"north"`, `"id":"two","address":"192.0.2.2","region":"north"`,
@@ -120,7 +120,7 @@ func TestRealmSettings(t *testing.T) {
 }
 
 func TestASealedSettingNeedsItsKey(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	check := func() error { return c.Env.Core.Accounts.CheckKeys(t.Context(), "north", "the file", nil) }
 	before := check()
 	c.Post(radiusRoute+"/proxy-routes", `{"name":"old","unknown":true,"servers":[{"auth":"192.0.2.9","secret":"s"}]}`, nil)

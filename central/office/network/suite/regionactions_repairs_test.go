@@ -15,7 +15,7 @@ import (
 	"meridian/central/core/accounts"
 	"meridian/central/office/insight/assurance"
 	"meridian/central/office/platform/regionactions"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/region/local"
@@ -24,15 +24,15 @@ import (
 
 // outage writes the actions of region north, which is cut off.
 type outage struct {
-	*fixture.World
+	*testkit.World
 	ring *seal.Ring
 	done int64
 }
 
 func newOutage(t *testing.T) *outage {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	ring, err := seal.LoadRing(c.Config.RegionKeys["north"])
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	return &outage{World: c, ring: ring}
 }
 
@@ -82,7 +82,7 @@ func (o *outage) binding(subscription, before, after string) string {
 
 func (o *outage) registry() (out []string) {
 	list, err := o.Env.Core.Accounts.ListNAS(o.T.Context(), "north", "", 10)
-	fixture.Must(o.T, err)
+	testkit.Must(o.T, err)
 	for _, n := range list {
 		secret, _ := o.ring.Open(nil, n.Secret, []byte("nas/"+n.ID))
 		out = append(out, fmt.Sprint(n.ID, "=", n.Address, ",", n.Vendor, ",", string(secret)))
@@ -125,7 +125,7 @@ func TestRepairsAreAdoptedUnlessTheCentreChangedTheSame(t *testing.T) {
 	o.Want("hunter22", o.passwordOf(ada))
 
 	const first, second = "02:00:00:00:00:01", "02:00:00:00:00:02"
-	o.Post("/v1/subscriptions/"+ada+"/binding", fixture.Body{"mac": first}, nil)
+	o.Post("/v1/subscriptions/"+ada+"/binding", testkit.Body{"mac": first}, nil)
 	o.Want("repair_changed", o.binding(ada, "", ""))
 	o.Want("", o.binding(ada, first, second))
 	o.Contains(o.Do(http.MethodGet, "/v1/subscriptions/"+ada+"/binding", "", nil).Body, second)

@@ -10,7 +10,6 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/office/network/replies"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/setting/reply"
 	"meridian/radius/nasprofile"
 )
@@ -20,14 +19,14 @@ import (
 //meridian:deep
 func TestSettingsAreCheckedAndKeptToRegions(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	ada, bob := c.Subscriber("Ada", "ada", "north", "1.00"), c.Subscriber("Bob", "bob", "south", "1.00")
 	c.Post("/v1/nas", `{"id":"bng","region":"north","address":"192.0.2.9","vendor":"generic","secret":"a long secret"}`, nil)
 	noc, chief := c.User("nina", access.NOC, "north"), c.User("chief", access.NOC)
 	for _, vendor := range strings.Fields("mikrotik cisco erx huawei alcatel.sr chillispot wispr microsoft rfc2865 ericsson.ab") {
 		text, err := os.ReadFile("/usr/share/freeradius/dictionary." + vendor)
-		fixture.Must(t, err)
-		chief.Post(replies.DictionariesPath, fixture.Body{"name": vendor, "text": "\ufeff" + strings.ReplaceAll(string(text), "\n", "\r\n")}, nil)
+		testkit.Must(t, err)
+		chief.Post(replies.DictionariesPath, testkit.Body{"name": vendor, "text": "\ufeff" + strings.ReplaceAll(string(text), "\n", "\r\n")}, nil)
 	}
 	accept := strings.Join(nasprofile.Builtin("generic").Spec().Accept, "\r\n")
 	for _, form := range [][]string{
@@ -43,29 +42,29 @@ func TestSettingsAreCheckedAndKeptToRegions(t *testing.T) {
 		}
 	}
 	mtu := []string{"Framed-MTU = 1400"}
-	chief.Post(replies.AttributesPath, fixture.Body{"subscription": bob.Subscription, "attributes": mtu}, nil)
-	chief.Post(replies.GardensPath, fixture.Body{"region": "south", "filter": "pay"}, nil)
+	chief.Post(replies.AttributesPath, testkit.Body{"subscription": bob.Subscription, "attributes": mtu}, nil)
+	chief.Post(replies.GardensPath, testkit.Body{"region": "south", "filter": "pay"}, nil)
 
 	for _, x := range []struct {
 		user       testkit.User
 		path, want string
-		body       fixture.Body
+		body       testkit.Body
 	}{
-		{noc, replies.AttributesPath, "line 2", fixture.Body{"nas": "bng", "attributes": []string{"", "No-Such = 1"}}},
-		{noc, replies.AttributesPath, "exactly one", fixture.Body{"nas": "bng", "offering": "home"}},
-		{noc, replies.AttributesPath, "no such profile", fixture.Body{"nas": "bng", "profile": "none"}},
-		{noc, replies.AttributesPath, "forbidden", fixture.Body{"offering": "home", "attributes": mtu}},
-		{noc, replies.AttributesPath, "forbidden", fixture.Body{"subscription": bob.Subscription, "region": "north"}},
-		{chief, replies.AttributesPath, "not_found", fixture.Body{"offering": "none", "attributes": mtu}},
-		{noc, replies.ProfilesPath, "forbidden", fixture.Body{"name": "cisco", "accept": mtu, "identify": mtu}},
-		{chief, replies.ProfilesPath, "Acct-Interim-Interval", fixture.Body{"name": "cisco", "accept": mtu, "identify": mtu}},
-		{noc, replies.ProfilesPath + "/remove", "NAS bng uses", fixture.Body{"name": "se100", "region": "north"}},
-		{chief, replies.DictionariesPath + "/remove", "profile se100 needs", fixture.Body{"name": "ericsson.ab"}},
-		{chief, replies.DictionariesPath, "profile se100 needs", fixture.Body{"name": "ericsson.ab", "text": "ATTRIBUTE Other 200 string"}},
-		{chief, replies.DictionariesPath, "already defined", fixture.Body{"name": "x", "text": "ATTRIBUTE Filter-Id 200 string"}},
-		{chief, replies.DictionariesPath, "line 2", fixture.Body{"name": "x", "text": "\n$INCLUDE other"}},
-		{noc, replies.GardensPath, "cannot replace", fixture.Body{"region": "north", "filter": "x", "reasons": []string{"password"}}},
-		{noc, replies.GardensPath, "out of range", fixture.Body{"region": "north", "filter": "x", "speed_kbps": -1}},
+		{noc, replies.AttributesPath, "line 2", testkit.Body{"nas": "bng", "attributes": []string{"", "No-Such = 1"}}},
+		{noc, replies.AttributesPath, "exactly one", testkit.Body{"nas": "bng", "offering": "home"}},
+		{noc, replies.AttributesPath, "no such profile", testkit.Body{"nas": "bng", "profile": "none"}},
+		{noc, replies.AttributesPath, "forbidden", testkit.Body{"offering": "home", "attributes": mtu}},
+		{noc, replies.AttributesPath, "forbidden", testkit.Body{"subscription": bob.Subscription, "region": "north"}},
+		{chief, replies.AttributesPath, "not_found", testkit.Body{"offering": "none", "attributes": mtu}},
+		{noc, replies.ProfilesPath, "forbidden", testkit.Body{"name": "cisco", "accept": mtu, "identify": mtu}},
+		{chief, replies.ProfilesPath, "Acct-Interim-Interval", testkit.Body{"name": "cisco", "accept": mtu, "identify": mtu}},
+		{noc, replies.ProfilesPath + "/remove", "NAS bng uses", testkit.Body{"name": "se100", "region": "north"}},
+		{chief, replies.DictionariesPath + "/remove", "profile se100 needs", testkit.Body{"name": "ericsson.ab"}},
+		{chief, replies.DictionariesPath, "profile se100 needs", testkit.Body{"name": "ericsson.ab", "text": "ATTRIBUTE Other 200 string"}},
+		{chief, replies.DictionariesPath, "already defined", testkit.Body{"name": "x", "text": "ATTRIBUTE Filter-Id 200 string"}},
+		{chief, replies.DictionariesPath, "line 2", testkit.Body{"name": "x", "text": "\n$INCLUDE other"}},
+		{noc, replies.GardensPath, "cannot replace", testkit.Body{"region": "north", "filter": "x", "reasons": []string{"password"}}},
+		{noc, replies.GardensPath, "out of range", testkit.Body{"region": "north", "filter": "x", "speed_kbps": -1}},
 	} {
 		if got := x.user.Do("POST", x.path, "", x.body); got.Status/100 != 4 || !strings.Contains(got.Body, x.want) {
 			t.Errorf("%s %v: %d %s", x.path, x.body, got.Status, got.Body)
@@ -96,10 +95,10 @@ func TestSettingsAreCheckedAndKeptToRegions(t *testing.T) {
 	if got := owners(); got != "bng home ada " {
 		t.Errorf("the lists are of %s", got)
 	}
-	noc.Post("/v1/nas/remove", fixture.Body{"nas": "bng"}, nil)
-	noc.Post(replies.AttributesPath, fixture.Body{"subscription": ada.Subscription}, nil)
+	noc.Post("/v1/nas/remove", testkit.Body{"nas": "bng"}, nil)
+	noc.Post(replies.AttributesPath, testkit.Body{"subscription": ada.Subscription}, nil)
 	c.SubmitPage(noc, "/console/replies/profiles/remove?name=se100&region=north", "_step", "confirm")
-	chief.Post(replies.DictionariesPath+"/remove", fixture.Body{"name": "ericsson.ab"}, nil)
+	chief.Post(replies.DictionariesPath+"/remove", testkit.Body{"name": "ericsson.ab"}, nil)
 	if got := owners(); got != "home " {
 		t.Errorf("after the removals, the lists are of %s", got)
 	}

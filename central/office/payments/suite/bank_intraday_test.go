@@ -11,7 +11,7 @@ import (
 	"meridian/central"
 	"meridian/central/database/cockroach"
 	"meridian/central/office/payments/bank"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 // bankEntry is a transfer in whole euros. A negative one is a reversal.
@@ -59,11 +59,11 @@ func zipOf(t *testing.T, files ...string) string {
 	archive := zip.NewWriter(&b)
 	for i, content := range files {
 		w, err := archive.Create(fmt.Sprint(i))
-		fixture.Must(t, err)
+		testkit.Must(t, err)
 		_, err = w.Write([]byte(content))
-		fixture.Must(t, err)
+		testkit.Must(t, err)
 	}
-	fixture.Must(t, archive.Close())
+	testkit.Must(t, archive.Close())
 	return b.String()
 }
 

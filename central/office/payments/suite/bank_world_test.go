@@ -10,19 +10,19 @@ import (
 	"meridian/central"
 	"meridian/central/api"
 	"meridian/central/office/payments/bank"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 type bankWorld struct{ world }
 
 func startBank(t *testing.T, changes ...func(*central.Config)) bankWorld {
-	return bankWorld{world{fixture.Start(t, changes...)}}
+	return bankWorld{world{testkit.Start(t, changes...)}}
 }
 
 func sample(t *testing.T, name string) string {
 	t.Helper()
 	data, err := os.ReadFile("../../../../internal/format/bankfile/testdata/" + name)
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	return string(data)
 }
 

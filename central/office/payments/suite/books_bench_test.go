@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"meridian/central/office/billing/invoices/dayend"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 // fillMonths writes a fee for each of n customers in the months first to last, of which 1 is January 2023. Its invoice and
 // its transfer follow in the next month. The customers come with month 1.
-func fillMonths(w *fixture.World, n, first, last int) {
+func fillMonths(w *testkit.World, n, first, last int) {
 	const each = ` FROM (SELECT n, md5(n::TEXT) AS id FROM generate_series($1::INT8, $2::INT8) AS g (n)) AS c`
 	monthly := fmt.Sprintf(` FROM (SELECT id, m::TEXT || '-' || id AS key, 11900000 AS gross, 1900000 AS tax,
 		(DATE '2022-12-10' + m * INTERVAL '1 month')::DATE AS charged, (DATE '2023-01-03' + m * INTERVAL '1 month')::DATE AS day
@@ -62,11 +62,11 @@ func fillMonths(w *fixture.World, n, first, last int) {
 func BenchmarkClosingChecks(b *testing.B) {
 	n, _ := strconv.Atoi(os.Getenv("CUSTOMERS"))
 	months, _ := strconv.Atoi(cmp.Or(os.Getenv("MONTHS"), "6"))
-	w := fixture.StartAt(b, at("2025-07-02 12:00"))
+	w := testkit.StartAt(b, at("2025-07-02 12:00"))
 	fillMonths(w, cmp.Or(n, 20_000), 1, months)
-	fixture.Must(b, w.Server.Office().Reports.RollUp(b.Context()))
+	testkit.Must(b, w.Server.Office().Reports.RollUp(b.Context()))
 	closeWithoutFigures(w, months-2)
-	fixture.Must(b, dayend.Carry(b.Context(), w.Env))
+	testkit.Must(b, dayend.Carry(b.Context(), w.Env))
 	closeWithoutFigures(w, months-1)
 	ready := func() bool {
 		var checks struct{ Behind bool }
@@ -89,7 +89,7 @@ func filledMonth(n int) string {
 }
 
 // closeWithoutFigures closes the months up to one of fillMonths, and saves the time of computing their ends.
-func closeWithoutFigures(w *fixture.World, n int) {
+func closeWithoutFigures(w *testkit.World, n int) {
 	w.Exec(`INSERT INTO accounting_periods (month, closed_at, closed_by, frozen) VALUES ($1, now(), 'admin', $2::TEXT::JSONB)`,
 		filledMonth(n), `{"by_periods":true,"month_end":{"day":"`+filledMonth(n)+`-28"}}`)
 }

@@ -25,7 +25,6 @@ import (
 	"meridian/central/office/billing/runs/monthend"
 	"meridian/central/office/payments/books"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 )
 
@@ -48,7 +47,7 @@ func (w *booksWorld) makeLarge() {
 }
 
 // meteredGet returns the body of a response, and how many rows its transactions have read.
-func meteredGet(w *fixture.World, path string) (_ []byte, rows int64) {
+func meteredGet(w *testkit.World, path string) (_ []byte, rows int64) {
 	w.T.Helper()
 	var m cockroach.Meter
 	r := httptest.NewRequestWithContext(cockroach.WithMeter(w.T.Context(), &m), http.MethodGet, path, nil)
@@ -65,9 +64,9 @@ func meteredGet(w *fixture.World, path string) (_ []byte, rows int64) {
 func (w *booksWorld) sheet(month, name string) string {
 	file, _ := meteredGet(w.World, "/v1/books/periods/"+month+"/workbook")
 	book, err := excelize.OpenReader(bytes.NewReader(file))
-	fixture.Must(w.T, err)
+	testkit.Must(w.T, err)
 	rows, err := book.GetRows(name)
-	fixture.Must(w.T, err)
+	testkit.Must(w.T, err)
 	var text strings.Builder
 	for _, row := range rows[1:] {
 		text.WriteString(strings.Join(strings.Fields(strings.Join(row, " ")), " ") + "\n")
@@ -83,7 +82,7 @@ func (w *booksWorld) closeMonth(month string) {
 // startWithAMissingStatement has nothing else that the checks of January could find.
 func startWithAMissingStatement(t *testing.T) *booksWorld {
 	w := startBooks(t)
-	w.ingest("north", "2025-01-12 09:00", storetest.Moved(journal.KindTaken, "north", fixture.Micro("20")))
+	w.ingest("north", "2025-01-12 09:00", storetest.Moved(journal.KindTaken, "north", testkit.Micro("20")))
 	w.ingest("north", "2025-04-01 02:00", watermark("2025-04-01 00:00"))
 	w.ingest("south", "2025-04-01 02:00", watermark("2025-04-01 00:00"))
 	w.importStatement("250101", "250110", 100)
@@ -189,12 +188,12 @@ func (w *booksWorld) figuresOf(day, carried string) string {
 	w.Want(carried, w.Text(`SELECT month FROM carried_month`))
 	read := func() (lines []string) {
 		date, err := time.Parse(time.DateOnly, day)
-		fixture.Must(w.T, err)
+		testkit.Must(w.T, err)
 		rows, err := w.Server.Office().Reports.MonthEnd(w.T.Context(), date)
-		fixture.Must(w.T, err)
+		testkit.Must(w.T, err)
 		for _, r := range rows {
 			for name, amount := range r.Amounts {
-				if fixture.Micro(amount) != 0 {
+				if testkit.Micro(amount) != 0 {
 					lines = append(lines, fmt.Sprint(r.Region, " ", name, " ", amount, ";"))
 				}
 			}
@@ -237,7 +236,7 @@ func TestCarriedSumsGiveTheFiguresOfAllHistory(t *testing.T) {
 func TestDeepTheChecksOfThe24thMonthReadWhatThe2ndDid(t *testing.T) {
 	t.Parallel()
 	const customers = 200
-	w := fixture.StartAt(t, at("2025-02-02 12:00"))
+	w := testkit.StartAt(t, at("2025-02-02 12:00"))
 	w.Post("/v1/billing/tax/default", body{"country": "DE", "percent": "19", "code": "STD", "scheduled": false}, nil)
 	fill := func(first, last int) {
 		fillMonths(w, customers, first, last)
@@ -249,14 +248,14 @@ func TestDeepTheChecksOfThe24thMonthReadWhatThe2ndDid(t *testing.T) {
 			}
 			return corerows.NoteDays(ctx, tx, days, corerows.FeesChanged, corerows.TaxesChanged)
 		})
-		fixture.Must(t, w.Server.Office().Reports.RollUp(t.Context()))
+		testkit.Must(t, w.Server.Office().Reports.RollUp(t.Context()))
 	}
 	// The first read after a close also carries the sums.
 	check := func(month int) int64 {
 		closeWithoutFigures(w, month-1)
 		text, rows := meteredGet(w, "/v1/books/periods/"+filledMonth(month)+"/checks")
 		var checks struct{ Items []any }
-		fixture.Must(t, json.Unmarshal(text, &checks))
+		testkit.Must(t, json.Unmarshal(text, &checks))
 		// Each customer owes the month's fee of 11.90. It has 1.90 of tax.
 		w.Contains(fmt.Sprint(checks.Items), "amount:2380.00 name:not_invoiced", "amount:380.00 name:accrued")
 		_, ofReport := meteredGet(w, "/v1/reports/deferred-revenue?from="+filledMonth(month)+"-01&through="+filledMonth(month)+"-28")

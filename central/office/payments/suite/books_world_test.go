@@ -14,7 +14,7 @@ import (
 	"meridian/central/database/storetest"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/payments/books"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
@@ -38,11 +38,11 @@ shares: [{partner: "=Hall & <b>Co", percent: 12.5%}]}], profile: {session_limit:
 
 const partner = "=Hall & <b>Co"
 
-type booksWorld struct{ *fixture.World }
+type booksWorld struct{ *testkit.World }
 
 // startBooks has the accounts a-north and a-south without money. The legal entity west serves south.
 func startBooks(t *testing.T) *booksWorld {
-	w := &booksWorld{fixture.StartAt(t, at("2025-04-15 12:00"), func(c *central.Config) { c.Installation.Zone = "Asia/Dubai" })}
+	w := &booksWorld{testkit.StartAt(t, at("2025-04-15 12:00"), func(c *central.Config) { c.Installation.Zone = "Asia/Dubai" })}
 	w.Post("/v1/offerings", sharedPlan, nil)
 	w.Post("/v1/entities", `{"id":"west","name":"West Telecom LLC","regions":["south"]}`, nil)
 	for _, region := range []string{"north", "south"} {
@@ -83,12 +83,12 @@ func (w *booksWorld) ingest(region, when string, entries ...journal.Entry) {
 }
 
 func charge(region, amount string) journal.Entry {
-	return storetest.Charge(region, fixture.Micro(amount))
+	return storetest.Charge(region, testkit.Micro(amount))
 }
 
 // fee is a charge of the offering in which the partner has a share.
 func fee(region, amount string) journal.Entry {
-	e := storetest.Moved(journal.KindRecurring, region, fixture.Micro(amount))
+	e := storetest.Moved(journal.KindRecurring, region, testkit.Micro(amount))
 	e.Offering, e.Version = "tv", 1
 	return e
 }
@@ -104,8 +104,8 @@ func (w *booksWorld) trade() {
 	w.ingest("north", "2025-01-10 09:00", fee("north", "30"))
 	w.ingest("north", "2025-01-31 23:59", charge("north", "4.995"))
 	w.ingest("north", "2025-02-01 00:00", charge("north", "5.005")) // still January in UTC
-	w.ingest("south", "2025-01-12 09:00", charge("south", "7.25"), storetest.Overrun("south", fixture.Micro("1.50"), "absorbed"),
-		storetest.Moved(journal.KindTaken, "south", fixture.Micro("20")))
+	w.ingest("south", "2025-01-12 09:00", charge("south", "7.25"), storetest.Overrun("south", testkit.Micro("1.50"), "absorbed"),
+		storetest.Moved(journal.KindTaken, "south", testkit.Micro("20")))
 	w.ingest("south", "2025-02-12 09:00", fee("south", "10.10"))
 }
 
@@ -115,10 +115,10 @@ func (w *booksWorld) issue(kind invoices.Kind, account, date, due string, lines 
 	v, err := store.Run(w.T.Context(), w.Env.DB, "issue", func(ctx context.Context, tx store.Tx) (*invoices.Invoice, error) {
 		v := &invoices.Invoice{Kind: kind, Account: account, Currency: "EUR", Date: invoices.Day(at(date + " 12:00")), Due: invoices.Day(at(due + " 12:00"))}
 		for pair := range slices.Chunk(lines, 2) {
-			amount := money.Amount(fixture.Micro(pair[0]))
+			amount := money.Amount(testkit.Micro(pair[0]))
 			v.Lines = append(v.Lines, invoices.Line{
 				Kind: invoices.LineManual, Description: "Service", Exact: amount, Amount: amount, TaxCode: "STD",
-				TaxRate: tariff.Percent(fixture.Micro(pair[1]) / 100),
+				TaxRate: tariff.Percent(testkit.Micro(pair[1]) / 100),
 			})
 		}
 		return v, w.Server.Office().Invoices.Issue(ctx, tx, []*invoices.Invoice{v})
@@ -170,7 +170,7 @@ func (w *booksWorld) tiesToLedger() {
 	}
 	var booked []balance
 	for _, r := range report[books.TrialBalanceRow](w, "trial-balance"+always+asPosted).Items {
-		if amount := fixture.Micro(r.ClosingDebit) - fixture.Micro(r.ClosingCredit); amount != 0 {
+		if amount := testkit.Micro(r.ClosingDebit) - testkit.Micro(r.ClosingCredit); amount != 0 {
 			booked = append(booked, balance{r.Currency, r.Account, amount})
 		}
 	}

@@ -10,12 +10,11 @@ import (
 	"meridian/central/office/payments/books"
 	"meridian/central/office/payments/cashdesk"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 func TestRepeatedCashIsListed(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	anna, carla, farid := c.Subscriber("Anna", "anna", "north", ""), c.User("carla", access.Cashier), c.User("farid", access.Finance)
 	take := func(cashier testkit.User, amount string) (r cashdesk.Receipt) {
 		cashier.Post(receipts, cashdesk.Payment{Account: anna.Account, Amount: amount, OpenShift: true}, &r)
@@ -32,7 +31,7 @@ func TestRepeatedCashIsListed(t *testing.T) {
 
 func TestCashInTheConsoleBelongsToAShift(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	w := deskWorld{c, c.User("carla", access.Cashier, "north"), c.User("farid", access.Finance), c.Subscriber("Anna", "anna", "north", "")}
 	customer := "/console/customers/" + w.anna.Customer
 	pay := func(user testkit.User, key, method, amount, step string) testkit.Page {
@@ -91,7 +90,7 @@ func TestCashInTheConsoleBelongsToAShift(t *testing.T) {
 
 //meridian:deep
 func TestBrowserTakesAndPaysOutCash(t *testing.T) {
-	w := fixture.Start(t)
+	w := testkit.Start(t)
 	anna := w.Subscriber("Anna", "anna", "north", "")
 	w.Post("/v1/deposits", body{"account": anna.Account, "amount": "7.00", "method": "cash"}, nil)
 	b := w.Browser(access.Finance)

@@ -12,20 +12,19 @@ import (
 	"meridian/central/office/payments/books"
 	"meridian/central/office/payments/cashdesk"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 const receipts = "/v1/cash/receipts"
 
 type deskWorld struct {
-	*fixture.World
+	*testkit.World
 	cashier, finance testkit.User
 	anna             testkit.Subscriber
 }
 
 func containsHTML(t *testing.T, text string, parts ...string) {
 	t.Helper()
-	fixture.Contains(t, html.UnescapeString(text), parts...)
+	testkit.Contains(t, html.UnescapeString(text), parts...)
 }
 
 func (w deskWorld) drawer(t *testing.T, shift string, want cashdesk.Drawer) {
@@ -39,7 +38,7 @@ func (w deskWorld) drawer(t *testing.T, shift string, want cashdesk.Drawer) {
 // The steps build on each other, to share one centre.
 func TestCashDesk(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	w := deskWorld{c, c.User("carla", access.Cashier, "north"), c.User("farid", access.Finance), c.Subscriber("Anna <script>", "anna", "north", "")}
 	first := w.takeCash(t)
 	w.print(t, first)

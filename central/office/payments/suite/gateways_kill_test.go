@@ -16,14 +16,13 @@ import (
 
 	"meridian/central"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/replication/identity"
 )
 
 const webhookVictimEnv = "CARDS_TEST_VICTIM" // "<round> <data key file> <database URL>"
 
 // webhookVictim is a centre that prints its address and gets SIGKILL at its eighth commit of a webhook: in even rounds just
-// before the commit, and in odd ones while it is under way. It is not one of fixture.Victims, because the test talks to it.
+// before the commit, and in odd ones while it is under way. It is not one of testkit.Victims, because the test talks to it.
 func webhookVictim(spec string) error {
 	var round int
 	cfg := central.DefaultConfig()
@@ -107,11 +106,11 @@ func TestDeepKillingTheCentreDuringWebhooks(t *testing.T) {
 		cmd := exec.CommandContext(t.Context(), os.Args[0])
 		cmd.Env, cmd.Stderr = append(os.Environ(), fmt.Sprintf("%s=%d %s %s", webhookVictimEnv, round, f.Config.DataKeyFile, f.Config.StoreURL)), os.Stderr
 		out, err := cmd.StdoutPipe()
-		fixture.Must(t, err)
-		fixture.Must(t, cmd.Start())
+		testkit.Must(t, err)
+		testkit.Must(t, cmd.Start())
 		var address string
 		_, err = fmt.Fscan(out, &address)
-		fixture.Must(t, err)
+		testkit.Must(t, err)
 		deliver("http://"+address, time.Now())
 		cmd.Wait()
 		if status, _ := cmd.ProcessState.Sys().(syscall.WaitStatus); status.Signal() != syscall.SIGKILL {

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"meridian/central/office/payments/intake"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 // eventOrders returns every order of the numbers below n.
@@ -28,11 +28,11 @@ func eventOrders(n int) (all [][]int) {
 func (f cardsWorld) inEveryOrder(account, gain string, n int, deliver func(round, event int)) {
 	f.T.Helper()
 	for round, order := range eventOrders(n) {
-		before := fixture.Micro(f.balance(account))
+		before := testkit.Micro(f.balance(account))
 		for _, event := range slices.Concat(order, order[:2]) {
 			deliver(round, event)
 		}
-		f.Equal(fmt.Sprintf("the gain of %s after the events %v", account, order), fixture.Micro(f.balance(account))-before, fixture.Micro(gain))
+		f.Equal(fmt.Sprintf("the gain of %s after the events %v", account, order), testkit.Micro(f.balance(account))-before, testkit.Micro(gain))
 	}
 }
 
@@ -93,7 +93,7 @@ func TestTheOrderOfCardEventsChangesNoAmount(t *testing.T) {
 	_, hosted := f.checkout("manual", body{"gateway": "stripe", "amount": "100"})
 	f.stripe(succeeded, intent("pi_manual", hosted, 10000, "eur"))
 	_, err := f.Server.Office().Intake.Reverse(t.Context(), intake.Reversal{Channel: "card.stripe", PaymentID: "pi_manual", Reason: "By hand"})
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	f.stripe(dispute.kind, reversal("dp_manual", "pi_manual", 10000))
 	f.stripe(won.kind, reversal("dp_manual", "pi_manual", 10000))
 	f.Equal("not booked", f.Texts(`SELECT problem FROM card_notices WHERE id = 'dp_manual' ORDER BY kind`), "[refused reinstated]")

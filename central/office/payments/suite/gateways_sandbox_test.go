@@ -11,12 +11,12 @@ import (
 	"meridian/central"
 	"meridian/central/api"
 	"meridian/central/office/platform/outbox"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 func startSandboxCards(t *testing.T) (f cardsWorld) {
 	t.Parallel()
-	f.World = fixture.Start(t, fixture.SandboxAt(t, time.Date(2027, time.March, 1, 12, 0, 0, 0, time.UTC)),
+	f.World = testkit.Start(t, testkit.SandboxAt(t, time.Date(2027, time.March, 1, 12, 0, 0, 0, time.UTC)),
 		func(c *central.Config) {
 			c.Outside.PublicURL = publicURL
 			c.Outside.PrivateTargets = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
@@ -79,7 +79,7 @@ func TestASandboxServesARealGatewayItself(t *testing.T) {
 
 	// A card that came with a backup has the gateway's own token.
 	sealed, err := f.Env.DataKey.Seal("saved card", "a", []byte("cus_1 pm_1"))
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	f.Exec(`UPDATE card_tokens SET sealed = $1 WHERE account = 'a'`, sealed)
 	f.AdvanceUntil("2027-03-06")
 	f.Equal("payments", f.attempts("a"),

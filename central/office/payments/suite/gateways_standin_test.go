@@ -15,7 +15,7 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 // standIn answers as the APIs of the three gateways do, and refuses what their documents say they refuse. Its lists have
@@ -177,9 +177,9 @@ func receiptFault(payment body) string {
 	if c := p.Receipt.Customer; c.Email+c.Phone == "" || strings.Trim(c.Phone, "0123456789") != "" {
 		return "receipt.customer"
 	}
-	left := fixture.Micro(p.Amount.Value)
+	left := testkit.Micro(p.Amount.Value)
 	for _, item := range p.Receipt.Items {
-		price := fixture.Micro(item.Amount.Value)
+		price := testkit.Micro(item.Amount.Value)
 		if left -= price * item.Quantity; price <= 0 || item.VAT < 1 || item.VAT > 12 || item.Description == "" || item.Measure == "" {
 			return "receipt.items"
 		}

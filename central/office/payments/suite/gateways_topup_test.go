@@ -6,7 +6,7 @@ import (
 
 	"meridian/central/base/store"
 	"meridian/central/office/payments/gateways"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/money"
 )
 
@@ -15,10 +15,10 @@ func (f cardsWorld) topUps() {
 	l, err := store.Run(f.T.Context(), f.Env.DB, "test", func(ctx context.Context, tx store.Tx) (gateways.PaymentLink, error) {
 		return own.Start(ctx, tx, gateways.OwnPayment{Account: account, Amount: "10", SaveCard: true, TopUpBelow: 100 * money.Micro})
 	})
-	fixture.Must(f.T, err)
+	testkit.Must(f.T, err)
 	back := "https://my.example.com/" + l.ID
 	hosted, err := own.Checkout(f.T.Context(), account, l.ID, back, true)
-	fixture.Must(f.T, err)
+	testkit.Must(f.T, err)
 	f.api.with(func() {
 		if got := f.api.sessions[len(f.api.sessions)-1].Get("success_url"); got != back {
 			f.T.Errorf("the payer returns to %s", got)

@@ -22,7 +22,7 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/payments/gateways"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/money"
 )
 
@@ -45,7 +45,7 @@ func startCards(t *testing.T) cardsWorld {
 	f := cardsWorld{api: newStandIn()}
 	server := httptest.NewServer(f.api)
 	t.Cleanup(server.Close)
-	f.World = fixture.StartAt(t, now, func(c *central.Config) {
+	f.World = testkit.StartAt(t, now, func(c *central.Config) {
 		c.Outside.PublicURL, c.Outside.TestGateway, c.Outside.PrivateTargets = publicURL, true, []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
 	})
 	f.apiURL = server.URL
@@ -83,7 +83,7 @@ func (f cardsWorld) issueLines(account string, currency money.Currency, lines ..
 		v := &invoices.Invoice{Kind: invoices.KindDebitNote, Account: account, Currency: currency, Due: f.Env.Now(), Lines: slices.Clone(lines)}
 		return v, f.Server.Office().Invoices.Issue(ctx, tx, []*invoices.Invoice{v})
 	})
-	fixture.Must(f.T, err)
+	testkit.Must(f.T, err)
 	return v.Number
 }
 

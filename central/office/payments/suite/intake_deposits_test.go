@@ -11,12 +11,11 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/office/payments/intake"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/money"
 )
 
 func TestPaymentIsBookedOnceHoweverOftenItIsReported(t *testing.T) {
-	c := world{fixture.Shared(t)}
+	c := world{testkit.Shared(t)}
 	account := c.Subscriber("Ann", "ann", "north", "").Account
 	v := c.invoice(account, "EUR", "500")
 	gateway := c.User("gateway", access.Writer)
@@ -35,7 +34,7 @@ func TestPaymentIsBookedOnceHoweverOftenItIsReported(t *testing.T) {
 		})
 	})
 	wg.Wait()
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	got[2] = gateway.Do(http.MethodPost, "/v1/deposits", "", report)
 	for i, r := range got {
 		var d intake.Deposit
@@ -67,7 +66,7 @@ func TestPaymentIsBookedOnceHoweverOftenItIsReported(t *testing.T) {
 }
 
 func TestNamedInvoiceAndReversalByTheChannelsID(t *testing.T) {
-	c := world{fixture.Shared(t)}
+	c := world{testkit.Shared(t)}
 	account := c.Subscriber("Bob", "bob", "north", "").Account
 	older, newer := c.invoice(account, "EUR", "30"), c.invoice(account, "EUR", "30")
 	c.Post("/v1/deposits", body{
@@ -100,7 +99,7 @@ func TestNamedInvoiceAndReversalByTheChannelsID(t *testing.T) {
 
 func TestProbableDuplicateIsCreditedAndFlagged(t *testing.T) {
 	t.Parallel()
-	c := world{fixture.Start(t)}
+	c := world{testkit.Start(t)}
 	account := c.Subscriber("<script>Ann", "ann", "north", "").Account
 	pay := func(amount, reference string) (d intake.Deposit) {
 		c.Post("/v1/deposits", body{"account": account, "amount": amount, "method": "bank", "reference": reference}, &d)
@@ -127,7 +126,7 @@ func TestProbableDuplicateIsCreditedAndFlagged(t *testing.T) {
 }
 
 func TestPayout(t *testing.T) {
-	c := world{fixture.Shared(t)}
+	c := world{testkit.Shared(t)}
 	s := c.Subscriber("Cy", "cy", "north", "15000.00")
 	finance, page := c.User("finn", access.Finance), "/console/customers/"+s.Customer+"/payout"
 	c.Refused(http.StatusConflict, http.MethodPost, "/v1/payouts", body{"account": s.Account, "amount": "15000.01", "reason": "left"})

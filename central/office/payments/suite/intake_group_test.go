@@ -9,14 +9,13 @@ import (
 
 	"meridian/central/office/payments/intake"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 // Simultaneous payments share transactions. Each must end as it would alone.
 func TestSimultaneousPaymentsEndAsEachAlone(t *testing.T) {
 	t.Parallel()
 	const clients = 24
-	c := world{fixture.Start(t)}
+	c := world{testkit.Start(t)}
 	accounts := make([]string, clients/2)
 	for i := range accounts {
 		accounts[i] = c.Subscriber("Ann", fmt.Sprint("ann", i), "north", "").Account
@@ -45,7 +44,7 @@ func TestSimultaneousPaymentsEndAsEachAlone(t *testing.T) {
 		last = atOnce(clients, func(i int) (string, body) { return request(rounds, i) })
 		for i, r := range last {
 			var d intake.Deposit
-			fixture.Must(t, json.Unmarshal([]byte(r.Body), &d))
+			testkit.Must(t, json.Unmarshal([]byte(r.Body), &d))
 			c.Want(fmt.Sprint(http.StatusCreated, " ", accounts[i/2], " ", rounds+1, ".00"), r.Status, d.Account, d.Amount)
 		}
 		rounds++
@@ -70,7 +69,7 @@ func TestSimultaneousPaymentsEndAsEachAlone(t *testing.T) {
 	c.Equal("a request that was sent twice", mixed[2*clients].Body, mixed[0].Body)
 	c.Equal("a mistake", mixed[2*clients+1].Status, http.StatusNotFound)
 
-	n, sum := int64(rounds*clients), int64(rounds*(rounds+1)/2*clients)*fixture.Micro("1")
+	n, sum := int64(rounds*clients), int64(rounds*(rounds+1)/2*clients)*testkit.Micro("1")
 	for sql, want := range map[string]int64{
 		`SELECT count(*) FROM payments`: n,
 		`SELECT count(*) FROM audit_log AS a JOIN payments AS p ON a.object = 'payment/' || p.id`: n,

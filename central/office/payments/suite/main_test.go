@@ -14,7 +14,6 @@ import (
 	"meridian/central/core/payments"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/money"
 )
 
@@ -23,20 +22,20 @@ func TestMain(m *testing.M) {
 		fmt.Fprintln(os.Stderr, webhookVictim(spec))
 		os.Exit(1)
 	}
-	fixture.Main(m, fixture.Victims{"import": killedImport})
+	testkit.Main(m, testkit.Victims{"import": killedImport})
 }
 
-type body = fixture.Body
+type body = testkit.Body
 
 const get, post = http.MethodGet, http.MethodPost
 
 // world has the steps that the area's features share.
-type world struct{ *fixture.World }
+type world struct{ *testkit.World }
 
 // invoice charges an account, and returns the number of the charge's invoice.
 func (w world) invoice(account string, currency money.Currency, sum string) (number string) {
 	w.T.Helper()
-	amount := money.Amount(fixture.Micro(sum))
+	amount := money.Amount(testkit.Micro(sum))
 	w.Tx(func(ctx context.Context, tx store.Tx) error {
 		charge := payments.Adjustment{Key: w.Env.NewID(), Account: account, Kind: payments.ManualCharge, Amount: amount, Reason: "Service"}
 		if _, err := w.Env.Core.Payments.AdjustTx(ctx, tx, charge); err != nil {
@@ -57,7 +56,7 @@ func (w world) wantUnpaid(number, want string) {
 	found, err := store.Read(w.T.Context(), w.Env.DB, "test", func(ctx context.Context, tx store.Tx) ([]invoices.Invoice, error) {
 		return invoices.ByNumbers(ctx, tx, []string{number})
 	})
-	fixture.Must(w.T, err)
+	testkit.Must(w.T, err)
 	w.Equal("open of "+number, found[0].Open, want)
 }
 
@@ -66,7 +65,7 @@ func (w world) balance(account string) string {
 	b, err := store.Read(w.T.Context(), w.Env.DB, "test", func(ctx context.Context, tx store.Tx) (payments.Balance, error) {
 		return w.Env.Core.Payments.BalanceTx(ctx, tx, account)
 	})
-	fixture.Must(w.T, err)
+	testkit.Must(w.T, err)
 	return b.Balance.String()
 }
 
@@ -88,7 +87,7 @@ func redirect(t *testing.T, p testkit.Page) string {
 }
 
 // step runs a subtest on a shared world, which reports to the subtest meanwhile.
-func step(t *testing.T, w *fixture.World, name string, run func(t *testing.T)) {
+func step(t *testing.T, w *testkit.World, name string, run func(t *testing.T)) {
 	t.Helper()
 	client := w.Client
 	defer func() { w.T, w.Client = t, client }()

@@ -14,7 +14,7 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/payments/terminals"
 	"meridian/central/office/payments/terminals/osmp"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/money"
 	"meridian/ops/metrics"
 )
@@ -33,7 +33,7 @@ func startTerminals(t *testing.T) terminalsWorld {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := terminalsWorld{world{fixture.Start(t, func(cfg *central.Config) { cfg.Registry = exported })}}
+	f := terminalsWorld{world{testkit.Start(t, func(cfg *central.Config) { cfg.Registry = exported })}}
 	f.account("anna", "EUR", "+7 912 345-67-89")
 	f.account("boris", "EUR", "+7 912 000-11-22")
 	f.Post(agents, body{"id": "kiosk", "name": "<script>Kiosk", "secret": agentSecret, "addresses": []string{"127.0.0.0/8"}, "min": "1.00", "max": "15000",

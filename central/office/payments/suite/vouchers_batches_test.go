@@ -14,7 +14,6 @@ import (
 	"meridian/central/office/payments/books"
 	"meridian/central/office/payments/vouchers"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 const (
@@ -26,7 +25,7 @@ const (
 var codePattern = regexp.MustCompile(`\d{4}-\d{4}-\d{4}-\d{4}`)
 
 type vouchersWorld struct {
-	*fixture.World
+	*testkit.World
 	cashier, finance testkit.User
 	anna, boris      testkit.Subscriber
 }
@@ -50,7 +49,7 @@ func (w vouchersWorld) issue(in vouchers.NewBatch) []vouchers.Card {
 // The steps build on each other, to share one centre.
 func TestVouchers(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	w := vouchersWorld{
 		c, c.User("carla", access.Cashier), c.User("farid", access.Finance), c.Subscriber("Anna", "anna", "north", ""),
 		c.Subscriber("Boris", "boris", "south", ""),
@@ -74,13 +73,13 @@ func TestVouchers(t *testing.T) {
 	}
 	kept := w.Texts(`SELECT encode(code, 'escape') FROM vouchers`)
 	text := strings.Join(kept, " ") + w.Do(get, "/v1/audit?limit=200", "", nil).Body
-	if fixture.Contains(t, text, "/issue"); strings.Contains(strings.ReplaceAll(text, "-", ""), strings.ReplaceAll(cards[0].Code, "-", "")) {
+	if testkit.Contains(t, text, "/issue"); strings.Contains(strings.ReplaceAll(text, "-", ""), strings.ReplaceAll(cards[0].Code, "-", "")) {
 		t.Error("a code is stored in clear")
 	}
 
 	w.guessing(t, cards[3].Code)
 	w.Pass(48 * time.Hour)
-	fixture.Contains(t, w.cashier.Refused(http.StatusConflict, post, redeem, use(w.anna, cards[4].Code)).Message, "expired")
+	testkit.Contains(t, w.cashier.Refused(http.StatusConflict, post, redeem, use(w.anna, cards[4].Code)).Message, "expired")
 }
 
 func (w vouchersWorld) refusals(t *testing.T) {
@@ -102,13 +101,13 @@ func (w vouchersWorld) refusals(t *testing.T) {
 	w.finance.Refused(http.StatusNotFound, post, batches+"/99/block", `{"reason":"lost"}`)
 	w.finance.Refused(http.StatusNotFound, get, "/v1/vouchers/1-x", nil)
 	dollars := w.issue(vouchers.NewBatch{Name: "Dollars", Amount: "10", Currency: "USD", Size: 1, Expires: later})
-	fixture.Contains(t, w.cashier.Refused(http.StatusConflict, post, redeem, use(w.anna, dollars[0].Code)).Message, "currency")
+	testkit.Contains(t, w.cashier.Refused(http.StatusConflict, post, redeem, use(w.anna, dollars[0].Code)).Message, "currency")
 }
 
 func (w vouchersWorld) singleUse(t *testing.T, cards []vouchers.Card) {
 	t.Helper()
 	for range 2 {
-		fixture.Contains(t, w.cashier.Do(post, redeem, "twice",
+		testkit.Contains(t, w.cashier.Do(post, redeem, "twice",
 			use(w.anna, strings.ReplaceAll(cards[0].Code, "-", " "))).Body,
 			`"state":"redeemed"`, `"1-0001"`)
 	}
@@ -130,8 +129,8 @@ func (w vouchersWorld) singleUse(t *testing.T, cards []vouchers.Card) {
 	w.finance.Refused(http.StatusConflict, post, "/v1/vouchers/1-0001/block", `{"reason":"late"}`)
 	page := redirect(t, w.Page(w.finance, "/console/vouchers?serial=1-3"))
 	redirect(t, w.SubmitPage(w.finance, page, "_key", "block", "reason", "stolen"))
-	fixture.Contains(t, w.Page(w.finance, page).Text(), "1-0003", "Blocked", "stolen")
-	fixture.Contains(t, w.cashier.Refused(http.StatusConflict, post, redeem, use(w.anna, cards[2].Code)).Message, "blocked")
+	testkit.Contains(t, w.Page(w.finance, page).Text(), "1-0003", "Blocked", "stolen")
+	testkit.Contains(t, w.cashier.Refused(http.StatusConflict, post, redeem, use(w.anna, cards[2].Code)).Message, "blocked")
 }
 
 func (w vouchersWorld) pages(t *testing.T) {
@@ -141,28 +140,28 @@ func (w vouchersWorld) pages(t *testing.T) {
 			"currency", "eur", "size", "22", "expires", w.day(5)))
 	}
 	issue := create("first")
-	fixture.Contains(t, w.Page(w.finance, issue).Text(), "only once")
+	testkit.Contains(t, w.Page(w.finance, issue).Text(), "only once")
 	file := w.SubmitPage(w.finance, issue, "_key", "issue", "format", "csv").Body
 	codes := codePattern.FindAllString(file, -1)
-	if fixture.Contains(t, file, "3-0022", "'=1+1"); len(codes) != 22 {
+	if testkit.Contains(t, file, "3-0022", "'=1+1"); len(codes) != 22 {
 		t.Fatalf("the file has %d codes", len(codes))
 	}
 	again := w.SubmitPage(w.finance, issue, "_key", "issue", "format", "csv").Text()
-	if fixture.Contains(t, again, "already issued"); strings.Contains(again, codes[0]) {
+	if testkit.Contains(t, again, "already issued"); strings.Contains(again, codes[0]) {
 		t.Error("the codes were shown twice")
 	}
-	fixture.Contains(t, w.SubmitPage(w.finance, create("second"), "_key", "print", "format", "pdf").Body, "%PDF-", "%%EOF")
+	testkit.Contains(t, w.SubmitPage(w.finance, create("second"), "_key", "print", "format", "pdf").Body, "%PDF-", "%%EOF")
 
 	customer := "/console/customers/" + w.anna.Customer
-	fixture.Contains(t, w.Page(w.cashier, customer).Body, customer+"/voucher")
-	fixture.Contains(t, w.SubmitPage(w.cashier, customer+"/voucher", "_key", "short", "account", w.anna.Account, "code", "123").Text(), "16 or 20 digits")
+	testkit.Contains(t, w.Page(w.cashier, customer).Body, customer+"/voucher")
+	testkit.Contains(t, w.SubmitPage(w.cashier, customer+"/voucher", "_key", "short", "account", w.anna.Account, "code", "123").Text(), "16 or 20 digits")
 	for range 2 {
 		redirect(t, w.SubmitPage(w.cashier, customer+"/voucher", "_key", "redeem", "account", w.anna.Account, "code", codes[0]))
 	}
 	batch := redirect(t, w.SubmitPage(w.finance, "/console/vouchers/batches/3/block", "_key", "block-batch", "reason", "lost in the post"))
-	fixture.Contains(t, w.Page(w.finance, batch).Text(), "Redeemed", "lost in the post")
-	fixture.Contains(t, w.cashier.Refused(http.StatusConflict, post, redeem, use(w.anna, codes[1])).Message, "blocked")
-	fixture.Contains(t, w.Page(w.finance, "/console/vouchers?serial=none").Text(), "Dollars", "12-0034")
+	testkit.Contains(t, w.Page(w.finance, batch).Text(), "Redeemed", "lost in the post")
+	testkit.Contains(t, w.cashier.Refused(http.StatusConflict, post, redeem, use(w.anna, codes[1])).Message, "blocked")
+	testkit.Contains(t, w.Page(w.finance, "/console/vouchers?serial=none").Text(), "Dollars", "12-0034")
 }
 
 // guessing checks the limits of an account and of a user, which hold back a right code too until they end.
@@ -176,7 +175,7 @@ func (w vouchersWorld) guessing(t *testing.T, code string) {
 		w.finance.Refused(http.StatusTooManyRequests, post, redeem, use(s, code))
 	}
 	w.cashier.Refused(http.StatusTooManyRequests, post, redeem, use(w.anna, code))
-	fixture.Contains(t, w.Do(get, "/v1/audit?limit=200", "", nil).Body, "voucher throttled")
+	testkit.Contains(t, w.Do(get, "/v1/audit?limit=200", "", nil).Body, "voucher throttled")
 	w.Pass(time.Hour)
 	w.cashier.Post(redeem, use(w.anna, code), nil)
 }

@@ -11,7 +11,7 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/office/payments/books"
 	"meridian/central/office/payments/vouchers"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/region/local"
 )
 
@@ -26,7 +26,7 @@ func (w hotspotWorld) used(kind local.Kind, position, issued int64, first time.T
 		HotspotCard: local.HotspotCard{Batch: 1, Position: position, Issued: issued},
 		HotspotUse:  local.HotspotUse{First: first.Unix(), Bytes: bytes},
 	})
-	fixture.Must(w.T, err)
+	testkit.Must(w.T, err)
 	a := local.Action{ID: w.Env.NewID(), Kind: kind, By: local.Customer, Data: string(data)}
 	e := a.Entry()
 	e.At = w.Env.Now().UnixMicro()
@@ -68,7 +68,7 @@ func (w hotspotWorld) setting(kind, key string) string {
 func TestHotspotCards(t *testing.T) {
 	t.Parallel()
 	start := time.Date(2031, time.March, 10, 12, 0, 0, 0, time.UTC)
-	c := fixture.StartAt(t, start)
+	c := testkit.StartAt(t, start)
 	w := hotspotWorld{vouchersWorld: vouchersWorld{World: c, finance: c.User("farid", access.Finance), anna: c.Subscriber("Anna", "anna", "north", "")}}
 	w.Post("/v1/billing/tax/default", `{"country":"DE","percent":"19","code":"STD"}`, nil)
 	w.Post("/v1/dealers", `{"code":"KIOSK","name":"Kiosk"}`, nil)

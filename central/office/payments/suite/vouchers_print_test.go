@@ -10,18 +10,18 @@ import (
 
 	"meridian/central/core/access"
 	"meridian/central/office/payments/vouchers"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/format/pdf/pdftest"
 )
 
 //meridian:deep
 func TestAHotspotCardHasAQRCodeTheNetworkAndTheLogo(t *testing.T) {
 	t.Parallel()
-	w := vouchersWorld{World: fixture.Start(t)}
+	w := vouchersWorld{World: testkit.Start(t)}
 	w.finance = w.User("fin", access.Finance)
 	var logo bytes.Buffer
-	fixture.Must(t, png.Encode(&logo, image.NewGray(image.Rect(0, 0, 60, 20))))
-	w.Post("/v1/entities/default/logo", fixture.Body{"image": logo.Bytes()}, nil)
+	testkit.Must(t, png.Encode(&logo, image.NewGray(image.Rect(0, 0, 60, 20))))
+	w.Post("/v1/entities/default/logo", testkit.Body{"image": logo.Bytes()}, nil)
 	for _, c := range []struct{ language, network, page, qr string }{
 		{"en", "Harbour; guests", "", `WIFI:T:nopass;S:Harbour\; guests;;`},
 		{"ar", "Harbour", "http://wifi.example/login", "http://wifi.example/login?username=CODE&password="},

@@ -13,11 +13,10 @@ import (
 	"meridian/central/office/payments/vouchers"
 	"meridian/central/office/platform/regionsettings"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/region/local"
-	"meridian/internal/setting"
 	"meridian/replication/link"
 )
 
@@ -54,7 +53,7 @@ func (w vouchersWorld) answerClaim(ctx context.Context, answer string) {
 	}
 }
 
-func sentToNorth[T any](w vouchersWorld, kind setting.Kind, key string) (value *T) {
+func sentToNorth[T any](w vouchersWorld, kind feed.SettingKind, key string) (value *T) {
 	w.Tx(func(ctx context.Context, tx store.Tx) (err error) {
 		value, err = regionsettings.Get[T](ctx, tx, regionsettings.Ref{Kind: kind, Region: "north", Key: key})
 		return err
@@ -65,7 +64,7 @@ func sentToNorth[T any](w vouchersWorld, kind setting.Kind, key string) (value *
 // The steps build on each other, to share one centre.
 func TestWhatARegionLendsIsBookedOnce(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	w := vouchersWorld{
 		c, c.User("carla", access.Cashier), c.User("farid", access.Finance), c.Subscriber("Anna", "anna", "north", ""),
 		c.Subscriber("Boris", "boris", "north", ""),

@@ -10,11 +10,11 @@ import "github.com/a-h/templ"
 import templruntime "github.com/a-h/templ/runtime"
 
 import (
-	"meridian/central/office/billing/invoices/taxcodes"
+	"meridian/central/office/billing/invoices"
 	"meridian/internal/web"
 )
 
-func hotspotFields(f *web.Form, taxes taxcodes.List) templ.Component {
+func hotspotFields(f *web.Form, taxes invoices.TaxCodes) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {

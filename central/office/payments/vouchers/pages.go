@@ -11,7 +11,7 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/core/access"
-	"meridian/central/office/billing/invoices/taxcodes"
+	"meridian/central/office/billing/invoices"
 	"meridian/central/office/customers/care/frame"
 	"meridian/central/office/kit/console"
 	"meridian/central/office/payments/emergency"
@@ -83,7 +83,7 @@ func listPage(r *console.Request) error {
 
 func newPage(r *console.Request) error {
 	f, title := r.Form, web.T(r, "New batch")
-	taxes, err := taxcodes.Load(r)
+	taxes, err := invoices.LoadTaxCodes(r)
 	if err != nil {
 		return err
 	}

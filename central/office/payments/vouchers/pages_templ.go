@@ -10,7 +10,7 @@ import "github.com/a-h/templ"
 import templruntime "github.com/a-h/templ/runtime"
 
 import (
-	"meridian/central/office/billing/invoices/taxcodes"
+	"meridian/central/office/billing/invoices"
 	"meridian/central/office/kit/console"
 	"meridian/internal/web"
 )
@@ -83,7 +83,7 @@ func serialSearch(f *web.Form) templ.Component {
 	})
 }
 
-func newForm(f *web.Form, regions []web.Option, taxes taxcodes.List, hotspot bool) templ.Component {
+func newForm(f *web.Form, regions []web.Option, taxes invoices.TaxCodes, hotspot bool) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {

@@ -19,9 +19,9 @@ import (
 	"meridian/central/office/payments/intake"
 	"meridian/central/office/platform/regionactions"
 	"meridian/central/office/platform/regionsettings"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/region/local"
-	"meridian/internal/setting"
 )
 
 // A batch that is bound to a region is redeemed by that region alone, so a card is spent once wherever it is tried.
@@ -42,7 +42,7 @@ func FollowRegions(env *feature.Env, payments *intake.Service, actions *regionac
 	loop.Start(env, loop.Loop{Name: "take expired vouchers from the regions", RealTime: true, Every: time.Hour, Step: s.sweep})
 }
 
-func batchRef(kind setting.Kind, region string, batch int64) regionsettings.Ref {
+func batchRef(kind feed.SettingKind, region string, batch int64) regionsettings.Ref {
 	return regionsettings.Ref{Kind: kind, Region: region, Key: strconv.FormatInt(batch, 10)}
 }
 

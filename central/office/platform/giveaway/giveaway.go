@@ -12,7 +12,6 @@ import (
 	"meridian/central/api"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/core/access/author"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/feature"
 	"meridian/internal/pure/money"
@@ -96,13 +95,13 @@ func give(ctx context.Context, tx store.Tx, env *feature.Env, g Gift) error {
 	}
 	if needed {
 		detail := fmt.Sprintf("%s, worth %s %s, account %s", g.Terms, g.Amount, g.Currency, g.Account)
-		author.AskApproval(ctx, author.Ask{Why: string(g.Meets), Detail: detail})
+		access.AskApproval(ctx, access.Ask{Why: string(g.Meets), Detail: detail})
 	}
 	return g.record(ctx, tx, env)
 }
 
 func (g *Gift) record(ctx context.Context, tx store.Tx, env *feature.Env) error {
-	names := author.Of(ctx)
+	names := access.AuthorsOf(ctx)
 	row, _ := ctx.Value(rowKey{}).(string)
 	if g.Source == "" {
 		g.Source = cmp.Or(row, env.NewID())
@@ -138,7 +137,7 @@ func Resume(ctx context.Context, tx store.Tx, kind Kind, source, account string)
 		return ctx, err
 	}
 	earlier := append(found, promise{Kind: kind})[0]
-	ctx = author.With(ctx, author.Names{Author: earlier.Author, Approver: earlier.Approver})
+	ctx = access.WithAuthors(ctx, access.Authors{Author: earlier.Author, Approver: earlier.Approver})
 	return context.WithValue(ctx, resumedKey{}, earlier), nil
 }
 

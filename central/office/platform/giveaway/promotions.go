@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"meridian/central/base/store"
-	"meridian/central/core/access/author"
+	"meridian/central/core/access"
 	"meridian/central/database/db"
 	"meridian/internal/pure/tariff"
 )
@@ -22,7 +22,7 @@ func NamePromotions(ctx context.Context, tx store.Tx, before, o *tariff.Offering
 	if len(changed) == 0 {
 		return nil
 	}
-	names := author.Of(ctx)
+	names := access.AuthorsOf(ctx)
 	_, err := db.Exec(ctx, tx, "record the author of promotions", `INSERT INTO promotion_authors
 			(offering, promotion, version, since, author, approver)
 		SELECT $1::TEXT, p.id, $3::INT8, $4::TIMESTAMPTZ, $5::TEXT, $6::TEXT FROM unnest($2::TEXT[]) AS p (id)`,

@@ -5,7 +5,6 @@ import (
 
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/core/access/author"
 	"meridian/central/office/kit/feature"
 	"meridian/central/office/kit/settings"
 )
@@ -54,7 +53,7 @@ func NeedsSecond(
 	ctx context.Context, tx store.Tx, env *feature.Env, rule Rule, approver access.Permission,
 ) (bool, error) {
 	user, byStaff := access.PrincipalFrom(ctx)
-	if rule == "" || !byStaff || author.Of(ctx).Approver != "" {
+	if rule == "" || !byStaff || access.AuthorsOf(ctx).Approver != "" {
 		return false, nil
 	}
 	rules, err := LoadRules(ctx, tx)

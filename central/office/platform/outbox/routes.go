@@ -12,7 +12,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/feature"
 	"meridian/central/office/kit/readtx"
@@ -79,7 +78,7 @@ type filter struct {
 }
 
 func (s service) list(ctx context.Context, tx store.Tx, _ *api.Call, in filter) (out api.List[SandboxItem], _ error) {
-	var where clause.Where
+	var where db.Where
 	where.Filter(`kind = ?`, in.Kind)
 	where.Filter(`customer = ?`, in.Customer)
 	where.Filter(`topic = ?`, in.Topic)

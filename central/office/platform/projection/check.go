@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"meridian/central/base/isolation"
 	"meridian/central/base/store"
 	"meridian/central/core/regions"
 	"meridian/central/database/db"
@@ -121,7 +120,7 @@ func (p *Projector) askRegion(ctx context.Context, region string) (more bool, er
 	if err := json.Unmarshal(body, &reply); err != nil || len(reply.Subscriptions) != len(ids) {
 		return false, fmt.Errorf("the response about %d subscriptions has %d: %w", len(ids), len(reply.Subscriptions), err)
 	}
-	err = p.env.DB.Do(isolation.Snapshot(ctx), "projection.checked", func(ctx context.Context, tx store.Tx) error {
+	err = p.env.DB.Do(store.WithSnapshot(ctx), "projection.checked", func(ctx context.Context, tx store.Tx) error {
 		rows, err := readStatuses(ctx, tx, ids)
 		if err != nil {
 			return err

@@ -7,7 +7,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/central/base/isolation"
 	"meridian/central/base/store"
 	"meridian/central/office/kit/agenda"
 	"meridian/central/office/kit/feature"
@@ -24,7 +23,7 @@ const stalledAfter = time.Minute
 type Projector struct {
 	env     *feature.Env
 	tariffs *tariffs
-	turns   *isolation.Turns
+	turns   *store.Turns
 	seen    atomic.Pointer[position] // at the last poll
 
 	observers []MovementObserver
@@ -41,7 +40,7 @@ type Projector struct {
 
 // Register starts the projections with env, and adds their routes, jobs, metric and alarm.
 func Register(env *feature.Env) *Projector {
-	p := &Projector{env: env, tariffs: &tariffs{catalog: env.DB.Catalog}, turns: isolation.NewTurns(env.Workers)}
+	p := &Projector{env: env, tariffs: &tariffs{catalog: env.DB.Catalog}, turns: store.NewTurns(env.Workers)}
 	env.Core.Changes.Subscribe(p.watchCreated)
 	env.Core.Changes.Subscribe(keepFormerAddresses)
 	env.Jobs.Register(jobs.Kind{Name: rebuildJob, Run: p.watchRebuild, Irrevocable: true})

@@ -8,7 +8,7 @@ import (
 	"meridian/central/core/regions/repairs"
 	"meridian/central/office/kit/feature"
 	"meridian/central/office/platform/regionsettings"
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 )
 
 func (s *Service) bookRepairs() {
@@ -25,7 +25,7 @@ func (s *Service) bookRepairs() {
 type settings struct{ env *feature.Env }
 
 // Get implements repairs.Settings.
-func (settings) Get(ctx context.Context, tx store.Tx, ref setting.Ref, value any) error {
+func (settings) Get(ctx context.Context, tx store.Tx, ref feed.SettingRef, value any) error {
 	text, err := regionsettings.Get[json.RawMessage](ctx, tx, ref)
 	if err != nil || text == nil {
 		return err
@@ -34,6 +34,6 @@ func (settings) Get(ctx context.Context, tx store.Tx, ref setting.Ref, value any
 }
 
 // Put implements repairs.Settings.
-func (s settings) Put(ctx context.Context, tx store.Tx, ref setting.Ref, value any) error {
+func (s settings) Put(ctx context.Context, tx store.Tx, ref feed.SettingRef, value any) error {
 	return regionsettings.Put(ctx, s.env, tx, ref, value)
 }

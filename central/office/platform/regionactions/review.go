@@ -11,7 +11,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/region/local"
@@ -95,7 +94,7 @@ func (s *Service) routes() {
 func (a *Action) Name() string { return fmt.Sprintf("%s/%d/%d", a.Region, a.Epoch, a.Seq) }
 
 func (s *Service) list(ctx context.Context, c *api.Call, in actionFilter) (none api.List[RegionAction], _ error) {
-	var where clause.Where
+	var where db.Where
 	switch in.Show {
 	case "all":
 	case "conflicts":

@@ -11,7 +11,6 @@ import (
 	"meridian/central/database/corerows"
 	"meridian/central/database/db"
 	feedrow "meridian/internal/pure/feed"
-	"meridian/internal/setting"
 )
 
 // EverWith lists the settings that have or once had a text as their value. It scans the feeds. The text must be
@@ -23,7 +22,7 @@ func EverWith(ctx context.Context, tx store.Tx, text string) (refs []Ref, _ erro
 		if err := json.Unmarshal(r.Body, &op); err != nil {
 			return nil, fmt.Errorf("decode a setting in the feed of %s: %w", r.Region, err)
 		}
-		if ref, value, ok := setting.Read(&op); ok && value == `"`+text+`"` && !slices.Contains(refs, ref) {
+		if ref, value, ok := feedrow.ReadSetting(&op); ok && value == `"`+text+`"` && !slices.Contains(refs, ref) {
 			refs = append(refs, ref)
 		}
 	}

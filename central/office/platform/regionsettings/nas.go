@@ -6,12 +6,12 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
 	"meridian/central/office/kit/feature"
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 )
 
 // OfNAS declares that a kind has a setting for each NAS, which is deleted when the NAS is removed. key returns its key;
 // if key is nil, that is the NAS's id. Call it when the feature registers.
-func OfNAS(env *feature.Env, kind setting.Kind, key func(nas string) string) {
+func OfNAS(env *feature.Env, kind feed.SettingKind, key func(nas string) string) {
 	env.Core.Accounts.WatchNAS(func(ctx context.Context, tx store.Tx, before, after accounts.NAS) error {
 		if !after.Removed {
 			return nil

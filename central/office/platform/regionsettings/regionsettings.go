@@ -18,14 +18,13 @@ import (
 	"meridian/central/office/kit/revocation"
 	feedrow "meridian/internal/pure/feed"
 	"meridian/internal/pure/region/loginrule"
-	"meridian/internal/setting"
 	"meridian/internal/setting/entitlement"
 	"meridian/internal/setting/realm"
 	"meridian/replication/identity"
 )
 
 // Ref names one setting. An empty Region means all regions.
-type Ref = setting.Ref
+type Ref = feedrow.SettingRef
 
 // Item is a setting with its value.
 type Item[T any] struct {
@@ -35,7 +34,7 @@ type Item[T any] struct {
 }
 
 type row struct {
-	Kind               setting.Kind
+	Kind               feedrow.SettingKind
 	Key, Region, Value string
 	Version            int64
 }
@@ -49,8 +48,8 @@ func (r row) change(region string) (feed.Change, error) {
 const revokedSetting revocation.Kind = "region-setting"
 
 // givesAccess reports whether a kind says which certificates or tokens are valid. Its changes outlive a restore.
-func givesAccess(kind setting.Kind) bool {
-	return slices.Contains([]setting.Kind{identity.RevocationKind, realm.KindClient, realm.KindClientCA,
+func givesAccess(kind feedrow.SettingKind) bool {
+	return slices.Contains([]feedrow.SettingKind{identity.RevocationKind, realm.KindClient, realm.KindClientCA,
 		entitlement.KindToken, loginrule.KindHandover}, kind)
 }
 
@@ -98,7 +97,7 @@ func Get[T any](ctx context.Context, tx store.Tx, ref Ref) (*T, error) {
 }
 
 // List reads the settings of a kind, by key and region.
-func List[T any](ctx context.Context, tx store.Tx, kind setting.Kind) ([]Item[T], error) {
+func List[T any](ctx context.Context, tx store.Tx, kind feedrow.SettingKind) ([]Item[T], error) {
 	rows, err := db.Rows[row](ctx, tx, "region settings", `SELECT kind, key, region, value, version FROM region_settings
 		WHERE kind = $1 AND value <> '' ORDER BY key, region`, string(kind))
 	if err != nil {
@@ -115,7 +114,7 @@ func List[T any](ctx context.Context, tx store.Tx, kind setting.Kind) ([]Item[T]
 }
 
 // Changed is the probe of changes to the settings of a kind. Each change raises a version.
-func Changed(kind setting.Kind) feature.Probe {
+func Changed(kind feedrow.SettingKind) feature.Probe {
 	return feature.Probe{State: `SELECT sum(version) FROM region_settings WHERE kind = $1`, Args: func() []any { return []any{string(kind)} }}
 }
 

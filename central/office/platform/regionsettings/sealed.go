@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/base/store"
 	"meridian/central/office/kit/feature"
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 	"meridian/replication/seal"
 )
 
@@ -19,13 +19,13 @@ type Secret struct {
 
 // HasSecrets declares that the settings of a kind hold sealed fields, so that a rotation of a region's key seals them
 // again and counts their keys as needed. secrets lists those of one setting. Call it when the feature registers.
-func HasSecrets[T any](env *feature.Env, kind setting.Kind, secrets func(key string, value *T) []Secret) {
+func HasSecrets[T any](env *feature.Env, kind feed.SettingKind, secrets func(key string, value *T) []Secret) {
 	env.Core.Accounts.AddSealedStore(sealedKind[T]{env, kind, secrets})
 }
 
 type sealedKind[T any] struct {
 	env     *feature.Env
-	kind    setting.Kind
+	kind    feed.SettingKind
 	secrets func(key string, value *T) []Secret
 }
 

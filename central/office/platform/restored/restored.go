@@ -12,7 +12,6 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/core/regions/recovery"
-	"meridian/central/database/clause"
 	"meridian/central/database/corerows"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/feature"
@@ -117,7 +116,7 @@ func (s service) list(ctx context.Context, tx store.Tx, _ *api.Call, in findingF
 	if err := db.ParseCursor(in.After, &after.Region, &after.Kind, &after.Subject); err != nil {
 		return out, err
 	}
-	var where clause.Where
+	var where db.Where
 	where.And(`(f.region, f.kind, f.subject) > (?, ?, ?)`, after.Region, after.Kind, after.Subject)
 	where.Filter(`f.kind = ?`, in.Kind)
 	limit := where.Arg(in.Limit + 1)

@@ -13,7 +13,6 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/office/kit/console"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/web"
 )
 
@@ -23,7 +22,7 @@ type numbersRequest struct {
 }
 
 // withPages adds a form that takes a payment, and a list of numbers.
-func withPages(c *fixture.World) console.Pages {
+func withPages(c *testkit.World) console.Pages {
 	pages := c.Env.Console.Pages(fstest.MapFS{"locales/ru.json": {Data: []byte(`{"Paid": "Оплачено"}`)}, "locales/ar.json": {Data: []byte(`{}`)}})
 	pages.Form("/console/test/pay/{account}", access.PaymentsTake, func(r *console.Request) error {
 		if r.Submitted() &&
@@ -65,7 +64,7 @@ func expectPage(t *testing.T, page testkit.Page, status int, texts ...string) {
 }
 
 func TestConsole(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	pages := withPages(c)
 	anna := c.Subscriber("Anna", "anna", "north", "")
 	pay := "/console/test/pay/" + anna.Account
@@ -79,7 +78,7 @@ func TestConsole(t *testing.T) {
 			"/": "/console/sign-in", "/console/test/numbers?count=1": "/console/sign-in?next=%2Fconsole%2Ftest%2Fnumbers%3Fcount%3D1",
 		} {
 			response, err := (&http.Client{Transport: &http.Transport{DisableKeepAlives: true}}).Get(c.URL + path)
-			fixture.Must(t, err)
+			testkit.Must(t, err)
 			response.Body.Close()
 			if got := response.Request.URL.RequestURI(); got != want {
 				t.Errorf("%s led to %s", path, got)

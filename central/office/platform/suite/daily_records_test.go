@@ -12,7 +12,7 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/database/storetest"
 	"meridian/central/office/platform/projection"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 	"meridian/replication/link"
@@ -25,10 +25,10 @@ func TestAnOpenDailyRecordIsShownAndTraced(t *testing.T) {
 	t.Parallel()
 	midnight := time.Now().UTC().Truncate(24*time.Hour).AddDate(0, 0, -1)
 	now := midnight.Add(13 * time.Hour)
-	c := fixture.StartAt(t, now, func(cfg *central.Config) { cfg.CoreClock = func() time.Time { return now } })
+	c := testkit.StartAt(t, now, func(cfg *central.Config) { cfg.CoreClock = func() time.Time { return now } })
 	l := &line{Subscriber: c.Subscriber("Ann", "ann", "north", "5.00"), id: "s1", ip: "10.0.0.7",
 		start: midnight.Add(-time.Hour)}
-	mark := fixture.Watermark(midnight.Add(12 * time.Hour))
+	mark := testkit.Watermark(midnight.Add(12 * time.Hour))
 	mark.Ref = "43200"
 	c.Settle("north", l.record(midnight, 1000, 0)[0], mark)
 
@@ -80,7 +80,7 @@ func TestAnOpenDailyRecordIsShownAndTraced(t *testing.T) {
 //meridian:deep
 func TestRetentionBeginsWhenItIsChosen(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t, func(cfg *central.Config) { cfg.Housekeeping.ArchiveDir = t.TempDir() })
+	c := testkit.Start(t, func(cfg *central.Config) { cfg.Housekeeping.ArchiveDir = t.TempDir() })
 	ann, admin := c.Subscriber("Ann", "ann", "north", "5.00"), c.User("eve", access.Admin)
 	north, first := c.Ledger("north"), storetest.Epoch()
 	first.At = time.Now().AddDate(-2, 0, 0).UnixMicro() // the archive stops at the first entry that is too young
@@ -98,7 +98,7 @@ func TestRetentionBeginsWhenItIsChosen(t *testing.T) {
 			(SELECT count(*) FROM ledger_entries WHERE kind = 2)::TEXT || ' records'`)
 	}
 	c.Contains(c.Page(admin, "/console/retention").Text(), "Nothing is deleted until")
-	fixture.Must(t, c.Env.Jobs.Fire(t.Context(), true))
+	testkit.Must(t, c.Env.Jobs.Fire(t.Context(), true))
 	c.Want("0", c.Number(`SELECT count(*) FROM jobs WHERE kind IN ('sessions.expire', 'archive.scheduled')`))
 	c.Equal("before a choice", left(), "3 sessions, 3 records")
 	for _, bad := range []string{"", "a year", "-1", "36501"} {
@@ -108,7 +108,7 @@ func TestRetentionBeginsWhenItIsChosen(t *testing.T) {
 
 	c.SubmitPage(admin, "/console/retention", "keep_sessions_days", "365", "archive_after_days", "90")
 	c.Equal("before the approval", c.Env.RetentionInForce().Sessions, "0s")
-	c.Post("/v1/proposals/decide", fixture.Body{"id": c.Text(`SELECT id FROM proposals`), "outcome": "approved"}, nil)
+	c.Post("/v1/proposals/decide", testkit.Body{"id": c.Text(`SELECT id FROM proposals`), "outcome": "approved"}, nil)
 	c.Await("the daily jobs have run", func() bool {
 		return c.Number(`SELECT count(*) FROM jobs
 			WHERE kind IN ('sessions.expire', 'archive.scheduled') AND state = 'done'`) == 2

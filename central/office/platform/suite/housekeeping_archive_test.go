@@ -22,7 +22,6 @@ import (
 	"meridian/central/core/statements/statement"
 	"meridian/central/office/platform/housekeeping"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 )
@@ -40,7 +39,7 @@ func (w *archiveWorld) history() (anna, omar testkit.Subscriber) {
 				Ref: fmt.Sprintf("%s/monthly fee/%d", anna.Subscription, end.Unix()), Offering: "home", Version: 1})
 		}
 	}
-	w.north.Ingest(fixture.Watermark(in2025("03-06 00:00")))
+	w.north.Ingest(testkit.Watermark(in2025("03-06 00:00")))
 	w.ready()
 	return anna, omar
 }
@@ -55,7 +54,7 @@ func (w *archiveWorld) totals(account string) (out string) {
 	for i, from := range bounds {
 		for _, to := range bounds[i+1:] {
 			s, err := w.Env.Core.Statement.Of(w.T.Context(), account, from, to)
-			fixture.Must(w.T, err)
+			testkit.Must(w.T, err)
 			var bytes uint64
 			for _, l := range s.Lines {
 				bytes += l.OutOctets
@@ -66,7 +65,7 @@ func (w *archiveWorld) totals(account string) (out string) {
 	buckets, err := store.Read(w.T.Context(), w.Env.DB, "test", func(ctx context.Context, tx store.Tx) ([]journal.Total, error) {
 		return w.Env.DB.Ledger(tx).BucketsBefore(ctx, account, bounds[3])
 	})
-	fixture.Must(w.T, err)
+	testkit.Must(w.T, err)
 	var books struct{ Items []map[string]any }
 	if w.Get(trialBalance, &books); len(books.Items) == 0 {
 		w.T.Error("the trial balance is empty")
@@ -132,7 +131,7 @@ func archiveAndRestore(t *testing.T, w *archiveWorld) {
 	}
 	same("after archiving")
 	day, err := w.Env.Core.Statement.Of(t.Context(), anna.Account, in2025("03-01 21:00").UnixMicro(), in2025("03-02 21:00").UnixMicro())
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	if l := day.Lines; len(l) != 2 || l[1].Kind != statement.LineCharge || l[1].Amount != -400_050 ||
 		l[1].ArchivedEntries() != 4 || len(day.Taxes) != 1 || day.Taxes[0].Tax != 80_010 {
 		t.Errorf("the statement of an archived day: %+v", day)
@@ -226,7 +225,7 @@ func TestInterruptedAndConcurrentRunsAndDamage(t *testing.T) {
 	if !errors.Is(err, killed) || w.entries() != rows {
 		t.Fatalf("a run that dies before its commit: %v after %d steps", err, steps)
 	}
-	fixture.Must(t, w.service(dir).Archive(t.Context(), in2025("02-27 08:00"), w.commit))
+	testkit.Must(t, w.service(dir).Archive(t.Context(), in2025("02-27 08:00"), w.commit))
 	if err := w.service(t.TempDir()).Archive(t.Context(), in2025("03-03 21:00"), w.commit); err == nil || !strings.Contains(err.Error(), "all servers share") {
 		t.Errorf("a server with another directory: %v", err)
 	}
@@ -247,7 +246,7 @@ func TestInterruptedAndConcurrentRunsAndDamage(t *testing.T) {
 	file := func(day string) (string, []byte) {
 		names, _ := filepath.Glob(filepath.Join(dir, "north", "*", "2025-"+day+"_*"))
 		data, err := os.ReadFile(names[0])
-		fixture.Must(t, err)
+		testkit.Must(t, err)
 		return names[0], data
 	}
 	name, good := file("02-28")
@@ -255,8 +254,8 @@ func TestInterruptedAndConcurrentRunsAndDamage(t *testing.T) {
 	flipped := slices.Clone(good)
 	flipped[len(flipped)/2] ^= 1
 	for what, data := range map[string][]byte{"changed": flipped, "cut short": good[:len(good)-1], "swapped": other, "missing": nil} {
-		if fixture.Must(t, os.Remove(name)); data != nil {
-			fixture.Must(t, os.WriteFile(name, data, 0o600))
+		if testkit.Must(t, os.Remove(name)); data != nil {
+			testkit.Must(t, os.WriteFile(name, data, 0o600))
 		}
 		if err := w.checkSums(); !errors.Is(err, archive.ErrDamaged) || !strings.Contains(err.Error(), name) {
 			t.Errorf("a file that is %s: %v", what, err)
@@ -264,7 +263,7 @@ func TestInterruptedAndConcurrentRunsAndDamage(t *testing.T) {
 		if err := w.service(dir).Restore(t.Context(), archive.Filter{From: in2025("02-28 00:00")}, time.Now(), w.commit); !errors.Is(err, archive.ErrDamaged) {
 			t.Errorf("restoring a file that is %s: %v", what, err)
 		}
-		fixture.Must(t, os.WriteFile(name, good, 0o600))
+		testkit.Must(t, os.WriteFile(name, good, 0o600))
 	}
 	for _, damage := range [][2]string{ // in the reverse of the order of the checks, so each is found by itself
 		{`UPDATE account_checkpoints SET totals[4] = totals[4] + 1`, "checkpoints"},
@@ -288,12 +287,12 @@ func TestWhatANewEpochNeedsStays(t *testing.T) {
 		u.Slices, u.Parts = nil, []journal.UsagePart{{Component: "usage", Period: in2025("03-01 00:00").Unix(), Slices: []journal.PaidSlice{{Amount: 1000}}}}
 		w.north.Add(entries...)
 	}
-	w.north.Ingest(fixture.Watermark(in2025("03-03 00:00")))
+	w.north.Ingest(testkit.Watermark(in2025("03-03 00:00")))
 	w.ready()
 	if moved := w.job("/v1/archive/run", untilMarch4); moved != 2 {
 		t.Errorf("%d entries were moved", moved)
 	}
-	fixture.Must(t, w.Env.DB.View(t.Context(), "test", func(ctx context.Context, tx store.Tx) error {
+	testkit.Must(t, w.Env.DB.View(t.Context(), "test", func(ctx context.Context, tx store.Tx) error {
 		counted, err := w.Env.DB.Ledger(tx).CountedOf(ctx, []string{anna.Subscription})
 		if len(counted) != 2 {
 			t.Errorf("%d entries of the newest counted record are left", len(counted))

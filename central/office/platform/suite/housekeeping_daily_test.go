@@ -4,7 +4,7 @@ import (
 	"errors"
 	"testing"
 
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/verify"
 )
 
@@ -19,10 +19,10 @@ func (w *archiveWorld) continueVerify(last dailyVerify) (next dailyVerify, err e
 	w.T.Helper()
 	ctx := w.T.Context()
 	r, err := w.Env.DB.Reader(ctx)
-	fixture.Must(w.T, err)
+	testkit.Must(w.T, err)
 	defer r.Close(ctx)
 	next.mark, err = r.Mark(ctx)
-	fixture.Must(w.T, err)
+	testkit.Must(w.T, err)
 	var centre verify.CentreReader = r
 	if last.from != nil {
 		if centre, err = r.After(ctx, last.mark, last.from.Positions); err != nil {
@@ -46,10 +46,10 @@ func TestDailyVerifyContinuesBesideTheArchive(t *testing.T) {
 		w.north.Ingest(usage(anna, in2025(day+" 12:00"), 1000)...)
 		var err error
 		last, err = w.continueVerify(last)
-		fixture.Must(t, err)
+		testkit.Must(t, err)
 		runs = append(runs, last)
 	}
-	w.north.Ingest(fixture.Watermark(in2025("03-06 00:00")))
+	w.north.Ingest(testkit.Watermark(in2025("03-06 00:00")))
 	w.ready()
 	if moved := w.job("/v1/archive/run", untilMarch4); moved != 4 {
 		t.Fatalf("%d entries were moved", moved)
@@ -59,6 +59,6 @@ func TestDailyVerifyContinuesBesideTheArchive(t *testing.T) {
 	}
 	for _, run := range runs[1:] { // the first of them ends with the archive
 		_, err := w.continueVerify(run)
-		fixture.Must(t, err)
+		testkit.Must(t, err)
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"meridian/central/database/cockroach"
 	"meridian/central/office/platform/projection"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/verify"
 )
@@ -54,7 +53,7 @@ func replay(t *testing.T, read func(context.Context, string, uint64, int) ([]fee
 	versions := map[string]uint64{}
 	for after := uint64(0); ; {
 		rows, err := read(t.Context(), "north", after, 2)
-		if fixture.Must(t, err); len(rows) == 0 {
+		if testkit.Must(t, err); len(rows) == 0 {
 			return versions
 		}
 		for _, r := range rows {
@@ -83,14 +82,14 @@ func TestSupersededFeedRowsArePruned(t *testing.T) {
 		return w.query(`SELECT min(state) FROM jobs WHERE kind = 'feed.prune' HAVING count(*) > 0`) == "done"
 	})
 	before, err := w.continueVerify(dailyVerify{})
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	pay(5)
 	w.Post("/v1/orders", map[string]string{"subscription": anna.Subscription, "action": "bar", "reason": "test"}, nil)
 	pay(3)
 	sequencer := centralfeed.NewSequencer(centralfeed.DefaultConfig(), w.Env.DB, w.Env.DB.Feed, w.Env.Log)
 	want := fmt.Sprint(replay(t, sequencer.Rows))
 	prune := func(days int) string {
-		fixture.Must(t, w.Env.DB.Do(t.Context(), "test", func(ctx context.Context, tx store.Tx) error {
+		testkit.Must(t, w.Env.DB.Do(t.Context(), "test", func(ctx context.Context, tx store.Tx) error {
 			_, err := cockroach.AgeFeeds(ctx, tx, time.Now().AddDate(0, 0, days), 7*24*time.Hour)
 			for after, more := int64(0), true; more && err == nil; more = after > 0 {
 				_, after, err = cockroach.PruneFeed(ctx, tx, "north", after)
@@ -104,7 +103,7 @@ func TestSupersededFeedRowsArePruned(t *testing.T) {
 		}
 		w.findings()
 		_, err := w.continueVerify(before)
-		fixture.Must(t, err)
+		testkit.Must(t, err)
 		return w.query(`SELECT count(*)::TEXT FROM feed_rows WHERE region = 'north' AND kind = 'lease'`)
 	}
 	all := prune(0)
@@ -125,7 +124,7 @@ func TestSupersededFeedRowsArePruned(t *testing.T) {
 
 	w.Exec(`DELETE FROM feed_rows WHERE region = 'north' AND kind = 'subscription'`)
 	r, err := w.Env.DB.Reader(t.Context())
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	defer r.Close(t.Context())
 	for _, f := range verify.Check(t.Context(), r, nil, nil, verify.Options{}) {
 		if f.ID == "V9" && f.OK {

@@ -10,7 +10,7 @@ import (
 	"meridian/central/core/statements/statement"
 	"meridian/central/database/db"
 	"meridian/central/database/testdb"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/money"
 )
 
@@ -18,7 +18,7 @@ import (
 // CockroachDB has no such count, so it is 0 there.
 func (w *archiveWorld) cost(account string, from, to int64) (s *statement.Statement, rows int64) {
 	w.T.Helper()
-	fixture.Must(w.T, w.Env.DB.View(w.T.Context(), "test", func(ctx context.Context, tx store.Tx) error {
+	testkit.Must(w.T, w.Env.DB.View(w.T.Context(), "test", func(ctx context.Context, tx store.Tx) error {
 		read := `SELECT sum(pg_stat_get_xact_tuples_returned(c.oid))::INT8 FROM pg_class AS c
 			WHERE c.relkind IN ('r', 'i') AND c.relname ~ '^(ledger_entries|postings|journals|archived_usage|account_checkpoints)'`
 		if testdb.Cockroach(w.T) {
@@ -58,7 +58,7 @@ func TestAStatementsCostDoesNotGrowWithAge(t *testing.T) {
 			owed += 5
 		}
 	}
-	w.north.Ingest(fixture.Watermark(in2025("11-01 00:00")))
+	w.north.Ingest(testkit.Watermark(in2025("11-01 00:00")))
 	check := func(when string, cheap bool) {
 		t.Helper()
 		cheap = cheap && !testdb.Cockroach(t) // there, only the amounts are checked
@@ -89,5 +89,5 @@ func TestAStatementsCostDoesNotGrowWithAge(t *testing.T) {
 	check("with an old entry that has just arrived", false)
 	w.ready()
 	check("with that entry in the checkpoints", true)
-	fixture.Must(t, w.checkSums())
+	testkit.Must(t, w.checkSums())
 }

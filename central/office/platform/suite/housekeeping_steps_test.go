@@ -15,7 +15,6 @@ import (
 	"meridian/central/office/kit/jobs"
 	"meridian/central/office/platform/projection"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/rating"
@@ -45,12 +44,12 @@ overrun: owed
 
 // archiveWorld is a centre in Riyadh's time zone (UTC+3) with an archive, and the ledger of its region north.
 type archiveWorld struct {
-	*fixture.World
-	north *fixture.Ledger
+	*testkit.World
+	north *testkit.Ledger
 }
 
 func startArchive(t *testing.T, changes ...func(*central.Config)) *archiveWorld {
-	c := fixture.Start(t, append(changes, func(cfg *central.Config) {
+	c := testkit.Start(t, append(changes, func(cfg *central.Config) {
 		cfg.Installation.Zone, cfg.Housekeeping.ArchiveDir = "Asia/Riyadh", t.TempDir()
 	})...)
 	c.Post("/v1/taxes", `{"code":"STD","percent":"25%"}`, nil)
@@ -90,12 +89,12 @@ func (w *archiveWorld) ready() {
 	w.T.Helper()
 	testkit.Eventually(w.T, "the ledger may be archived", func() bool {
 		_, err := w.Env.DB.AdvanceCheckpoints(w.T.Context())
-		fixture.Must(w.T, err)
+		testkit.Must(w.T, err)
 		w.Get(trialBalance, nil) // it brings the books up to date
 		epochs, err := store.Read(w.T.Context(), w.Env.DB, "test", func(ctx context.Context, tx store.Tx) ([]archive.Epoch, error) {
 			return w.Env.DB.Archive(tx).Epochs(ctx)
 		})
-		fixture.Must(w.T, err)
+		testkit.Must(w.T, err)
 		return len(epochs) > 0 && epochs[0].Ready == uint64(len(w.north.Raw))
 	})
 }
@@ -130,7 +129,7 @@ func (w *archiveWorld) entries() string {
 // checkSums returns what verify's check S1 would report.
 func (w *archiveWorld) checkSums() error {
 	r, err := w.Env.DB.Reader(w.T.Context())
-	fixture.Must(w.T, err)
+	testkit.Must(w.T, err)
 	defer r.Close(w.T.Context())
 	if _, err := r.CheckArchive(w.T.Context()); err != nil {
 		return err
@@ -145,11 +144,11 @@ func (w *archiveWorld) checkSums() error {
 // findings runs verify's checks of the ledger, the books and the feed, which must pass. It returns how much each saw.
 func (w *archiveWorld) findings() (out string) {
 	w.T.Helper()
-	fixture.Must(w.T, w.checkSums())
+	testkit.Must(w.T, w.checkSums())
 	_, err := projection.Verify(w.T.Context(), w.Env.DB)
-	fixture.Must(w.T, err)
+	testkit.Must(w.T, err)
 	r, err := w.Env.DB.Reader(w.T.Context())
-	fixture.Must(w.T, err)
+	testkit.Must(w.T, err)
 	defer r.Close(w.T.Context())
 	for _, f := range verify.Check(w.T.Context(), r, nil, nil, verify.Options{}) {
 		if f.ID != "V5" && f.ID != "V7" && f.ID != "V9" { // the others need nodes, or prices that the fixture does not keep to

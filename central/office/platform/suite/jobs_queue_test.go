@@ -19,7 +19,6 @@ import (
 	"meridian/central/database/testdb"
 	"meridian/central/office/kit/jobs"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 // jobWorld is a database whose every first commit fails, and a clock that moves only when told. It has no centre.
@@ -37,9 +36,9 @@ func newJobWorld(t *testing.T) *jobWorld {
 	w.clock.Store(time.Date(2026, time.March, 10, 12, 0, 0, 0, time.UTC).UnixNano())
 	var err error
 	w.db, err = cockroach.Open(t.Context(), testdb.Used(t), cfg)
-	fixture.Must(w.t, err)
+	testkit.Must(w.t, err)
 	t.Cleanup(w.db.Close)
-	fixture.Must(w.t, w.db.Migrate(t.Context()))
+	testkit.Must(w.t, w.db.Migrate(t.Context()))
 	return w
 }
 
@@ -68,14 +67,14 @@ func (w *jobWorld) serve(q *jobs.Queue) (stop func()) {
 }
 
 func (w *jobWorld) enqueue(q *jobs.Queue, id string) {
-	fixture.Must(w.t, w.db.Do(w.t.Context(), "test", func(ctx context.Context, tx store.Tx) error {
+	testkit.Must(w.t, w.db.Do(w.t.Context(), "test", func(ctx context.Context, tx store.Tx) error {
 		_, err := q.Enqueue(ctx, tx, jobs.Request{Kind: "count", ID: id})
 		return err
 	}))
 }
 
 func (w *jobWorld) change(how func(context.Context, store.Tx, string) (jobs.Job, error), id string) {
-	fixture.Must(w.t, w.db.Do(w.t.Context(), "test", func(ctx context.Context, tx store.Tx) error {
+	testkit.Must(w.t, w.db.Do(w.t.Context(), "test", func(ctx context.Context, tx store.Tx) error {
 		_, err := how(ctx, tx, id)
 		return err
 	}))
@@ -90,7 +89,7 @@ func (w *jobWorld) await(q *jobs.Queue, id string, state jobs.State, failures in
 	return job
 }
 
-func (w *jobWorld) number(sql string) int64 { return fixture.Value[int64](w.t, w.db, sql) }
+func (w *jobWorld) number(sql string) int64 { return testkit.Value[int64](w.t, w.db, sql) }
 
 const effects = `SELECT coalesce(sum(seq), 0)::INT8 FROM projection_cursors`
 

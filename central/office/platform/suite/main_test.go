@@ -3,9 +3,9 @@ package suite_test
 import (
 	"testing"
 
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 func TestMain(m *testing.M) {
-	fixture.Main(m, fixture.Victims{"projection": killProjection, "job": killJob})
+	testkit.Main(m, testkit.Victims{"projection": killProjection, "job": killJob})
 }

@@ -16,13 +16,12 @@ import (
 	"meridian/central/database/testdb"
 	"meridian/central/office/kit/jobs"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 )
 
 func TestAFullLaneDelaysNoOther(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	q := jobs.New(jobs.DefaultConfig(), c.Env.Jobs.Deps)
 	var running [4]atomic.Int64
 	var requests []jobs.Request
@@ -70,7 +69,7 @@ func (a *attempts) of(ops ...string) func(*central.Config) {
 func TestASecondServerTakesHalfTheRegions(t *testing.T) {
 	t.Parallel()
 	var byFirst, bySecond attempts
-	c := fixture.Start(t, byFirst.of("projection.write"))
+	c := testkit.Start(t, byFirst.of("projection.write"))
 	cfg := c.Config
 	bySecond.of("projection.write")(&cfg)
 	second := testkit.Serve(t, cfg)
@@ -80,7 +79,7 @@ func TestASecondServerTakesHalfTheRegions(t *testing.T) {
 	})
 	both := func(hour int) {
 		for _, region := range []string{"north", "south"} {
-			c.Settle(region, fixture.Watermark(time.Unix(int64(hour)*3600, 0)))
+			c.Settle(region, testkit.Watermark(time.Unix(int64(hour)*3600, 0)))
 		}
 	}
 	both(1)
@@ -99,17 +98,17 @@ func TestASecondServerTakesHalfTheRegions(t *testing.T) {
 	both(3)
 }
 
-func importInto(c *fixture.World, region string, n int) []testkit.Subscriber {
-	rows := make([]fixture.Body, n)
+func importInto(c *testkit.World, region string, n int) []testkit.Subscriber {
+	rows := make([]testkit.Body, n)
 	for i := range rows {
-		rows[i] = fixture.Body{"name": "Ann", "login": fmt.Sprint(region, "-", i), "password": "secret",
+		rows[i] = testkit.Body{"name": "Ann", "login": fmt.Sprint(region, "-", i), "password": "secret",
 			"offering": "home", "region": region, "balance": "100.00"}
 	}
 	var out struct {
 		Imported []testkit.Subscriber
-		Errors   []fixture.Body
+		Errors   []testkit.Body
 	}
-	c.Post("/v1/imports/subscribers", fixture.Body{"rows": rows}, &out)
+	c.Post("/v1/imports/subscribers", testkit.Body{"rows": rows}, &out)
 	if len(out.Imported) != n {
 		c.T.Fatalf("the import refused rows: %v", out.Errors)
 	}
@@ -122,16 +121,16 @@ func TestDeepTwentyRegionsRepeatNoBatch(t *testing.T) {
 	t.Parallel()
 	const regions, each, batches = 20, 50, 4
 	var ingested attempts
-	c := fixture.Start(t, ingested.of("regions.ingest"), func(cfg *central.Config) {
+	c := testkit.Start(t, ingested.of("regions.ingest"), func(cfg *central.Config) {
 		for n := range regions {
 			cfg.RegionKeys[fmt.Sprint("r", n)] = cfg.RegionKeys["north"]
 		}
 	})
 	start := time.Now().Add(-24 * time.Hour).Truncate(time.Hour)
-	lines := map[*fixture.Ledger][]*line{}
+	lines := map[*testkit.Ledger][]*line{}
 	for n := range regions {
 		name := fmt.Sprint("r", n)
-		c.Post("/v1/regions", fixture.Body{"name": name}, nil)
+		c.Post("/v1/regions", testkit.Body{"name": name}, nil)
 		for _, s := range importInto(c, name, each) {
 			lines[c.Ledger(name)] = append(lines[c.Ledger(name)], &line{Subscriber: s, id: s.Subscription, start: start})
 		}
@@ -160,10 +159,10 @@ func TestDeepTwentyRegionsRepeatNoBatch(t *testing.T) {
 // Snapshot isolation must still keep out a batch whose region is closed after the batch has begun.
 func TestABatchNoticesThatItsRegionWasClosed(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	l := c.Ledger("north")
 	l.Ingest()
-	l.Add(fixture.Watermark(time.Unix(3600, 0)))
+	l.Add(testkit.Watermark(time.Unix(3600, 0)))
 	var wg sync.WaitGroup
 	var begin sync.Once
 	c.Tx(func(ctx context.Context, tx store.Tx) error {
@@ -207,7 +206,7 @@ func TestDeepPaymentsOfManyClientsReadFewKeys(t *testing.T) {
 		for some := range slices.Chunk(payers, each) {
 			wg.Go(func() {
 				for _, s := range some {
-					c.Post("/v1/deposits", fixture.Body{"account": s.Account, "amount": "1.00", "method": "card",
+					c.Post("/v1/deposits", testkit.Body{"account": s.Account, "amount": "1.00", "method": "card",
 						"channel": "gateway", "channel_payment_id": s.Account}, nil)
 				}
 			})

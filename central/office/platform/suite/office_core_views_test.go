@@ -5,12 +5,11 @@ import (
 	"testing"
 
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 // These routes are central/api's. An internal test there would have the whole office compiled a second time.
 func TestCoreViews(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	ann := c.Subscriber("Ann", "ann", "north", "")
 
 	t.Run("the live view shows refusals and prefixes", func(t *testing.T) {
@@ -33,7 +32,7 @@ func TestCoreViews(t *testing.T) {
 				got = <-done
 				return got.Status == http.StatusOK
 			})
-			fixture.Contains(t, got.Body, want...)
+			testkit.Contains(t, got.Body, want...)
 		}
 	})
 

@@ -10,11 +10,11 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/core/access"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 func TestAFileThatFailsIsNeverTakenForWhole(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	type request struct {
 		Bytes int `json:"-" query:"bytes"`
 	}

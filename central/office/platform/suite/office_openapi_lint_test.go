@@ -17,7 +17,6 @@ import (
 	"meridian/central"
 	"meridian/central/office/support/webhooks"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 // redocly is one package without dependencies, which npx keeps in its cache.
@@ -28,7 +27,7 @@ const redocly = "@redocly/cli@2.83.0"
 //meridian:deep
 //meridian:norace
 func TestOpenAPIPassesRedocly(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	lint := exec.CommandContext(t.Context(), "npx", "--yes", "--prefer-offline", "--ignore-scripts", redocly,
 		"lint", "--extends=recommended-strict", "--format=stylish")
 	lint.Dir = t.TempDir()
@@ -36,7 +35,7 @@ func TestOpenAPIPassesRedocly(t *testing.T) {
 	for name, path := range map[string]string{"staff.json": "/openapi.json", "self-care.json": "/my/api/openapi.json"} {
 		var document json.RawMessage
 		testkit.NewClient(t, c.URL, "").Get(path, &document)
-		fixture.Must(t, os.WriteFile(filepath.Join(lint.Dir, name), document, 0o600))
+		testkit.Must(t, os.WriteFile(filepath.Join(lint.Dir, name), document, 0o600))
 		lint.Args = append(lint.Args, name)
 	}
 	if out, err := lint.CombinedOutput(); err != nil {
@@ -48,7 +47,7 @@ func TestOpenAPIPassesRedocly(t *testing.T) {
 //meridian:norace
 func TestOpenAPIMatchesAWebhook(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t, func(cfg *central.Config) {
+	c := testkit.Start(t, func(cfg *central.Config) {
 		cfg.Outside.PrivateTargets = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
 	})
 	type delivery struct {
@@ -68,12 +67,12 @@ func TestOpenAPIMatchesAWebhook(t *testing.T) {
 	got := <-arrived
 
 	var payload any
-	fixture.Must(t, json.Unmarshal(got.body, &payload))
+	testkit.Must(t, json.Unmarshal(got.body, &payload))
 	compiler := jsonschema.NewCompiler()
-	fixture.Must(t, compiler.AddResource("mem://spec", specOf(t, c)))
+	testkit.Must(t, compiler.AddResource("mem://spec", specOf(t, c)))
 	for _, name := range append(webhooks.Types(), webhooks.TestType) {
 		schema, err := compiler.Compile("mem://spec#/webhooks/" + name + "/post/requestBody/content/application~1json/schema")
-		fixture.Must(t, err)
+		testkit.Must(t, err)
 		if err := schema.Validate(payload); (err == nil) != (name == event) {
 			t.Errorf("%s as %s: %v", got.body, name, err)
 		}

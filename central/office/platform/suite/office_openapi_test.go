@@ -13,10 +13,9 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
-func specOf(t *testing.T, c *fixture.World) map[string]any {
+func specOf(t *testing.T, c *testkit.World) map[string]any {
 	t.Helper()
 	var spec map[string]any
 	testkit.NewClient(t, c.URL, "").Get("/openapi.json", &spec)
@@ -28,7 +27,7 @@ func schemasOf(spec map[string]any) map[string]any {
 }
 
 func TestOpenAPIDescribesEveryRoute(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	spec := specOf(t, c)
 	for _, r := range c.Env.API.Routes() {
 		path, _ := spec["paths"].(map[string]any)[r.Path].(map[string]any)
@@ -51,7 +50,7 @@ func TestOpenAPIDescribesEveryRoute(t *testing.T) {
 // The core's handlers do not use the types that describe them, so real traffic is checked against
 // the document, by another implementation of JSON Schema, with unknown fields forbidden.
 func TestOpenAPIMatchesTheCoreRoutes(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	spec := specOf(t, c)
 	for _, s := range schemasOf(spec) {
 		if s := s.(map[string]any); s["properties"] != nil {
@@ -118,7 +117,7 @@ func TestOpenAPIMatchesTheCoreRoutes(t *testing.T) {
 }
 
 func TestRawTotalsHaveDecimalsBesideThem(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	var account struct {
 		Buckets []struct {
 			Credited int64

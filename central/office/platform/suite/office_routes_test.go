@@ -12,13 +12,12 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 var update = flag.Bool("update", false, "rewrite docs/reference/routes.md")
 
 func TestRoutesAreDocumented(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	routes := c.Env.API.Routes()
 	slices.SortFunc(routes, func(a, b api.Route) int {
 		return cmp.Or(cmp.Compare(a.Tag, b.Tag), cmp.Compare(a.Path, b.Path), cmp.Compare(a.Method, b.Method))
@@ -54,7 +53,7 @@ func TestDeprecatedRoutesNameALiveSuccessor(t *testing.T) {
 			Deprecated bool
 		}
 	}
-	fixture.Shared(t).Get("/openapi.json", &spec)
+	testkit.Shared(t).Get("/openapi.json", &spec)
 	if !spec.Paths["/v1/subscribers"]["post"].Deprecated {
 		t.Error("POST /v1/subscribers is not deprecated")
 	}

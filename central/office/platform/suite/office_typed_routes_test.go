@@ -11,7 +11,7 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/database/db"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 type noteRequest struct {
@@ -31,9 +31,9 @@ type notesRequest struct {
 	Tags []string `query:"tag"`
 }
 
-func withNotes(t *testing.T) (*fixture.World, string) {
+func withNotes(t *testing.T) (*testkit.World, string) {
 	t.Helper()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	anna := c.Subscriber("Anna", "anna", "north", "")
 	api.Post(c.Env.API, api.Op{Path: "/v1/test/{id}/notes", ID: "test-note", Permission: access.CustomersRead, Scope: api.Shared},
 		func(ctx context.Context, tx store.Tx, call *api.Call, in noteRequest) (note, error) {

@@ -21,12 +21,11 @@ import (
 	"meridian/central/office/kit/jobs"
 	"meridian/central/office/platform/jobpages"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 )
 
 // history pages through a customer's events, oldest first.
-func history(c *fixture.World, customer string) (all []jobpages.CustomerEvent) {
+func history(c *testkit.World, customer string) (all []jobpages.CustomerEvent) {
 	for after := ""; ; {
 		var page api.List[jobpages.CustomerEvent]
 		c.Get("/v1/customers/"+customer+"/events?limit=3&after="+after, &page)
@@ -43,7 +42,7 @@ func kinds(list []jobpages.CustomerEvent) string {
 }
 
 func TestTheCoreWritesACustomersEvents(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	s := c.Subscriber("Anna Petrova", "apetrova", "north", "25.00")
 	c.Post("/v1/orders", map[string]string{"subscription": s.Subscription, "action": "bar", "reason": "Anna asked for it"}, nil)
 	c.Post("/v1/chargebacks", map[string]string{"payment": s.Payment, "amount": "5.00", "reason": "Anna's bank"}, nil)
@@ -63,7 +62,7 @@ func TestTheCoreWritesACustomersEvents(t *testing.T) {
 }
 
 func TestEventsKeepToTheUsersRegionsAndPermissions(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	s := c.Subscriber("Boris Orlov", "borlov", "north", "25.00")
 	c.Post("/v1/accounts", map[string]string{"id": "far", "customer": s.Customer}, nil)
 	c.Post("/v1/subscriptions", `{"account":"far","home":"south","login":"far","password":"secret","offering":"home"}`, nil)
@@ -89,7 +88,7 @@ func TestEventsKeepToTheUsersRegionsAndPermissions(t *testing.T) {
 }
 
 func TestJobRoutes(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	var list api.List[jobs.Job]
 	testkit.Eventually(t, "the daily purge is done", func() bool {
 		c.Get("/v1/jobs?state=done&kind=jobs.purge", &list)
@@ -106,7 +105,7 @@ func TestJobRoutes(t *testing.T) {
 	c.Refused(http.StatusBadRequest, http.MethodGet, "/v1/jobs?state=lost", nil)
 }
 
-func awaitJob(t *testing.T, c *fixture.World, id string) {
+func awaitJob(t *testing.T, c *testkit.World, id string) {
 	t.Helper()
 	testkit.Eventually(t, "job "+id+" is done", func() bool {
 		return strings.Contains(c.Do(http.MethodGet, "/v1/jobs/"+id, "", nil).Body, `"state":"done"`)
@@ -114,7 +113,7 @@ func awaitJob(t *testing.T, c *fixture.World, id string) {
 }
 
 func TestOrderResultsAndTheBackfillOfAnUpgradedDatabase(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	awaitJob(t, c, "events.backfill@19700101T000000Z")
 	s := c.Subscriber("Anna", "anna", "north", "25.00")
 	c.Post("/v1/chargebacks", map[string]string{"payment": s.Payment, "amount": "5.00", "reason": "bank"}, nil)
@@ -144,7 +143,7 @@ func TestOrderResultsAndTheBackfillOfAnUpgradedDatabase(t *testing.T) {
 }
 
 func TestAnImportedSubscriberHasOneEvent(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	awaitJob(t, c, "events.backfill@19700101T000000Z")
 	c.Post("/v1/imports/subscribers",
 		`{"rows":[{"name":"Ines","login":"ines","password":"secret","offering":"home","region":"north","customer_id":"c1","balance":"5.00"}]}`, nil)
@@ -154,7 +153,7 @@ func TestAnImportedSubscriberHasOneEvent(t *testing.T) {
 }
 
 func TestAConsumerGetsEachEventOnce(t *testing.T) {
-	c := fixture.Start(t, func(cfg *central.Config) { cfg.Database.BeforeCommit = cockroach.FailFirstCommit })
+	c := testkit.Start(t, func(cfg *central.Config) { cfg.Database.BeforeCommit = cockroach.FailFirstCommit })
 	queue := jobs.New(jobs.DefaultConfig(), c.Env.Jobs.Deps)
 	log := events.New(queue)
 	log.Consume("receipts", []events.Kind{observe.PaymentReceived}, func(ctx context.Context, tx store.Tx, e events.Event) error {
@@ -176,7 +175,7 @@ func TestAConsumerGetsEachEventOnce(t *testing.T) {
 //meridian:deep
 //meridian:norace
 func TestJobsPageAndAlarm(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	c.Exec(`INSERT INTO jobs (id, kind, args, state, run_at, failures, done, total, error, created_by, created_at, started_at, finished_at) VALUES
 		('a', 'invoices.issue', '{}', 'running', now(), 0, 4200, 12000, '', 'maria', now(), now(), NULL),
 		('b', 'jobs.purge', '{}', 'failed', now(), 8, 0, 0, 'database unavailable: <script>', '', now(), now(), now())`)

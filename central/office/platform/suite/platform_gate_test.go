@@ -8,11 +8,11 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/office/kit/events"
 	"meridian/central/office/kit/jobs"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 func TestAGatedConsumerGetsEventsOnlyWhileItsConditionHolds(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	log := events.New(jobs.New(jobs.DefaultConfig(), c.Env.Jobs.Deps))
 	const gate = `EXISTS (SELECT 1 FROM customers WHERE id = 'gate')`
 	var followed []string

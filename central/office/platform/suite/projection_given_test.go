@@ -6,12 +6,11 @@ import (
 
 	"meridian/central/office/network/cgnat"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 )
 
 func TestLookupCorrectsClocksAndFindsGivenNetworks(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	anna, boris := c.Subscriber("Anna", "anna", "north", "50.00"), c.Subscriber("Boris", "boris", "north", "50.00")
 	session := func(s testkit.Subscriber, ip, from, to string, m journal.Remarks) []journal.Entry {
 		l := line{Subscriber: s, id: ip + from, ip: ip, ipv6: m.Append("", 0), start: march("10 " + from)}
@@ -26,8 +25,8 @@ func TestLookupCorrectsClocksAndFindsGivenNetworks(t *testing.T) {
 		session(anna, "10.0.0.3", "10:00", "11:04", off(0, 240)),
 		session(anna, "10.0.0.4", "09:56", "10:56", journal.Remarks{Clock: journal.Clock{Least: -240, Unknown: true}}),
 		session(boris, "10.0.0.5", "10:00", "11:00", journal.Remarks{Given: []string{"2001:db8:100::/56"}, Routes: "203.0.113.32/29"}),
-		[]journal.Entry{fixture.Watermark(march("20 00:00"))})...)
-	c.Ledger("south").Ingest(fixture.Watermark(march("20 00:00")))
+		[]journal.Entry{testkit.Watermark(march("20 00:00"))})...)
+	c.Ledger("south").Ingest(testkit.Watermark(march("20 00:00")))
 	c.Post("/v1/radius/attributes", map[string]any{"subscription": anna.Subscription,
 		"attributes": []string{`Framed-Route += "198.51.100.0/24"`}}, nil)
 	c.Exec(`UPDATE region_settings SET version = $1 WHERE kind = 'reply-subscription'`, march("10 10:00").UnixMilli())

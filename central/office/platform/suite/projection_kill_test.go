@@ -18,7 +18,6 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/kit/jobs"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 )
 
@@ -71,9 +70,9 @@ func killJob(cfg *central.Config, round int) {
 }
 
 // stoppedCentre returns a centre that has stopped, with its subscribers, and the core alone on its database.
-func stoppedCentre(tb testing.TB, subscribers int) (*fixture.World, []testkit.Subscriber, *cockroach.DB, *central.Services) {
+func stoppedCentre(tb testing.TB, subscribers int) (*testkit.World, []testkit.Subscriber, *cockroach.DB, *central.Services) {
 	tb.Helper()
-	c := fixture.Start(tb)
+	c := testkit.Start(tb)
 	var all []testkit.Subscriber
 	for len(all) < subscribers {
 		var rows []map[string]string
@@ -92,7 +91,7 @@ func stoppedCentre(tb testing.TB, subscribers int) (*fixture.World, []testkit.Su
 	}
 	c.Server.Close()
 	database, err := cockroach.Open(tb.Context(), c.Config.StoreURL, cockroach.DefaultConfig())
-	fixture.Must(tb, err)
+	testkit.Must(tb, err)
 	tb.Cleanup(database.Close)
 	return c, all, database, central.NewServices(database, central.Deps{
 		Now: time.Now, NewID: rand.Text, Sealer: central.Rings{}, Feed: c.Config.Feed, Catalog: c.Config.Catalog,
@@ -117,15 +116,15 @@ func hourlyRecords(subscribers []testkit.Subscriber, hours int) (entries []journ
 //meridian:norace
 func TestKillingTheCentreLosesAndRepeatsNothing(t *testing.T) {
 	c, subscribers, database, core := stoppedCentre(t, 1200)
-	fixture.NewLedger(t, core.Regions, "north").Ingest(hourlyRecords(subscribers, 5)...) // eight batches, settled as by a version without projections
-	fixture.Must(t, database.Do(t.Context(), "test", func(ctx context.Context, tx store.Tx) error {
+	testkit.NewLedger(t, core.Regions, "north").Ingest(hourlyRecords(subscribers, 5)...) // eight batches, settled as by a version without projections
+	testkit.Must(t, database.Do(t.Context(), "test", func(ctx context.Context, tx store.Tx) error {
 		_, err := tally(database, time.Now).Enqueue(ctx, tx, jobs.Request{Kind: "tally", ID: "tally"})
 		return err
 	}))
 
 	c.RunVictim("projection", 0)
 	// A record and its charge write five rows, so 800 of them fill a batch. They follow the ledger's first entry.
-	if seq := fixture.Value[int64](t, database, `SELECT sum(seq)::INT8 FROM projection_cursors`); seq != 1+2*800 {
+	if seq := testkit.Value[int64](t, database, `SELECT sum(seq)::INT8 FROM projection_cursors`); seq != 1+2*800 {
 		t.Errorf("after the first kill the cursor is at %d, want one batch", seq)
 	}
 	c.RunVictim("projection", 1)
@@ -147,12 +146,12 @@ func TestKillingTheCentreLosesAndRepeatsNothing(t *testing.T) {
 		c.Get("/v1/jobs/tally", &job)
 		return job.State == jobs.Done
 	})
-	if got := fixture.Value[int64](t, database, `SELECT last FROM feed_heads WHERE region = 'tally'`); got != jobSteps*(jobSteps+1)/2 || job.Attempt < 2 {
+	if got := testkit.Value[int64](t, database, `SELECT last FROM feed_heads WHERE region = 'tally'`); got != jobSteps*(jobSteps+1)/2 || job.Attempt < 2 {
 		t.Errorf("the job's steps sum to %d after %d attempts", got, job.Attempt)
 	}
 	caughtUp(t, c)
 	matchesTheBooks(t, database)
-	if got := fixture.Value[int64](t, database, `SELECT sum(bytes_in + bytes_out)::INT8 FROM daily_traffic`); got != 1200*5*1000 {
+	if got := testkit.Value[int64](t, database, `SELECT sum(bytes_in + bytes_out)::INT8 FROM daily_traffic`); got != 1200*5*1000 {
 		t.Errorf("the traffic sums to %d", got)
 	}
 }
@@ -161,7 +160,7 @@ func TestKillingTheCentreLosesAndRepeatsNothing(t *testing.T) {
 func TestBacklogOfFewRowsIsProjectedInOneTransaction(t *testing.T) {
 	t.Parallel()
 	c, subscribers, database, core := stoppedCentre(t, 50)
-	fixture.NewLedger(t, core.Regions, "north").Ingest(hourlyRecords(subscribers, 50)...) // three reads
+	testkit.NewLedger(t, core.Regions, "north").Ingest(hourlyRecords(subscribers, 50)...) // three reads
 	var writes atomic.Int64
 	c.Config.Database.BeforeCommit = func(name string, attempt int) error {
 		if name == "projection.write" && attempt == 1 {
@@ -182,7 +181,7 @@ func BenchmarkSettlement(b *testing.B) {
 	for _, projected := range []bool{false, true} {
 		b.Run("projected="+strconv.FormatBool(projected), func(b *testing.B) {
 			c, subscribers, _, core := stoppedCentre(b, 5000)
-			entries, north := hourlyRecords(subscribers, 5*b.N), fixture.NewLedger(b, core.Regions, "north")
+			entries, north := hourlyRecords(subscribers, 5*b.N), testkit.NewLedger(b, core.Regions, "north")
 			if projected {
 				c.Centre = testkit.Serve(b, c.Config)
 			}

@@ -11,13 +11,12 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/office/platform/projection"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 // addressHistory is a centre whose regions are complete until 20 March.
-func addressHistory(t *testing.T) *fixture.World {
+func addressHistory(t *testing.T) *testkit.World {
 	t.Helper()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	anna, boris := c.Subscriber("Anna <script>", "anna", "north", "50.00"), c.Subscriber("Борис Орлов", "boris", "north", "50.00")
 	layla := c.Subscriber("ليلى حداد", "layla", "south", "50.00")
 	c.Post("/v1/subscriptions/address", map[string]string{"subscription": boris.Subscription, "address": "192.0.2.17"}, nil)
@@ -30,10 +29,10 @@ func addressHistory(t *testing.T) *fixture.World {
 	c.Ledger("north").Ingest(slices.Concat(entries, moving.record(march("10 12:00"), 1000, 1),
 		(&line{Subscriber: boris, id: "b1", ip: "10.0.0.7", start: march("10 11:30")}).record(march("10 14:00"), 1000, 1),
 		(&line{Subscriber: anna, id: "a2", ip: "10.0.0.9", start: march("20 10:00")}).record(march("20 11:00"), 1000, 0),
-		append(entries[:0:0], fixture.Watermark(march("20 00:00"))))...)
+		append(entries[:0:0], testkit.Watermark(march("20 00:00"))))...)
 	c.Ledger("south").Ingest(append(
 		(&line{Subscriber: layla, id: "l1", ip: "10.0.0.7", start: march("10 09:00")}).
-			record(march("10 10:45"), 1000, 1), fixture.Watermark(march("25 00:00")))...)
+			record(march("10 10:45"), 1000, 1), testkit.Watermark(march("25 00:00")))...)
 	caughtUp(t, c)
 	return c
 }

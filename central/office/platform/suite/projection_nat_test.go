@@ -12,7 +12,6 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/office/platform/projection"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 )
 
@@ -33,9 +32,9 @@ func natSpan(nas, from, to string, unbroken bool, events ...journal.BlockEvent) 
 }
 
 // natHistory has a public address of its own for each case. North is complete until 20 March, and south is behind.
-func natHistory(t *testing.T) (*fixture.World, map[string]testkit.Subscriber) {
+func natHistory(t *testing.T) (*testkit.World, map[string]testkit.Subscriber) {
 	t.Helper()
-	c, people := fixture.Start(t), map[string]testkit.Subscriber{}
+	c, people := testkit.Start(t), map[string]testkit.Subscriber{}
 	for _, login := range strings.Fields("anna boris clara dina emil fred") {
 		people[login] = c.Subscriber(strings.ToUpper(login[:1])+login[1:], login, "north", "50.00")
 	}
@@ -64,11 +63,11 @@ func natHistory(t *testing.T) (*fixture.World, map[string]testkit.Subscriber) {
 			whole("cgn", "100.64.1.1", "203.0.113.9"), whole("bng-1", "100.64.1.1", "203.0.113.10"), whole("cgn", "100.64.2.2", "203.0.113.11"),
 			natSpan("bng-2", "", "", false, natEvent("09:00", allocated, "100.64.1.1", "203.0.113.12", "dina"),
 				natEvent("11:00", held, "100.64.1.1", "203.0.113.12", "dina")),
-			fixture.Watermark(march("20 00:00")),
+			testkit.Watermark(march("20 00:00")),
 		})...)
 	c.Ledger("south").
 		Ingest(append(session("layla", "bng-9", anna, "09:00", "14:00"), whole("cgn-9", anna, "203.0.113.20"),
-			fixture.Watermark(march("10 09:00")))...)
+			testkit.Watermark(march("10 09:00")))...)
 
 	// The fixed address 100.64.2.2 was Emil's until 10:20, and is Fred's since.
 	for _, change := range [][3]string{{"emil", "100.64.2.2", "01 00:00"}, {"emil", "", "10 10:20"}, {"fred", "100.64.2.2", "10 10:20"}} {
@@ -161,7 +160,7 @@ func TestWhoWasBehindTheNAT(t *testing.T) {
 	if got := lookUpPort(c.Client, "203.0.113.20:2559", march("10 10:15")); got != "layla probable, region_incomplete, incomplete" {
 		t.Errorf("in a region that is behind: %q", got)
 	}
-	c.Settle("south", fixture.Watermark(march("20 00:00")))
+	c.Settle("south", testkit.Watermark(march("20 00:00")))
 	caughtUp(t, c)
 	for _, tc := range [][3]string{
 		{"203.0.113.5:2559", "10:15", "anna confirmed"},
@@ -213,7 +212,7 @@ func TestWhoWasBehindTheNAT(t *testing.T) {
 }
 
 // changeNATRules ends the rule cgn-1 at noon, and gives its public address to the addresses of one NAS.
-func changeNATRules(t *testing.T, c *fixture.World) {
+func changeNATRules(t *testing.T, c *testkit.World) {
 	t.Helper()
 	c.Post("/v1/nas", map[string]string{"id": "bng-2", "region": "north", "address": "192.0.2.2", "vendor": "generic", "secret": "a-long-shared-secret"}, nil)
 	for _, tc := range []struct {
@@ -276,7 +275,7 @@ func TestNATPages(t *testing.T) {
 
 func TestTheLookupIsNotFinalOnPartialEvidence(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	anna := c.Subscriber("Anna", "anna", "north", "50.00")
 	const private, lostService = "100.64.0.7", 3
 	session := line{Subscriber: anna, id: "s", ip: private, start: march("10 09:00")}
@@ -290,9 +289,9 @@ func TestTheLookupIsNotFinalOnPartialEvidence(t *testing.T) {
 		mark := journal.BlockEvent{At: march("10 09:30").Unix(), Op: op, Public: fmt.Sprint("203.0.113.", i+1)}
 		entries = append(entries, natSpan("cgn", "", "", false, mark))
 	}
-	entries = append(entries, natSpan("cgn", "15:00", "15:10", false), fixture.Watermark(march("20 00:00")))
+	entries = append(entries, natSpan("cgn", "15:00", "15:10", false), testkit.Watermark(march("20 00:00")))
 	c.Ledger("north").Ingest(entries...)
-	c.Ledger("south").Ingest(fixture.Watermark(march("20 00:00")))
+	c.Ledger("south").Ingest(testkit.Watermark(march("20 00:00")))
 	caughtUp(t, c)
 	for _, tc := range [][3]string{
 		{"203.0.113.1:2559", "10 10:15", "anna probable, records_not_read, incomplete"},

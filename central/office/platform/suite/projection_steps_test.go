@@ -10,7 +10,6 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/office/platform/projection"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/rating"
@@ -60,7 +59,7 @@ func fee(s testkit.Subscriber, from, to time.Time) journal.Entry {
 }
 
 // caughtUp waits until every settled entry is projected, and verifies the result.
-func caughtUp(tb testing.TB, c *fixture.World) {
+func caughtUp(tb testing.TB, c *testkit.World) {
 	tb.Helper()
 	testkit.Eventually(tb, "the projections catch up", func() bool {
 		var p projection.Projections
@@ -78,7 +77,7 @@ func caughtUp(tb testing.TB, c *fixture.World) {
 }
 
 // charges pages through a customer's charges, and writes one on each line.
-func charges(c *fixture.World, customer string) string {
+func charges(c *testkit.World, customer string) string {
 	var lines []string
 	for after := ""; ; {
 		var page api.List[projection.DailyCharge]
@@ -95,8 +94,8 @@ func charges(c *fixture.World, customer string) string {
 // matchesTheBooks compares all charges with the revenue of the general ledger, which settlement posts by other code.
 func matchesTheBooks(tb testing.TB, runner store.Runner) {
 	tb.Helper()
-	got := fixture.Value[int64](tb, runner, `SELECT coalesce(sum(amount), 0)::INT8 FROM daily_charges`)
-	want := -fixture.Value[int64](tb, runner, `SELECT coalesce(sum(amount), 0)::INT8 FROM ledger_balances WHERE unit = 'EUR' AND account = ANY($1::TEXT[])`,
+	got := testkit.Value[int64](tb, runner, `SELECT coalesce(sum(amount), 0)::INT8 FROM daily_charges`)
+	want := -testkit.Value[int64](tb, runner, `SELECT coalesce(sum(amount), 0)::INT8 FROM ledger_balances WHERE unit = 'EUR' AND account = ANY($1::TEXT[])`,
 		[]string{journal.RevenueUsage, journal.RevenueRecurring, journal.RevenueOneTime, journal.RevenueOther, journal.OverrunAbsorbed})
 	if got != want || got == 0 {
 		tb.Errorf("the charges sum to %d, and the books to %d", got, want)

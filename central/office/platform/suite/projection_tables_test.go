@@ -22,14 +22,13 @@ import (
 	"meridian/central/office/platform/jobpages"
 	"meridian/central/office/platform/projection"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/rating"
 )
 
 func TestSessionsTrafficAndCharges(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	anna := c.Subscriber("Anna", "anna", "north", "100.00")
 	north := c.Ledger("north")
 	night := &line{Subscriber: anna, id: "s1", ip: "10.0.0.7", ipv6: "2001:db8:1::2 2001:db8:100::/56", start: march("10 22:00")}
@@ -98,7 +97,7 @@ overrun: absorbed
 `
 
 func TestChargesByKindComponentAndLocalDay(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	c.Post("/v1/offerings", riyadh, nil)
 	anna := c.Subscriber("Anna", "anna", "north", "100.00")
 	// 22:00 UTC is the next day in Riyadh. Of the prices 2.00 and 0.60, the provider bears 0.10 of the second.
@@ -137,14 +136,14 @@ func TestChargesByKindComponentAndLocalDay(t *testing.T) {
 }
 
 // storeExtras stores a correction that refunds 0.25 and a settled late record of which 0.30 counts.
-func storeExtras(t *testing.T, c *fixture.World, north *fixture.Ledger, s *line) {
+func storeExtras(t *testing.T, c *testkit.World, north *testkit.Ledger, s *line) {
 	t.Helper()
 	sent := len(north.Raw)
 	north.Add(s.record(march("10 12:00"), 700_000, 1)...)
 	var late []regions.LateEntry
 	for i, raw := range north.Raw[sent:] {
 		e, err := journal.DecodeEntry(raw)
-		fixture.Must(t, err)
+		testkit.Must(t, err)
 		late = append(late, regions.LateEntry{Record: core.Record{Region: "north", Epoch: 1, Seq: e.Seq, Raw: raw, Entry: &e},
 			SettledAt: march("15 12:00").UnixMicro(), Counted: int64(i) * 300_000, Lost: int64(i) * 400_000})
 	}
@@ -160,7 +159,7 @@ func storeExtras(t *testing.T, c *fixture.World, north *fixture.Ledger, s *line)
 }
 
 func TestEpochsCorrectionsLateEntriesAndRebuild(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	testkit.Serve(t, c.Config) // a second server projects too
 	anna := c.Subscriber("Anna", "anna", "north", "100.00")
 	north := c.Ledger("north")
@@ -207,18 +206,18 @@ func TestEpochsCorrectionsLateEntriesAndRebuild(t *testing.T) {
 }
 
 func TestUnpaidByTheWatermarkWhereTheRegionCannotBeAsked(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	anna, boris := c.Subscriber("Anna", "anna", "north", "20.00"), c.Subscriber("Boris", "boris", "north", "40.00")
 	north := c.Ledger("north")
 	status := func(s testkit.Subscriber) projection.Status {
 		all, err := store.Read(t.Context(), c.Env.DB, "test", func(ctx context.Context, tx store.Tx) (map[string]projection.Status, error) {
 			return projection.Statuses(ctx, tx, []string{s.Subscription})
 		})
-		fixture.Must(t, err)
+		testkit.Must(t, err)
 		return all[s.Subscription]
 	}
 	north.Ingest(fee(anna, march("01 00:00"), march("10 00:00")), fee(boris, march("01 00:00"), march("10 00:00")),
-		fee(boris, march("10 00:00"), march("20 00:00")), fixture.Watermark(march("10 01:00")))
+		fee(boris, march("10 00:00"), march("20 00:00")), testkit.Watermark(march("10 01:00")))
 	testkit.Eventually(t, "Anna is unpaid", func() bool { return status(anna).Unpaid })
 	if a, b := status(anna), status(boris); !a.UnpaidSince.Equal(march("10 00:00")) || b.Unpaid || !b.PaidUntil.Equal(march("20 00:00")) {
 		t.Errorf("Anna %+v, Boris %+v", a, b)

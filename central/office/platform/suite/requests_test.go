@@ -6,15 +6,15 @@ import (
 	"testing"
 
 	"meridian/central"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/ops/metrics"
 )
 
 func TestRequestsAreMeasuredByRoute(t *testing.T) {
 	t.Parallel()
 	registry, err := metrics.NewRegistry()
-	fixture.Must(t, err)
-	c := fixture.Start(t, func(cfg *central.Config) { cfg.Registry = registry })
+	testkit.Must(t, err)
+	c := testkit.Start(t, func(cfg *central.Config) { cfg.Registry = registry })
 	c.Refused(http.StatusNotFound, http.MethodGet, "/v1/accounts/nobody", nil)
 	exported := c.Do(http.MethodGet, "/metrics", "", nil).Body
 	c.Contains(exported, `http_errors_total{class="4xx",route="GET /v1/accounts/{id}"} 1`,

@@ -7,11 +7,11 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/office/billing/entities"
 	"meridian/central/office/kit/hold"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 // restoreWithoutAPayment has a region hold 97.00 that the books lack. A new payment has covered all of it since.
-func restoreWithoutAPayment(c *fixture.World) {
+func restoreWithoutAPayment(c *testkit.World) {
 	anna := c.Subscriber("Anna", "anna", "north", "")
 	c.Exec(`INSERT INTO claims (bucket, id, account, unit, kind, payment, amount, served, at_us, reason)
 		VALUES ($1, 'excess-1', $2, 'EUR', 'restore_excess', '', 97000000, 97000000, 1, '')`, anna.Account+"/cash", anna.Account)
@@ -23,7 +23,7 @@ func restoreWithoutAPayment(c *fixture.World) {
 func TestOnePageEndsARecovery(t *testing.T) {
 	t.Parallel()
 	const page = "/console/recovery"
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	admin := c.User("boss", access.Admin)
 	c.Refused(http.StatusConflict, http.MethodPost, "/v1/recovery/finish", `{"no_other_documents":true}`)
 
@@ -46,7 +46,7 @@ func TestOnePageEndsARecovery(t *testing.T) {
 
 func TestASecondLossyFailoverOnOneDayHoldsAgain(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	for n, position := range []string{"0/1", "0/2"} {
 		c.Exec(`INSERT INTO restore_findings (region, kind, subject, detail, at_us) VALUES ('', 'failover', $1, '', $2)`, position, c.Now().UnixMicro())
 		c.Await("the holds begin", func() bool {

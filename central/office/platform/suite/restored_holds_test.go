@@ -12,14 +12,13 @@ import (
 	"meridian/central/office/kit/hold"
 	"meridian/central/office/platform/restored"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/replication/link"
 )
 
 func TestARestoreIsNoticedHeldAndReleased(t *testing.T) {
 	t.Parallel()
 	const page, release = "/console/recovery", restored.HoldsPath + "/release"
-	c := fixture.Start(t, func(cfg *central.Config) { cfg.Analytics.ExportDir = t.TempDir() })
+	c := testkit.Start(t, func(cfg *central.Config) { cfg.Analytics.ExportDir = t.TempDir() })
 	admin, finance := c.User("boss", access.Admin), c.User("farid", access.Finance)
 	alarm := c.Env.Alarms()[slices.IndexFunc(c.Env.Alarms(), func(w feature.Watch) bool { return w.Name == "held_after_restore" })]
 	noticed := func(times int64) {
@@ -32,7 +31,7 @@ func TestARestoreIsNoticedHeldAndReleased(t *testing.T) {
 		t.Helper()
 		_, _, err := c.Env.Core.Recovery.Hello(t.Context(), "north",
 			link.Hello{Region: "north", Node: "n1", Epoch: 1, Term: 1, LastSeq: 9, AckedSeq: 9, HeadHash: make([]byte, 32)})
-		fixture.Must(t, err)
+		testkit.Must(t, err)
 	}
 	c.Want("-1 <nil>", c.Waiting("cards"), alarm.Find(t.Context()))
 	c.Contains(c.Page(admin, page).Text(), "Nothing is on hold")
@@ -81,7 +80,7 @@ func TestARestoreIsNoticedHeldAndReleased(t *testing.T) {
 //meridian:deep
 //meridian:norace
 func TestDeepRecoveryPageInABrowser(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	restoreWithoutAPayment(c)
 	b := c.Browser(access.Admin)
 	b.Open("/console/recovery/release/nothing")

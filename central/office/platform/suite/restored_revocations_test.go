@@ -19,11 +19,10 @@ import (
 	"meridian/central/office/network/loginrules"
 	"meridian/central/office/platform/restored"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 // backUp copies the tables that give access. The function that it returns puts them back, and records a restore.
-func backUp(c *fixture.World) (restore func(restored.Restore)) {
+func backUp(c *testkit.World) (restore func(restored.Restore)) {
 	awaitFeed(c)
 	rows, columns := map[string]string{}, map[string]string{}
 	for table := range strings.FieldsSeq(`revocations operators roles staff_credentials regional_grants
@@ -37,9 +36,9 @@ func backUp(c *fixture.World) (restore func(restored.Restore)) {
 		awaitFeed(c)
 		c.Server.Close()
 		database, err := cockroach.Open(c.T.Context(), c.Config.StoreURL, cockroach.DefaultConfig())
-		fixture.Must(c.T, err)
+		testkit.Must(c.T, err)
 		defer database.Close()
-		fixture.Must(c.T, database.Do(c.T.Context(), "test", func(ctx context.Context, tx store.Tx) error {
+		testkit.Must(c.T, database.Do(c.T.Context(), "test", func(ctx context.Context, tx store.Tx) error {
 			for table, saved := range rows {
 				if _, err := db.Exec(ctx, tx, "test", `DELETE FROM `+table); err != nil {
 					return err
@@ -56,7 +55,7 @@ func backUp(c *fixture.World) (restore func(restored.Restore)) {
 	}
 }
 
-func awaitFeed(c *fixture.World) {
+func awaitFeed(c *testkit.World) {
 	c.Await("the feed is numbered", func() bool { return c.Number(`SELECT count(*) FROM feed_pending`) == 0 })
 }
 
@@ -64,13 +63,13 @@ func withErasureFile(t *testing.T) func(*central.Config) {
 	return func(cfg *central.Config) { cfg.Backups.ErasureFile = filepath.Join(t.TempDir(), "erasures") }
 }
 
-func statusOf(c *fixture.World, user testkit.User, path string) int {
+func statusOf(c *testkit.World, user testkit.User, path string) int {
 	return testkit.NewClient(c.T, c.URL, user.Token).Do(http.MethodGet, path, "", nil).Status
 }
 
 func TestRevocationsOutliveARestore(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t, withErasureFile(t))
+	c := testkit.Start(t, withErasureFile(t))
 	anna := c.Subscriber("Anna", "anna", "north", "")
 	c.Post("/v1/roles", `{"name":"reader","permissions":["customers:read","books:read","money:read"]}`, nil)
 	dismissed, demoted := c.User("dismissed", access.Admin), c.User("demoted", access.Finance)
@@ -157,13 +156,13 @@ func TestStaffWaitUnlessTheFileCoversTheRestore(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c := fixture.Start(t, withErasureFile(t))
+			c := testkit.Start(t, withErasureFile(t))
 			dismissed, loyal := c.User("dismissed", access.Admin), c.User("loyal", access.Admin)
 			kept, err := os.ReadFile(c.Config.Backups.ErasureFile)
-			fixture.Must(t, err)
+			testkit.Must(t, err)
 			restore := backUp(c)
 			c.Config.Backups.ErasureFile += ".new"
-			fixture.Must(t, os.WriteFile(c.Config.Backups.ErasureFile, how.file(kept), 0o600))
+			testkit.Must(t, os.WriteFile(c.Config.Backups.ErasureFile, how.file(kept), 0o600))
 			c.Post("/v1/users/dismissed/disable", `{}`, nil)
 			restore(how.restore)
 
@@ -179,16 +178,16 @@ func TestStaffWaitUnlessTheFileCoversTheRestore(t *testing.T) {
 	}
 }
 
-func revokedIn(c *fixture.World, region string, user testkit.User) bool {
+func revokedIn(c *testkit.World, region string, user testkit.User) bool {
 	awaitFeed(c)
-	row := fixture.Value[[]byte](c.T, c.Env.DB, `SELECT body FROM feed_rows WHERE region = $1 AND entity = $2
+	row := testkit.Value[[]byte](c.T, c.Env.DB, `SELECT body FROM feed_rows WHERE region = $1 AND entity = $2
 		ORDER BY number DESC LIMIT 1`, region, user.Principal.ID)
 	return strings.Contains(string(row), `"revoked":true`)
 }
 
 func TestAnOperatorWithOwnBackupsAnswersOnce(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t, func(cfg *central.Config) { cfg.Backups.MaxAge = time.Hour })
+	c := testkit.Start(t, func(cfg *central.Config) { cfg.Backups.MaxAge = time.Hour })
 	admin := c.User("boss", access.Admin)
 	raised := func(env *feature.Env) bool {
 		for _, a := range env.Alarms() {

@@ -12,30 +12,30 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/office/kit/jobs"
 	"meridian/central/office/platform/sandbox"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/process/clockfile"
 )
 
 func newClockFile(t *testing.T) *clockfile.Clock {
 	path := filepath.Join(t.TempDir(), "clock")
-	fixture.Must(t, clockfile.Create(path, time.Date(2028, time.February, 27, 10, 0, 0, 0, time.UTC)))
+	testkit.Must(t, clockfile.Create(path, time.Date(2028, time.February, 27, 10, 0, 0, 0, time.UTC)))
 	clock, err := clockfile.Open(path)
-	fixture.Must(t, err)
-	t.Cleanup(func() { fixture.Must(t, clock.Close()) })
+	testkit.Must(t, err)
+	t.Cleanup(func() { testkit.Must(t, clock.Close()) })
 	return clock
 }
 
 func refusesToStart(t *testing.T, cfg central.Config, reason string) {
 	t.Helper()
 	s, err := central.New(cfg)
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	defer s.Close()
-	fixture.Contains(t, fmt.Sprint(s.Start(t.Context())), reason)
+	testkit.Contains(t, fmt.Sprint(s.Start(t.Context())), reason)
 }
 
 func TestProductionsClockCannotBeMoved(t *testing.T) {
 	t.Parallel()
-	w := fixture.Start(t)
+	w := testkit.Start(t)
 	var clock sandbox.Clock
 	w.Get("/v1/clock", &clock)
 	w.Want("false UTC false", clock.Sandbox, clock.Zone, clock.Now.IsZero())
@@ -50,7 +50,7 @@ func TestProductionsClockCannotBeMoved(t *testing.T) {
 func TestAnAdvanceRunsJobsInOrderAndWaitsForRegions(t *testing.T) {
 	t.Parallel()
 	file := newClockFile(t)
-	w := fixture.Start(t, func(cfg *central.Config) { cfg.Sandbox = file })
+	w := testkit.Start(t, func(cfg *central.Config) { cfg.Sandbox = file })
 	clock := func() (c sandbox.Clock) {
 		w.Get("/v1/clock", &c)
 		return c

@@ -8,7 +8,7 @@ import (
 
 	"meridian/central"
 	"meridian/central/core/access"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/process/clockfile"
 	"meridian/internal/web/webtest"
 )
@@ -17,11 +17,11 @@ import (
 //meridian:norace
 func TestSandboxIsAdvancedFromItsBanner(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "clock")
-	fixture.Must(t, clockfile.Create(path, time.Date(2041, 1, 15, 12, 0, 0, 0, time.UTC)))
+	testkit.Must(t, clockfile.Create(path, time.Date(2041, 1, 15, 12, 0, 0, 0, time.UTC)))
 	clock, err := clockfile.Open(path)
-	fixture.Must(t, err)
-	t.Cleanup(func() { fixture.Must(t, clock.Close()) })
-	w := fixture.Start(t, func(c *central.Config) { c.Sandbox = clock })
+	testkit.Must(t, err)
+	t.Cleanup(func() { testkit.Must(t, clock.Close()) })
+	w := testkit.Start(t, func(c *central.Config) { c.Sandbox = clock })
 
 	const password = "seven quiet lanterns rehearse"
 	w.Post("/v1/users/admin/sign-in/password", map[string]string{"password": password}, nil)

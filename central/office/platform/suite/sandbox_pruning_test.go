@@ -4,14 +4,14 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 // A sandbox prunes once for each advance, so that run must take every batch.
 func TestASandboxPrunesAllOldMessages(t *testing.T) {
 	t.Parallel()
 	start := time.Date(2027, time.March, 1, 12, 0, 0, 0, time.UTC)
-	w := fixture.Start(t, fixture.SandboxAt(t, start))
+	w := testkit.Start(t, testkit.SandboxAt(t, start))
 	for _, m := range []struct{ age, count int }{{399, 4500}, {390, 1}} {
 		w.Exec(`INSERT INTO notifications (key, customer, channel, topic, about, priority, subject, body, unsubscribe,
 			invoice, created_at, due_at, expires_at, state)

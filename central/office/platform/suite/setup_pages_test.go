@@ -16,7 +16,6 @@ import (
 	"meridian/central/core/catalog"
 	"meridian/central/office/customers/offerings"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	examples "meridian/deploy/catalog"
 )
 
@@ -24,7 +23,7 @@ const installationRoute = "/v1/installation/settings"
 
 func TestSettingUpAnInstallation(t *testing.T) {
 	t.Parallel()
-	w := fixture.Start(t, func(cfg *central.Config) {
+	w := testkit.Start(t, func(cfg *central.Config) {
 		cfg.Catalog.LeadTime, cfg.Installation.Currency, cfg.Installation.Zone = catalog.DefaultLeadTime, "EUR", "Asia/Dubai"
 	})
 	admin := w.User("founder", access.Admin)
@@ -50,7 +49,7 @@ func TestSettingUpAnInstallation(t *testing.T) {
 	w.Refused(http.StatusConflict, http.MethodPost, "/v1/backups", "{}")
 }
 
-func checklistFollowsTheData(w *fixture.World, admin testkit.User) {
+func checklistFollowsTheData(w *testkit.World, admin testkit.User) {
 	home := func() string { return w.Page(admin, "/console/").Text() }
 	w.Contains(home(), "Company and tax To do", "A plan Done", "A router To do", "Customers To do")
 	w.Lacks(w.Page(w.User("teller", access.Cashier), "/console/").Text(), "A router")
@@ -72,22 +71,22 @@ func checklistFollowsTheData(w *fixture.World, admin testkit.User) {
 	w.Equal("a step on another site", w.Page(admin, "/console/setup/step?name=plan&page=//example.com").Header.Get("Location"), "/console/")
 }
 
-func uploadSubscribers(w *fixture.World, user testkit.User, region, content string) testkit.Page {
+func uploadSubscribers(w *testkit.World, user testkit.User, region, content string) testkit.Page {
 	var body bytes.Buffer
 	form := multipart.NewWriter(&body)
-	fixture.Must(w.T, form.WriteField("region", region))
+	testkit.Must(w.T, form.WriteField("region", region))
 	file, err := form.CreateFormFile("file", "old.csv")
-	fixture.Must(w.T, err)
+	testkit.Must(w.T, err)
 	_, err = file.Write([]byte(content))
-	fixture.Must(w.T, err)
-	fixture.Must(w.T, form.Close())
+	testkit.Must(w.T, err)
+	testkit.Must(w.T, form.Close())
 	r, got := httptest.NewRequestWithContext(w.T.Context(), http.MethodPost, "/console/import", &body), httptest.NewRecorder()
 	r.Header.Set("Content-Type", form.FormDataContentType())
 	w.Env.Console.As(user.Principal).ServeHTTP(got, r)
 	return testkit.Page{Status: got.Code, Body: got.Body.String()}
 }
 
-func importIsCheckedFirst(w *fixture.World, admin testkit.User) {
+func importIsCheckedFirst(w *testkit.World, admin testkit.User) {
 	const header = "name,login,password,offering,balance\n"
 	const file = header + "Ann,ann,her-password,home,12.50\nBob,bob,pw,<b>gold,1\nCy,ann,pw,home,1\n"
 	for content, want := range map[string]string{
@@ -119,7 +118,7 @@ func importIsCheckedFirst(w *fixture.World, admin testkit.User) {
 
 func TestImportPageReadsOwnFieldsLikeOtherColumns(t *testing.T) {
 	t.Parallel()
-	w := fixture.StartWithFields(t)
+	w := testkit.StartWithFields(t)
 	admin := w.User("boss", access.Admin)
 	checked := uploadSubscribers(w, admin, "north", "name;login;password;offering;balance;fields.laid;fields.floor\n"+
 		"Ann;ann;secret;metered;0;05/01/2020;1 250\nBob;bob;secret;metered;0;12/31/2020;1.250\n")
@@ -133,7 +132,7 @@ func TestImportPageReadsOwnFieldsLikeOtherColumns(t *testing.T) {
 	w.User("loader", "loader").Get("/v1/own-fields", nil) // the command line reads the kinds from there
 }
 
-func examplesFitTheInstallation(w *fixture.World) {
+func examplesFitTheInstallation(w *testkit.World) {
 	for _, e := range examples.Examples() {
 		var content offerings.Content
 		var checked offerings.Checked
@@ -147,7 +146,7 @@ func examplesFitTheInstallation(w *fixture.World) {
 	w.Refused(http.StatusNotFound, http.MethodGet, "/v1/catalog/template?example=gold", nil)
 }
 
-func settingsApplyWithoutRestart(w *fixture.World, admin testkit.User) {
+func settingsApplyWithoutRestart(w *testkit.World, admin testkit.User) {
 	for _, bad := range []string{
 		"my.example.com", "http://my.example.com", "https://my.example.com/pay", "https://a@my.example.com",
 		"https://my.example.com?",
@@ -165,7 +164,7 @@ func settingsApplyWithoutRestart(w *fixture.World, admin testkit.User) {
 	got := admin.Do(http.MethodPost, installationRoute, "", `{"lead_time_hours":1}`)
 	w.Equal("a shorter lead time", got.Status, http.StatusAccepted)
 	w.Equal("the lead time", w.Env.Core.Catalog.LeadTime(), 96*time.Hour)
-	fixture.Must(w.T, json.Unmarshal([]byte(got.Body), &shorter))
+	testkit.Must(w.T, json.Unmarshal([]byte(got.Body), &shorter))
 	w.Post("/v1/proposals/decide", map[string]string{"id": shorter.Proposal.ID, "outcome": "approved"}, nil)
 	w.Equal("the approved lead time", w.Env.Core.Catalog.LeadTime(), time.Hour)
 }

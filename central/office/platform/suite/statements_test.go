@@ -9,12 +9,12 @@ import (
 
 	"meridian/central"
 	"meridian/central/database/testdb"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 // behindProxy starts a centre whose statements can be counted.
-func behindProxy(t *testing.T, changes ...func(*central.Config)) (c *fixture.World, database *testdb.Proxy) {
-	c = fixture.Start(t, append(changes, func(cfg *central.Config) {
+func behindProxy(t *testing.T, changes ...func(*central.Config)) (c *testkit.World, database *testdb.Proxy) {
+	c = testkit.Start(t, append(changes, func(cfg *central.Config) {
 		database = testdb.NewProxy(t, cfg.StoreURL)
 		cfg.StoreURL = database.URL()
 	})...)
@@ -67,7 +67,7 @@ func TestStatementsOfAnIdleCentre(t *testing.T) {
 	const window, maxOthers = 22, 2 // less than one transaction
 	for name, change := range map[string]func(*central.Config){
 		"production": func(*central.Config) {},
-		"sandbox":    fixture.SandboxAt(t, time.Date(2027, time.March, 3, 10, 10, 0, 0, time.UTC)),
+		"sandbox":    testkit.SandboxAt(t, time.Date(2027, time.March, 3, 10, 10, 0, 0, time.UTC)),
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -16,34 +16,33 @@ import (
 	"meridian/central/office/kit/throttle"
 	"meridian/central/office/staff/auditlog"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/web"
 	"meridian/ops/metrics"
 )
 
 // startThrottled returns a centre with small limits.
-func startThrottled(t *testing.T) *fixture.World {
+func startThrottled(t *testing.T) *testkit.World {
 	registry, err := metrics.NewRegistry()
-	fixture.Must(t, err)
-	return fixture.Start(t, func(cfg *central.Config) {
+	testkit.Must(t, err)
+	return testkit.Start(t, func(cfg *central.Config) {
 		cfg.Security.RevealsPerHour, cfg.Security.ExportsPerDay, cfg.Registry = 2, 100, registry
 	})
 }
 
 // anotherServer starts a second server on the centre's database.
-func anotherServer(c *fixture.World) *testkit.Centre {
+func anotherServer(c *testkit.World) *testkit.Centre {
 	cfg := c.Config
 	cfg.Registry = nil
 	return testkit.Serve(c.T, cfg)
 }
 
-func audited(c *fixture.World, action string) []auditlog.Entry {
+func audited(c *testkit.World, action string) []auditlog.Entry {
 	var found auditlog.Result
 	c.Get(web.URL("/v1/audit/search", "action", action, "limit", "1000"), &found)
 	return found.Items
 }
 
-func awaitAlarm(t *testing.T, c *fixture.World, name string) {
+func awaitAlarm(t *testing.T, c *testkit.World, name string) {
 	t.Helper()
 	testkit.Eventually(t, "the alarm "+name, func() bool {
 		for line := range strings.Lines(c.Do(http.MethodGet, "/metrics", "", nil).Body) {
@@ -70,7 +69,7 @@ func TestBadTokensAreThrottledAndValidOnesAreNot(t *testing.T) {
 	r.Header.Set("Authorization", "Bearer guess")
 	r.Close = true
 	resp, err := http.DefaultClient.Do(r)
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	defer resp.Body.Close()
 	if body, _ := io.ReadAll(resp.Body); resp.Header.Get("Retry-After") == "" || !strings.Contains(string(body), `"throttled"`) {
 		t.Errorf("got %v %s", resp.Header, body)

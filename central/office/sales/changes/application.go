@@ -10,7 +10,7 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
-	"meridian/central/core/orders/cause"
+	"meridian/central/core/orders"
 	"meridian/central/database/corerows"
 	"meridian/central/office/customers/records"
 	"meridian/central/office/customers/records/normal"
@@ -49,7 +49,7 @@ func (s *service) newOrder(ctx context.Context, tx store.Tx, process Process, cu
 	o = &record{
 		Order: Order{
 			ID: s.NewID(), Process: process, State: Open, Step: Application, Customer: customer,
-			Subscription: subscription, CreatedAt: s.Now().UTC(), Cause: cause.Customer,
+			Subscription: subscription, CreatedAt: s.Now().UTC(), Cause: orders.ByCustomer,
 		},
 	}
 	o.settings, err = readSettings(ctx, tx, process)

@@ -11,7 +11,7 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/core/orders/cause"
+	"meridian/central/core/orders"
 	"meridian/central/database/db"
 	"meridian/central/office/sales/termination"
 )
@@ -45,7 +45,7 @@ type ChangeRequest struct {
 	// Channel and CommandNote are set by self-care, whose changes have no steps for staff.
 	Channel, CommandNote string `json:"-"`
 
-	Cause cause.Cause `json:"-"` // the default is the customer
+	Cause orders.Cause `json:"-"` // the default is the customer
 }
 
 // Change is the response of POST /v1/service-changes.
@@ -96,7 +96,7 @@ func (s *service) draft(ctx context.Context, tx store.Tx, user access.Principal,
 	if err := s.checkBlocklist(ctx, tx, o); err != nil {
 		return d, err
 	}
-	if isMove := o.Process == PlanChange && o.Cause == cause.Operator; !isMove { // a move has its own timing rule
+	if isMove := o.Process == PlanChange && o.Cause == orders.ByOperator; !isMove { // a move has its own timing rule
 		if d.at, err = s.instant(ctx, tx, o, in.Date); err != nil {
 			return d, err
 		}

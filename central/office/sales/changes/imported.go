@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"meridian/central/base/store"
-	"meridian/central/core/orders/cause"
+	"meridian/central/core/orders"
 	"meridian/central/office/customers/offerings/minterm"
 	"meridian/central/office/customers/records"
 	"meridian/central/office/kit/feature"
@@ -63,6 +63,6 @@ func (s *service) importedOrder(ctx context.Context, tx store.Tx, process Proces
 	}
 	o.Steps, o.Step, o.DueAt = []Step{Activation}, Activation, o.CreatedAt
 	o.Region, o.Offering = sub.Home, sub.Offering
-	o.Cause, o.Note = cause.Takeover, note
+	o.Cause, o.Note = orders.ByTakeover, note
 	return o, s.open(ctx, tx, o)
 }

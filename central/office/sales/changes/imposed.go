@@ -9,7 +9,7 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/core/accounts"
-	"meridian/central/core/orders/cause"
+	"meridian/central/core/orders"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/addons"
 	"meridian/central/office/customers/care"
@@ -37,7 +37,7 @@ func (f *Flows) Impose(ctx context.Context, tx store.Tx, subscription, offering 
 func (f *Flows) Move(ctx context.Context, tx store.Tx, in moves.Request) (out moves.Result, _ error) {
 	s := f.s
 	d, err := s.draft(ctx, tx, access.Principal{}, &ChangeRequest{Process: PlanChange, Subscription: in.Subscription,
-		Offering: in.Target, Date: Now, Channel: care.Channel, Cause: cause.Operator})
+		Offering: in.Target, Date: Now, Channel: care.Channel, Cause: orders.ByOperator})
 	if err != nil {
 		return out, err
 	}

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"meridian/central/base/store"
-	"meridian/central/core/orders/cause"
+	"meridian/central/core/orders"
 	"meridian/central/database/db"
 	"meridian/central/office/sales/changes/moves"
 	"meridian/central/office/sales/mass/placed"
@@ -55,7 +55,7 @@ func (s *service) adopt(ctx context.Context, tx store.Tx, o *record) error {
 		return err
 	}
 	o.move = o.moveOf(&row, zone)
-	o.Cause, o.Replaces = cause.Operator, row.Offering
+	o.Cause, o.Replaces = orders.ByOperator, row.Offering
 	o.Offered, o.TermMonths, o.ExitFee, o.Declining, o.Contract = false, 0, "", false, ""
 	if err := s.Contracts.Void(ctx, tx, o.ID); err != nil {
 		return err

@@ -10,7 +10,7 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/core/accounts"
-	"meridian/central/core/orders/cause"
+	"meridian/central/core/orders"
 	"meridian/central/database/db"
 	"meridian/central/office/billing/postpaid"
 	"meridian/central/office/customers/care"
@@ -76,7 +76,7 @@ func (s *service) sell(ctx context.Context, tx store.Tx, o *record, in OfferRequ
 	if err != nil {
 		return err
 	}
-	buyer.TakenOver = o.Cause == cause.Takeover
+	buyer.TakenOver = o.Cause == orders.ByTakeover
 	faults.Need(inForce, "offering", in.Offering, "the plan is not on sale yet", "choose another plan")
 	faults.Need(facts.Currency == offering.Currency, "offering", in.Offering, "the plan and the account have different currencies", "choose another plan")
 	accounts.Eligible(&faults, "offering", &offering, buyer, s.Now().Unix())

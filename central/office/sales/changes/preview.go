@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/base/store"
-	"meridian/central/core/orders/cause"
+	"meridian/central/core/orders"
 	"meridian/central/office/customers/addons"
 	"meridian/central/office/customers/care"
 	"meridian/central/office/customers/care/status"
@@ -102,7 +102,7 @@ func (s *service) quote(ctx context.Context, c *api.Call, d draft) (Preview, err
 		out.Termination = &p
 		return out, err
 	}
-	if d.Cause == cause.Takeover { // the route below refuses a grandfathered plan, which is not on sale
+	if d.Cause == orders.ByTakeover { // the route below refuses a grandfathered plan, which is not on sale
 		cost, err := store.Read(ctx, s.DB, "sales.estimate", func(ctx context.Context, tx store.Tx) (care.OrderPreview, error) {
 			asked := feed.QuoteRequest{Subscription: d.Subscription, Action: feed.ActionChange, Offering: d.Offering}
 			return care.EstimateOrder(ctx, tx, s.Env, asked, d.at)

@@ -11,7 +11,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 )
 
@@ -35,8 +34,8 @@ type Item struct {
 }
 
 // conditions selects the orders that a request asks for and the user may see.
-func (in *listRequest) conditions(user access.Principal, now time.Time) *clause.Where {
-	var where clause.Where
+func (in *listRequest) conditions(user access.Principal, now time.Time) *db.Where {
+	var where db.Where
 	where.Filter("region = ANY(?::TEXT[])", user.Regions)
 	if in.Queue != "" {
 		where.And("state IN ('open', 'waiting')")

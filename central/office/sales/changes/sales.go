@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/core/orders/cause"
+	"meridian/central/core/orders"
 	"meridian/central/office/billing/runs"
 	"meridian/central/office/customers/care"
 	"meridian/central/office/customers/records"
@@ -74,8 +74,8 @@ type Order struct {
 	ClosedAt     *time.Time `json:"closed_at,omitempty"`
 	Ticket       string     `doc:"Of a repair." json:"ticket,omitempty"`
 
-	Cause   cause.Cause `doc:"Why it was placed, if that is known." enum:"customer,operator,takeover,collections" json:"cause,omitempty"`
-	Problem string      `doc:"Why a plan change that the provider has decided was cancelled on its date." json:"problem,omitempty"`
+	Cause   orders.Cause `doc:"Why it was placed, if that is known." enum:"customer,operator,takeover,collections" json:"cause,omitempty"`
+	Problem string       `doc:"Why a plan change that the provider has decided was cancelled on its date." json:"problem,omitempty"`
 }
 
 // Reversible reports whether the order can still be sent back or cancelled.

@@ -10,7 +10,7 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/core/orders/cause"
+	"meridian/central/core/orders"
 	"meridian/central/database/db"
 	"meridian/central/office/sales/equipment"
 )
@@ -67,7 +67,7 @@ func (s *service) scheduled(ctx context.Context, tx store.Tx, user access.Princi
 		if err != nil {
 			return nil, err
 		}
-		imposed := o.Replaces != "" || cmp.Or(o.Cause, cause.Customer) != cause.Customer
+		imposed := o.Replaces != "" || cmp.Or(o.Cause, orders.ByCustomer) != orders.ByCustomer
 		out = append(out, Scheduled{id, o.Number, o.Process, o.Account, o.Subscription, o.Login, plan, o.Offering, o.Region,
 			o.ScheduledAt.UTC(), o.Reason == "non_payment" || len(rented) > 0 || imposed})
 	}

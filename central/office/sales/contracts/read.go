@@ -8,7 +8,6 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/base/store"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 )
 
@@ -49,7 +48,7 @@ type filter struct {
 }
 
 func listContracts(ctx context.Context, tx store.Tx, c *api.Call, in filter) (api.List[Listed], error) {
-	where := clause.Where{Args: []any{in.Limit + 1}}
+	where := db.Where{Args: []any{in.Limit + 1}}
 	if err := where.After(in.After, `number < ?`, new(string)); err != nil {
 		return api.List[Listed]{}, err
 	}

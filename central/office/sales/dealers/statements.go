@@ -8,7 +8,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/kit/hold"
@@ -109,7 +108,7 @@ func listStatements(ctx context.Context, tx store.Tx, _ *api.Call, in statementF
 	if err := db.ParseCursor(in.After, &month, &dealer); err != nil {
 		return api.List[Statement]{}, err
 	}
-	where := clause.Where{Args: []any{in.Limit + 1}}
+	where := db.Where{Args: []any{in.Limit + 1}}
 	where.And(`month < ? OR month = ? AND dealer > ?`, month, month, dealer)
 	where.Filter(`dealer = ?`, Normalize(in.Dealer))
 	where.Filter(`state = ?`, in.State)

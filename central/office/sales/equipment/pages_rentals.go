@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/base/fault"
 	"meridian/central/core/access"
-	"meridian/central/office/billing/invoices/taxcodes"
+	"meridian/central/office/billing/invoices"
 	"meridian/central/office/billing/postpaid"
 	"meridian/central/office/customers/care/frame"
 	"meridian/central/office/kit/console"
@@ -103,7 +103,7 @@ func returnPage(r *console.Request) error {
 		back = frame.Link(x.Customer, "equipment")
 	}
 	head := web.Header(web.Head{Title: title, Details: []string{x.Model, x.Serial}, Back: web.Action{Label: web.T(r, "Back"), Href: back}})
-	taxes, err := taxcodes.Load(r)
+	taxes, err := invoices.LoadTaxCodes(r)
 	if err != nil {
 		return err
 	}

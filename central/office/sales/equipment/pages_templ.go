@@ -10,7 +10,7 @@ import "github.com/a-h/templ"
 import templruntime "github.com/a-h/templ/runtime"
 
 import (
-	"meridian/central/office/billing/invoices/taxcodes"
+	"meridian/central/office/billing/invoices"
 	"meridian/internal/web"
 )
 
@@ -286,7 +286,7 @@ func rentForm(f *web.Form, services []web.Option, cancel string, maySetDeposit b
 	})
 }
 
-func returnForm(f *web.Form, x *Rental, taxes taxcodes.List, cancel string) templ.Component {
+func returnForm(f *web.Form, x *Rental, taxes invoices.TaxCodes, cancel string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {

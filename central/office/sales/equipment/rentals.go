@@ -8,7 +8,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 	"meridian/internal/pure/money"
 )
@@ -97,7 +96,7 @@ type rentalFilter struct {
 }
 
 func listRentals(ctx context.Context, tx store.Tx, c *api.Call, in rentalFilter) (api.List[Rental], error) {
-	where := clause.Where{Args: []any{in.Limit + 1}}
+	where := db.Where{Args: []any{in.Limit + 1}}
 	if err := where.After(in.After, `(r.started_at, r.id) < (?, ?)`, new(time.Time), new(string)); err != nil {
 		return api.List[Rental]{}, err
 	}

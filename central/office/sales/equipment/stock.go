@@ -12,7 +12,6 @@ import (
 	"meridian/central/api"
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 	"meridian/central/office/billing/postpaid"
 	"meridian/central/office/customers/records/normal"
@@ -77,7 +76,7 @@ type itemFilter struct {
 }
 
 func listItems(ctx context.Context, tx store.Tx, c *api.Call, in itemFilter) (api.List[Item], error) {
-	where := clause.Where{Args: []any{in.Limit + 1}}
+	where := db.Where{Args: []any{in.Limit + 1}}
 	if err := where.After(in.After, `i.serial_number > ?`, new(string)); err != nil {
 		return api.List[Item]{}, err
 	}

@@ -10,7 +10,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/office/billing/invoices"
-	"meridian/central/office/billing/invoices/charges"
 	"meridian/central/office/billing/runs"
 	"meridian/central/office/customers/offerings"
 	"meridian/central/office/customers/offerings/naming"
@@ -167,7 +166,7 @@ func (f *forecaster) rate(ctx context.Context, events []trial.Event, field strin
 			return nil, fault.Bad(field, e.Usage, "the draft cannot price this customer's usage", "enter less usage, or none of this kind")
 		}
 		for i := range results {
-			rows = append(rows, charges.Of(t, &f.plan, zone, &results[i])...)
+			rows = append(rows, invoices.RatedCharges(t, &f.plan, zone, &results[i])...)
 		}
 	}
 	return rows, nil

@@ -9,7 +9,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/records/normal"
 	"meridian/central/office/kit/feature"
@@ -24,15 +23,15 @@ type filter struct {
 	Code  string `doc:"A dealer's or a referral code." query:"code"`
 }
 
-func visibleTo(user access.Principal) *clause.Where {
-	var where clause.Where
+func visibleTo(user access.Principal) *db.Where {
+	var where db.Where
 	if user.Limited() {
 		where.And(`region = ANY(?::TEXT[])`, user.Regions)
 	}
 	return &where
 }
 
-func (s *Service) search(where *clause.Where, user access.Principal, text string) error {
+func (s *Service) search(where *db.Where, user access.Principal, text string) error {
 	if text != "" && !user.Can(access.PersonalRead) {
 		return fault.New(fault.Forbidden, "q", "", "your role cannot search by personal data",
 			"ask an admin for a role with the permission "+string(access.PersonalRead))

@@ -11,7 +11,6 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/core/orders"
-	"meridian/central/core/orders/cause"
 	"meridian/central/database/corerows"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/care"
@@ -198,7 +197,7 @@ func (w *worker) changeAsAgreed(ctx context.Context, tx store.Tx, r *row) (err e
 		return err
 	}
 	in := changes.ChangeRequest{Process: changes.PlanChange, Subscription: r.Subscription, Offering: r.Target,
-		Channel: care.Channel, Cause: cause.Takeover}
+		Channel: care.Channel, Cause: orders.ByTakeover}
 	if r.EffectiveAt, err = w.Flows.Check(ctx, tx, in); err != nil {
 		return err
 	}

@@ -7,7 +7,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/core/access/author"
 	"meridian/central/database/corerows"
 	"meridian/central/office/billing/runs/losttime"
 	"meridian/central/office/kit/jobs"
@@ -83,7 +82,7 @@ func (w *worker) grant(ctx context.Context, tx store.Tx, r *row) (grants []*impa
 func (w *worker) giveCredit(ctx context.Context, tx store.Tx, r *row, g *impact.Grant) error {
 	gift := w.gift(r, giveaway.Outage, g.Pending)
 	gift.Subscription, gift.Source = g.Subscription, giveaway.OutageOf(w.Terms.Outage, g.Subscription)
-	late, err := impact.DeclaredLateBy(ctx, tx, w.Terms.Outage, author.Of(ctx).Author)
+	late, err := impact.DeclaredLateBy(ctx, tx, w.Terms.Outage, access.AuthorsOf(ctx).Author)
 	if err != nil {
 		return err
 	}

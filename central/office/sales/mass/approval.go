@@ -9,7 +9,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/core/access/author"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/tz"
 	"meridian/internal/pure/money"
@@ -32,7 +31,7 @@ func (s *service) admit(ctx context.Context, tx store.Tx, call *api.Call, c *cha
 		Summary: fmt.Sprintf("Mass change %d: %s for %d customers", c.Number, action.Name, c.Customers)}
 	if c.NeedsApproval != "" {
 		call.Approver.Permission = access.BalancesAdjust
-		author.AskApproval(ctx, author.Ask{Why: c.NeedsApproval, Detail: "see the preview"})
+		access.AskApproval(ctx, access.Ask{Why: c.NeedsApproval, Detail: "see the preview"})
 	}
 	if action.Permission == access.BalancesAdjust {
 		// Above the limit the API holds the request by itself, for an approver whose own limit is high enough.

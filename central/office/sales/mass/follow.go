@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/base/isolation"
 	"meridian/central/base/store"
 	"meridian/central/core/orders"
 	"meridian/central/database/db"
@@ -22,7 +21,7 @@ const awaited = `state IN ('held', 'sent', 'scheduled') AND due_at <= $1`
 func (s *service) follow(ctx context.Context) error {
 	const batch = 500
 	now, last := s.Now(), row{}
-	ctx = isolation.Snapshot(ctx) // it writes the rows that it decides on, and results do not change
+	ctx = store.WithSnapshot(ctx) // it writes the rows that it decides on, and results do not change
 	for {
 		read, err := store.Run(ctx, s.DB, "mass.follow", func(ctx context.Context, tx store.Tx) ([]row, error) {
 			rows, err := db.Rows[row](ctx, tx, "read awaited rows", `SELECT `+rowColumns+` FROM mass_rows WHERE `+awaited+`

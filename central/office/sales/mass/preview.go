@@ -7,9 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/base/isolation"
 	"meridian/central/base/store"
-	"meridian/central/core/access/author"
+	"meridian/central/core/access"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/care"
 	"meridian/central/office/kit/jobs"
@@ -28,8 +27,8 @@ func (s *service) preview(ctx context.Context, job *jobs.Run) error {
 	if err != nil {
 		return err
 	}
-	ctx = isolation.ReuseReads(ctx)
-	ctx = isolation.Snapshot(ctx) // it commits only to its own rows, under the change's lock
+	ctx = store.ReuseReads(ctx)
+	ctx = store.WithSnapshot(ctx) // it commits only to its own rows, under the change's lock
 	err = w.commit(ctx, func(context.Context, store.Tx, *jobs.Progress) error { return nil })
 	for err == nil && !w.progress.Finished {
 		switch {
@@ -164,7 +163,7 @@ func (w *worker) try(ctx context.Context, rows []row) (int, error) {
 		for _, r := range rows {
 			w.enter(&r)
 			r.State = Ready
-			collecting, asks := author.Collect(ctx)
+			collecting, asks := access.CollectAsks(ctx)
 			err := w.tryRow(collecting, tx, &r)
 			f := refusal(err)
 			if err != nil && f == nil {

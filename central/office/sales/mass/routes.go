@@ -9,7 +9,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/core/access/author"
 	"meridian/central/database/corerows"
 	"meridian/central/office/customers/records/idfile"
 	"meridian/central/office/kit/readtx"
@@ -138,7 +137,7 @@ func (s *service) move(to string, from ...string) api.Writer[byID, MassChange] {
 				return out, err
 			}
 			c.List, c.Filter = "", "" // the filter may be personal data, and only the approver needed it
-			c.Author, c.Approver = call.User.Login, author.Of(ctx).Approver
+			c.Author, c.Approver = call.User.Login, access.AuthorsOf(ctx).Approver
 		}
 		if c.Problem == userDisabled && to == Running { // the user adopts it
 			c.Author = call.User.Login

@@ -7,9 +7,8 @@ import (
 	"strconv"
 	"time"
 
-	"meridian/central/base/isolation"
 	"meridian/central/base/store"
-	"meridian/central/core/access/author"
+	"meridian/central/core/access"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/events"
 	"meridian/central/office/kit/jobs"
@@ -23,7 +22,7 @@ import (
 var errRefused = errors.New("a row was refused")
 
 func (s *service) run(ctx context.Context, job *jobs.Run) error {
-	ctx = isolation.ReuseReads(ctx)
+	ctx = store.ReuseReads(ctx)
 	w, err := s.newWorker(job)
 	for err == nil && !w.progress.Finished {
 		began := time.Now() //meridian:wallclock
@@ -127,7 +126,7 @@ func (w *worker) noteRefusal(r *row, err error) error {
 
 // applyApproved refuses a row that has come to need a second person since the preview.
 func (w *worker) applyApproved(ctx context.Context, tx store.Tx, r *row) error {
-	ctx, asks := author.Collect(giveaway.AsRow(ctx, w.giftOf(r)))
+	ctx, asks := access.CollectAsks(giveaway.AsRow(ctx, w.giftOf(r)))
 	if err := w.apply(ctx, tx, r); err != nil {
 		return err
 	}

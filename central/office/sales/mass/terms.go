@@ -10,7 +10,7 @@ import (
 
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
-	"meridian/central/core/orders/cause"
+	"meridian/central/core/orders"
 	"meridian/central/office/billing/runs"
 	"meridian/central/office/customers/discounts"
 	"meridian/central/office/kit/tz"
@@ -37,7 +37,7 @@ type MassTerms struct {
 	Text     string `doc:"Of a message. {name} is the customer's name." json:"text,omitempty" maxLength:"4000"`
 	Cause    string `doc:"A termination's reason code. The default is other." json:"cause,omitempty" maxLength:"40"`
 
-	CausedBy cause.Cause `doc:"Of a termination. Default: customer. operator waives exit fees." enum:"customer,operator,collections" json:"caused_by,omitempty"`
+	CausedBy orders.Cause `doc:"Of a termination. Default: customer. operator waives exit fees." enum:"customer,operator,collections" json:"caused_by,omitempty"`
 
 	TaxCode *string `doc:"Of a credit or a charge; none for no tax. The default is the default tax." json:"tax_code,omitempty" maxLength:"32"`
 	Force   bool    `doc:"Do not skip rows for a warning, such as a minimum term." json:"force,omitempty"`

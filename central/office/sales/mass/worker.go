@@ -10,7 +10,6 @@ import (
 	"meridian/central/base/readahead"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/core/access/author"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/hold"
 	"meridian/central/office/kit/jobs"
@@ -96,8 +95,8 @@ func (w *worker) wrote() bool { return w.batch == nil || w.batch.Wrote() }
 
 // named returns the context for the change's rows.
 func (w *worker) named(ctx context.Context) context.Context {
-	names := author.Names{Author: cmp.Or(w.Author, w.user.Login), Approver: w.Approver}
-	return author.With(access.WithPrincipal(ctx, w.user), names)
+	names := access.Authors{Author: cmp.Or(w.Author, w.user.Login), Approver: w.Approver}
+	return access.WithAuthors(access.WithPrincipal(ctx, w.user), names)
 }
 
 // call makes the request of a single action.

@@ -9,7 +9,6 @@ import (
 	"meridian/central/api"
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/records"
 	"meridian/central/office/customers/records/normal"
@@ -125,7 +124,7 @@ type blockFilter struct {
 }
 
 func listBlocks(ctx context.Context, tx store.Tx, _ *api.Call, in blockFilter) (api.List[Block], error) {
-	where := clause.Where{Args: []any{in.Limit + 1}}
+	where := db.Where{Args: []any{in.Limit + 1}}
 	if err := where.After(in.After, `(added_at, id) < (?, ?)`, new(time.Time), new(string)); err != nil {
 		return api.List[Block]{}, err
 	}

@@ -9,7 +9,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 )
 
@@ -20,8 +19,8 @@ type Listed struct {
 }
 
 // checksOf selects the checks that a user may see.
-func checksOf(user access.Principal) *clause.Where {
-	where := &clause.Where{Args: []any{!user.Limited(), user.Regions}}
+func checksOf(user access.Principal) *db.Where {
+	where := &db.Where{Args: []any{!user.Limited(), user.Regions}}
 	where.And(visibleSQL())
 	return where
 }

@@ -16,12 +16,11 @@ import (
 	"meridian/central/core/ledger"
 	"meridian/central/office/sales/advisor"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 )
 
 type advisorWorld struct {
-	*fixture.World
+	*testkit.World
 	metered, promo testkit.Subscriber
 }
 
@@ -30,9 +29,9 @@ type advisorWorld struct {
 func startAdvisor(t *testing.T) *advisorWorld {
 	var days atomic.Int64
 	now := func() time.Time { return time.Date(2040, time.December, 22+int(days.Load()), 6, 0, 0, 0, time.UTC) }
-	w := &advisorWorld{World: fixture.Start(t, func(cfg *central.Config) { cfg.OfficeClock, cfg.CoreClock = now, now })}
+	w := &advisorWorld{World: testkit.Start(t, func(cfg *central.Config) { cfg.OfficeClock, cfg.CoreClock = now, now })}
 	plans, err := os.ReadFile("testdata/advisor_plans.yaml")
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	var free struct{ Proposal struct{ ID string } } // a price of zero needs approval
 	w.User("mona", access.Marketer).Post("/v1/offerings", string(plans), &free)
 	w.Post("/v1/proposals/decide", map[string]string{"id": free.Proposal.ID, "outcome": "approved"}, nil)

@@ -12,17 +12,17 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/office/sales/dealers"
 	"meridian/central/office/sales/leads"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/web"
 )
 
 // leadsWorld is a centre on 10 January 2041 with the dealer SHOP.
 type leadsWorld struct {
-	*fixture.World
+	*testkit.World
 }
 
 func startLeads(t *testing.T) *leadsWorld {
-	w := &leadsWorld{fixture.StartAt(t, morningOf(time.January, 10), func(cfg *central.Config) {
+	w := &leadsWorld{testkit.StartAt(t, morningOf(time.January, 10), func(cfg *central.Config) {
 		cfg.CoreClock, cfg.Outside.PublicURL = cfg.OfficeClock, "https://isp.example"
 	})}
 	w.Post("/v1/dealers", `{"code":"shop","name":"Corner Shop","rules":[{"fixed":"15","percent":"7.5","months":2},{"offering":"metered","fixed":"2"}]}`, nil)
@@ -41,7 +41,7 @@ func (w *leadsWorld) refuses(status int, field, path string, in any) {
 // query joins the values of a statement with one column.
 func (w *leadsWorld) query(sql string) string {
 	w.T.Helper()
-	return string(bytes.Join(fixture.Values[[]byte](w.T, w.Env.DB, sql), []byte(" ")))
+	return string(bytes.Join(testkit.Values[[]byte](w.T, w.Env.DB, sql), []byte(" ")))
 }
 
 func (w *leadsWorld) openForm() {
@@ -52,7 +52,7 @@ func (w *leadsWorld) openForm() {
 func (w *leadsWorld) apply(status int, fields ...string) string {
 	w.T.Helper()
 	response, err := http.PostForm(w.URL+dealers.FormPath, web.NewForm(fields...).Values)
-	fixture.Must(w.T, err)
+	testkit.Must(w.T, err)
 	defer response.Body.Close()
 	page, _ := io.ReadAll(response.Body)
 	w.Equal("the form's status", response.StatusCode, status)

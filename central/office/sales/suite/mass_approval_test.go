@@ -6,12 +6,12 @@ import (
 	"testing"
 
 	"meridian/central/office/sales/mass"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 func TestSplittingAMassChangeAvoidsNoApproval(t *testing.T) {
 	t.Parallel()
-	w := massWorld{fixture.Start(t)}
+	w := massWorld{testkit.Start(t)}
 	anna, omar := w.Subscriber("Anna", "anna", "north", ""), w.Subscriber("Omar", "omar", "north", "")
 	gone := w.Subscriber("Gone", "gone", "north", "")
 	w.Post("/v1/orders", body{"subscription": gone.Subscription, "action": "terminate"}, nil)

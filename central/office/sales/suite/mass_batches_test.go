@@ -15,7 +15,7 @@ import (
 	"meridian/central"
 	"meridian/central/office/sales/mass"
 	"meridian/central/office/sales/mass/retire"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/journal"
 )
 
@@ -51,7 +51,7 @@ func massReady(m mass.MassChange) bool { return m.State == mass.Ready }
 func TestALargeSelectionIsStoredInFewRows(t *testing.T) {
 	t.Parallel()
 	var jobs jobGate
-	w := massWorld{fixture.Start(t, jobs.install)}
+	w := massWorld{testkit.Start(t, jobs.install)}
 	w.flatSubscriberOn("anna", "home")
 	w.flatSubscriberOn("omar", "home")
 	file := "customer\nanna\n" + strings.Repeat("nobody\n", 5999) + "omar\n"
@@ -80,7 +80,7 @@ func TestALargeSelectionIsStoredInFewRows(t *testing.T) {
 func TestWavesThatAreNotFilledYetKeepTheirServices(t *testing.T) {
 	t.Parallel()
 	var jobs jobGate
-	w := massWorld{fixture.Start(t, jobs.install)}
+	w := massWorld{testkit.Start(t, jobs.install)}
 	w.publishFlat("near", "21", "")
 	w.crowd(9)
 	terms := body{"plans": []string{"home"}, "targets": []string{"near"}}
@@ -112,7 +112,7 @@ func TestWavesThatAreNotFilledYetKeepTheirServices(t *testing.T) {
 func TestAWithdrawalStopsEveryOrderBeforeItsJobReachesIt(t *testing.T) {
 	t.Parallel()
 	var jobs jobGate
-	w := massWorld{fixture.Start(t, jobs.install)}
+	w := massWorld{testkit.Start(t, jobs.install)}
 	w.publishFlat("near", "20", "")
 	w.crowd(3)
 	day := w.Now().AddDate(0, 0, 3).Format(time.DateOnly)
@@ -142,7 +142,7 @@ func (w massWorld) twoMonths() {
 		service, account, _ := strings.Cut(text, " ")
 		fee := func(from time.Time) journal.Entry {
 			return journal.Entry{Kind: journal.KindRecurring, At: from.Add(time.Minute).UnixMicro(), Account: account,
-				Subscription: service, Bucket: account + "/cash", Unit: "EUR", Amount: fixture.Micro("20"),
+				Subscription: service, Bucket: account + "/cash", Unit: "EUR", Amount: testkit.Micro("20"),
 				Quantity: from.AddDate(0, 1, 0).Unix() - from.Unix(), Offering: "home", Version: 1,
 				Ref: fmt.Sprintf("%s/monthly fee/%d", service, from.Unix())}
 		}

@@ -8,7 +8,7 @@ import (
 	"meridian/central/core/accounts/imports"
 	"meridian/central/database/testdb"
 	"meridian/central/office/sales/mass"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 // atMost bounds the statements that some kinds of work send during a step.
@@ -29,7 +29,7 @@ func (w massWorld) atMost(limit int, what string, kinds []string, step func()) {
 func TestMassPlanChangesReadForTheBatch(t *testing.T) {
 	t.Parallel()
 	const size = 100
-	w := massWorld{fixture.StartAt(t, nextMarch())}
+	w := massWorld{testkit.StartAt(t, nextMarch())}
 	w.publishFlat("near", "21", "")
 	w.publishFlat("used", "18", "usage: [{name: data, unit: bytes, rates: [{price: 1.00 per GB}]}]\n"+
 		"reservation: {quota: 10MB, ttl: 180s}")
@@ -58,7 +58,7 @@ func TestMassPlanChangesReadForTheBatch(t *testing.T) {
 // A customer with two services is previewed by placing the orders, and without reading ahead.
 func TestAPreviewThatReadsAheadEqualsOneThatPlacesItsOrders(t *testing.T) {
 	t.Parallel()
-	w := massWorld{fixture.StartAt(t, nextMarch())}
+	w := massWorld{testkit.StartAt(t, nextMarch())}
 	w.publishFlat("near", "21", "")
 	day := func(days int) string { return w.Now().AddDate(0, 0, days).Format(time.DateOnly) }
 	kinds := []string{"rich", "poor", "busy", "barred"}
@@ -101,7 +101,7 @@ func TestAPreviewThatReadsAheadEqualsOneThatPlacesItsOrders(t *testing.T) {
 
 func TestAnImportRefreshesTheStatistics(t *testing.T) {
 	t.Parallel()
-	w := fixture.Start(t)
+	w := testkit.Start(t)
 	rows := make([]imports.Row, 400)
 	for i := range rows {
 		login := fmt.Sprint("line", i)

@@ -17,12 +17,11 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/sales/mass"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 	"meridian/internal/send/mail/mailtest"
 )
 
-type massWorld struct{ *fixture.World }
+type massWorld struct{ *testkit.World }
 
 // previewMass waits for a preview.
 func previewMass(t testing.TB, c *testkit.Client, request body) (m mass.MassChange) {
@@ -76,7 +75,7 @@ func (w massWorld) answer() {
 
 func TestMassPlanChangeAndItsOpposite(t *testing.T) {
 	t.Parallel()
-	w := massWorld{fixture.Start(t)}
+	w := massWorld{testkit.Start(t)}
 	anna, busy := w.Subscriber("Anna", "anna", "north", "90"), w.Subscriber("Busy", "busy", "north", "90")
 	moved := w.Subscriber("Moved", "moved", "north", "90")
 	w.Subscriber("Poor", "poor", "north", "")
@@ -113,7 +112,7 @@ func TestMassPlanChangeAndItsOpposite(t *testing.T) {
 //meridian:deep
 func TestMassActionsAndTheirOpposites(t *testing.T) {
 	t.Parallel()
-	w := massWorld{fixture.Start(t)}
+	w := massWorld{testkit.Start(t)}
 	anna := w.Subscriber("Anna", "anna", "north", "90")
 	w.Post("/v1/customers/change", body{"customer": anna.Customer, "emails": []string{"anna@example.net"}}, nil)
 	w.Post("/v1/notification-channels/email", body{"enabled": true, "server": mailtest.Start(t).Addr,
@@ -148,7 +147,7 @@ func TestMassActionsAndTheirOpposites(t *testing.T) {
 
 func TestMassChangeKeepsToLimitsAndRegions(t *testing.T) {
 	t.Parallel()
-	w := massWorld{fixture.Start(t)}
+	w := massWorld{testkit.Start(t)}
 	anna := w.Subscriber("Anna", "anna", "north", "")
 	w.Subscriber("Omar", "omar", "north", "")
 	w.Subscriber("Far", "far", "south", "")
@@ -189,7 +188,7 @@ func TestMassChangeKeepsToLimitsAndRegions(t *testing.T) {
 	chief.Post("/v1/proposals/decide", approval, nil)
 	awaitMass(t, w.Client, m.ID, massDone)
 	w.Equal("the credits", w.Number(`SELECT sum(amount)::INT8 FROM adjustments WHERE created_by = 'clerk'`),
-		fixture.Micro("-14"))
+		testkit.Micro("-14"))
 
 	w.Post(mass.Route+"/settings", body{"approval_above": 1}, nil)
 	m, status = credit("1")
@@ -200,7 +199,7 @@ func TestMassChangeKeepsToLimitsAndRegions(t *testing.T) {
 
 func TestMassChangeRefusesUnclearRequests(t *testing.T) {
 	t.Parallel()
-	w := massWorld{fixture.Start(t)}
+	w := massWorld{testkit.Start(t)}
 	for _, x := range []struct {
 		name, field string
 		change      body
@@ -240,7 +239,7 @@ func killMass(cfg *central.Config, round int) {
 //meridian:deep
 func TestDeepMassChangeSurvivesKills(t *testing.T) {
 	const size = 130
-	w := massWorld{fixture.Start(t)}
+	w := massWorld{testkit.Start(t)}
 	w.Post(mass.Route+"/settings", body{"approval_above": size}, nil)
 	for i := range size {
 		w.Subscriber(fmt.Sprint("Customer ", i), fmt.Sprint("line", i), "north", "")
@@ -267,7 +266,7 @@ func TestDeepMassChangeSurvivesKills(t *testing.T) {
 //meridian:deep
 func TestMassChangeInTheBrowser(t *testing.T) {
 	t.Parallel()
-	w := massWorld{fixture.Start(t)}
+	w := massWorld{testkit.Start(t)}
 	anna := w.Subscriber("Anna Weber", "anna", "north", "90")
 	w.Subscriber("Omar Haddad", "omar", "north", "")
 	w.Subscriber("Лев Громов", "lev", "south", "90")

@@ -7,7 +7,6 @@ import (
 	"meridian/central/office/sales/changes"
 	"meridian/central/office/sales/mass"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 // scheduleAsOf040 leaves what a mass change of release 0.4.0 did: a sale without a cause, and a waiver without an order.
@@ -28,7 +27,7 @@ func (w massWorld) scheduleAsOf040(id string, days int) (mass.MassChange, change
 
 func TestMassChangesOfAnEarlierReleaseBecomeMoves(t *testing.T) {
 	t.Parallel()
-	w := massWorld{fixture.Start(t)}
+	w := massWorld{testkit.Start(t)}
 	w.publishFlat("old", "20", "term: {months: 12, exit_fee: 120.00}")
 	w.publishFlat("new", "30", "term: {months: 24, exit_fee: 600.00}\none_time: [{name: set-up, price: 50.00}]")
 	exitFee := func(id string) string {

@@ -6,12 +6,12 @@ import (
 	"testing"
 
 	"meridian/central/core/access"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 func TestOwnFieldsFromImportToErasure(t *testing.T) {
 	t.Parallel()
-	w := fixture.StartWithFields(t)
+	w := testkit.StartWithFields(t)
 	body := func(path string) string { return w.Do("GET", path, "", nil).Body }
 	row := `{"rows":[{"name":"Ann Lee","login":"ann","password":"secret","offering":"metered","region":"north","customer_id":"ann",
 		"subscription_id":"line","fields":{"floor":"03","word":"Swordfish","laid":"31.12.2026","door":"K4711Z"}}]}`
@@ -51,7 +51,7 @@ func TestOwnFieldsFromImportToErasure(t *testing.T) {
 //meridian:deep
 func TestBrowserOwnFields(t *testing.T) {
 	t.Parallel()
-	w := fixture.StartWithFields(t)
+	w := testkit.StartWithFields(t)
 	ann := w.Subscriber("Ann Lee", "ann", "north", "10")
 	w.Subscriber("Bob Ray", "bob", "north", "10")
 	b := w.Browser(access.Admin)

@@ -19,7 +19,6 @@ import (
 	"meridian/central/office/sales/changes"
 	"meridian/central/office/support/partners"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/central/office/testkit/portaltest"
 	"meridian/internal/setting/entitlement"
 )
@@ -175,7 +174,7 @@ func mediaServer(s tvShop) {
 	valid := func(text string) (ok bool) {
 		s.Tx(func(ctx context.Context, tx store.Tx) error {
 			server, err := regionsettings.Get[entitlement.MediaServer](ctx, tx, regionsettings.Ref{Kind: entitlement.KindServer, Key: p.ID})
-			fixture.Must(s.T, err)
+			testkit.Must(s.T, err)
 			hash := sha256.Sum256([]byte(p.Secret))
 			s.Want("true true", slices.Equal(server.KeyHash, hash[:]), server.Includes(server.Grants["home"].Packages, "film-2"))
 			generation := s.Text(`SELECT coalesce(max(value), '') FROM region_settings WHERE kind = $1`, string(entitlement.KindToken))
@@ -211,7 +210,7 @@ func platformSettings(s tvShop) {
 
 func TestSandboxReachesNoPlatform(t *testing.T) {
 	t.Parallel()
-	w := fixture.Start(t, fixture.SandboxAt(t, time.Date(2027, time.March, 3, 10, 0, 0, 0, time.UTC)), func(cfg *central.Config) {
+	w := testkit.Start(t, testkit.SandboxAt(t, time.Date(2027, time.March, 3, 10, 0, 0, 0, time.UTC)), func(cfg *central.Config) {
 		cfg.Outside.PrivateTargets = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
 	})
 	tv := newStandIn(w)

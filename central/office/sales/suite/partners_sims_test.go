@@ -16,26 +16,25 @@ import (
 	"meridian/central/core/accounts/imports"
 	"meridian/central/office/support/partners"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 const wirelessPlan = `{id: wireless, name: Wireless, currency: EUR, service: internet,
   recurring: [{name: monthly fee, price: 5.00, every: month}], profile: {down: 50Mbit, up: 10Mbit}}`
 
 // startCoreScript runs the manual's script for Open5GS, and returns what reads its calls of open5gs-dbctl.
-func startCoreScript(w *fixture.World) (calls func() string) {
+func startCoreScript(w *testkit.World) (calls func() string) {
 	page, err := os.ReadFile("../../../../docs/network/open5gs.md")
-	fixture.Must(w.T, err)
+	testkit.Must(w.T, err)
 	_, script, _ := strings.Cut(string(page), "```python\n")
 	script, _, _ = strings.Cut(script, "```")
 	dir := w.T.TempDir()
-	fixture.Must(w.T, os.Symlink("/bin/echo", filepath.Join(dir, "open5gs-dbctl")))
+	testkit.Must(w.T, os.Symlink("/bin/echo", filepath.Join(dir, "open5gs-dbctl")))
 	out, err := os.Create(filepath.Join(dir, "calls"))
-	fixture.Must(w.T, err)
+	testkit.Must(w.T, err)
 	defer out.Close()
 	calls = func() string {
 		text, err := os.ReadFile(out.Name())
-		fixture.Must(w.T, err)
+		testkit.Must(w.T, err)
 		return string(text)
 	}
 
@@ -44,7 +43,7 @@ func startCoreScript(w *fixture.World) (calls func() string) {
 	cmd := exec.CommandContext(w.T.Context(), "python3", "-c", script, "127.0.0.1", "0")
 	cmd.Dir, cmd.Stdout = dir, out
 	cmd.Env = append(os.Environ(), "SECRET="+p.Secret, "PATH="+dir+":"+os.Getenv("PATH"))
-	fixture.Must(w.T, cmd.Start())
+	testkit.Must(w.T, cmd.Start())
 	w.T.Cleanup(func() { _ = cmd.Wait() }) // it is killed
 	w.Await("the script listens", func() bool { return strings.HasSuffix(calls(), "\n") })
 	address := "http://127.0.0.1:" + strings.Fields(calls())[1]

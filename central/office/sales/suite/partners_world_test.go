@@ -13,7 +13,6 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/support/partners"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/send/webhook"
@@ -44,7 +43,7 @@ type standIn struct {
 	naive   bool                  // it ignores revisions
 }
 
-func newStandIn(w *fixture.World) *standIn {
+func newStandIn(w *testkit.World) *standIn {
 	p := &standIn{viewers: map[string]partners.HeldViewer{}}
 	server := httptest.NewServer(p)
 	w.T.Cleanup(server.Close)
@@ -115,7 +114,7 @@ func openTVShop(t *testing.T) tvShop {
 }
 
 // payFee has north charge a fee for some days from now, and returns their end.
-func payFee(w *fixture.World, s testkit.Subscriber, offering string, days int64) time.Time {
+func payFee(w *testkit.World, s testkit.Subscriber, offering string, days int64) time.Time {
 	now := w.Env.Now()
 	w.Settle("north", journal.Entry{Kind: journal.KindRecurring, At: now.UnixMicro(), Account: s.Account, Subscription: s.Subscription,
 		Bucket: s.Account + "/cash", Unit: "EUR", Amount: money.Micro, Quantity: days * 86400, Offering: offering, Version: 1,
@@ -123,7 +122,7 @@ func payFee(w *fixture.World, s testkit.Subscriber, offering string, days int64)
 	return time.Unix(now.Unix()+days*86400, 0)
 }
 
-func viewerOf(w *fixture.World, s testkit.Subscriber, platform string) (v partners.PartnerViewer) {
+func viewerOf(w *testkit.World, s testkit.Subscriber, platform string) (v partners.PartnerViewer) {
 	var list api.List[partners.PartnerViewer]
 	w.Get("/v1/accounts/"+s.Account+"/viewers", &list)
 	for _, item := range list.Items {

@@ -12,7 +12,6 @@ import (
 	"meridian/central/office/sales/mass"
 	"meridian/central/office/sales/mass/retire"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 func forecastPlans(t testing.TB, c *testkit.Client, terms body) (f retire.ForecastReport) {
@@ -47,7 +46,7 @@ func (w massWorld) wave(f retire.ForecastReport) (m mass.MassChange) {
 }
 
 func TestTheRuleOfARetirementChoosesThePlan(t *testing.T) {
-	w := massWorld{fixture.Shared(t)}
+	w := massWorld{testkit.Shared(t)}
 	w.publishFlat("old", "20", "")
 	w.publishFlat("cheap", "15", "")
 	w.publishFlat("near", "21", "")
@@ -81,7 +80,7 @@ func TestTheRuleOfARetirementChoosesThePlan(t *testing.T) {
 
 func TestAWaveKeepsToItsNoticeAndItsPrices(t *testing.T) {
 	t.Parallel()
-	w := massWorld{fixture.Start(t)}
+	w := massWorld{testkit.Start(t)}
 	w.publishFlat("old", "20", "")
 	w.publishFlat("near", "21", "")
 	w.flatSubscriber("anna")
@@ -107,7 +106,7 @@ func TestAWaveKeepsToItsNoticeAndItsPrices(t *testing.T) {
 
 func TestPlanChangesOfACrowdedHourGoAhead(t *testing.T) {
 	t.Parallel()
-	w := massWorld{fixture.Start(t)}
+	w := massWorld{testkit.Start(t)}
 	anna := w.Subscriber("Anna", "anna", "north", "90")
 	var made changes.Change
 	w.Post("/v1/service-changes", body{"process": "plan_change", "subscription": anna.Subscription, "offering": "metered",

@@ -12,13 +12,12 @@ import (
 	"meridian/central/office/sales/mass/retire"
 	"meridian/central/office/support/partners"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/setting/entitlement"
 )
 
 func TestAMassChargeSkipsCustomersWhoHaveLeft(t *testing.T) {
 	t.Parallel()
-	w := massWorld{fixture.Start(t)}
+	w := massWorld{testkit.Start(t)}
 	var ids []string
 	leave := map[string]func(){}
 	for _, name := range []string{"stays", "left", "leaves"} {
@@ -43,7 +42,7 @@ func TestAMassChargeSkipsCustomersWhoHaveLeft(t *testing.T) {
 
 func TestARetirementKeepsReplyAttributes(t *testing.T) {
 	t.Parallel()
-	w := massWorld{fixture.Start(t)}
+	w := massWorld{testkit.Start(t)}
 	w.publishFlat("old", "20", "")
 	w.publishFlat("near", "21", "")
 	w.publishFlat("far", "25", "")
@@ -110,7 +109,7 @@ func TestAnOwnPriceHasItsPlansPackages(t *testing.T) {
 
 func TestALoginCannotBeAnothersAlias(t *testing.T) {
 	t.Parallel()
-	w := massWorld{fixture.Start(t)}
+	w := massWorld{testkit.Start(t)}
 	anna := w.Subscriber("Anna", "anna", "north", "")
 	w.Post("/v1/subscriptions/"+anna.Subscription+"/identifiers", body{"type": "alias", "value": "shop"}, nil)
 	w.Post("/v1/customers", body{"id": "bo", "kind": "individual", "name": "Bo"}, nil)

@@ -19,7 +19,6 @@ import (
 	"meridian/central/office/customers/records"
 	"meridian/central/office/sales/changes"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 const ordersRoute = "/v1/sales-orders"
@@ -38,15 +37,15 @@ overrun: owed
 
 // shop is a centre whose regions have no nodes, and a client of one of its users.
 type shop struct {
-	*fixture.World
+	*testkit.World
 	centre *testkit.Centre // calls the API as admin
-	clock  *fixture.World  // the world that started the centre, and can move its clock
+	clock  *testkit.World  // the world that started the centre, and can move its clock
 	agent  testkit.User
 	people *atomic.Int64
 }
 
 func openShop(t *testing.T) shop {
-	c := fixture.Start(t, func(cfg *central.Config) {
+	c := testkit.Start(t, func(cfg *central.Config) {
 		cfg.Outside.PrivateTargets, cfg.Outside.PublicURL = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}, "https://isp.example"
 	})
 	c.Post("/v1/offerings", northern, nil)

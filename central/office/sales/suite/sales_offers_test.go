@@ -5,11 +5,11 @@ import (
 	"testing"
 
 	"meridian/central/office/sales/changes"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 func TestAPlanCarriesItsTerm(t *testing.T) {
-	w := fixture.Shared(t)
+	w := testkit.Shared(t)
 	contracts := func() int64 { return w.Number(`SELECT count(*) FROM contracts`) }
 	others := contracts()
 	plan := func(term string) string {
@@ -18,7 +18,7 @@ func TestAPlanCarriesItsTerm(t *testing.T) {
 	w.Refused(400, "POST", "/v1/offerings", plan(`{months: 121}`))
 	w.Post("/v1/offerings", plan(`{months: 24, exit_fee: 240}`), nil)
 	ann, bob := w.Subscriber("Ann Lee", "ann", "north", "100"), w.Subscriber("Bob Ray", "bob", "north", "100")
-	w.Post("/v1/subscriptions", fixture.Body{"id": "second", "account": ann.Account, "home": "north", "login": "second",
+	w.Post("/v1/subscriptions", testkit.Body{"id": "second", "account": ann.Account, "home": "north", "login": "second",
 		"password": "secret", "offering": "bound"}, nil)
 	var outlook struct{ Terms []changes.Term }
 	w.Get("/v1/customers/"+ann.Customer+"/service-changes", &outlook)
@@ -29,6 +29,6 @@ func TestAPlanCarriesItsTerm(t *testing.T) {
 	w.Want("2", w.Number(`SELECT count(*) FROM offerings WHERE id = 'bound'`))
 
 	offline := w.Refused(409, "POST", "/v1/service-changes",
-		fixture.Body{"process": "handover", "subscription": "second", "customer": bob.Customer, "password": "another"})
+		testkit.Body{"process": "handover", "subscription": "second", "customer": bob.Customer, "password": "another"})
 	w.Contains(offline.Message, "region does not respond")
 }

@@ -16,7 +16,7 @@ import (
 	"meridian/central/core/orders"
 	"meridian/central/office/customers/records"
 	"meridian/central/office/sales/changes"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/send/mail/mailtest"
 )
 
@@ -257,7 +257,7 @@ func personalData(s shop) {
 	s.Contains(export, "14 Heron Lane")
 	s.Equal("the password is exported", strings.Contains(export, o.Password), false)
 
-	stored := fixture.Values[[]byte](s.T, s.Env.DB, `SELECT body FROM idempotency UNION ALL SELECT sealed FROM sales_orders
+	stored := testkit.Values[[]byte](s.T, s.Env.DB, `SELECT body FROM idempotency UNION ALL SELECT sealed FROM sales_orders
 		UNION ALL SELECT convert_to(object || before || after, 'UTF8') FROM audit_log`)
 	auditor := s.as(s.centre.User("audrey", access.ReadOnly).Token)
 	seen := string(slices.Concat(stored...)) + auditor.Do(http.MethodGet, path, "", nil).Body

@@ -26,7 +26,6 @@ import (
 	"meridian/central/office/sales/screening"
 	"meridian/central/office/sales/termination"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/format/pdf/pdftest"
 	"meridian/internal/pure/money"
 	"meridian/internal/send/webhook"
@@ -35,12 +34,12 @@ import (
 const post = http.MethodPost
 
 type stepsWorld struct {
-	*fixture.World
+	*testkit.World
 	o *office.Office
 }
 
 func startSteps(t *testing.T) *stepsWorld {
-	c := fixture.Start(t, func(cfg *central.Config) {
+	c := testkit.Start(t, func(cfg *central.Config) {
 		cfg.Outside.PrivateTargets = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
 	})
 	return &stepsWorld{c, c.Server.Office()}

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"meridian/central/base/store"
-	"meridian/central/core/orders/cause"
+	"meridian/central/core/orders"
 )
 
 // EndForDebt terminates the services of a debtor, which may be in several accounts. It skips those that are ending.
@@ -32,7 +32,7 @@ func (s *Service) EndForDebt(ctx context.Context, tx store.Tx, subscriptions []s
 			if len(ids) == 0 {
 				continue
 			}
-			_, err = s.Start(ctx, tx, Request{Subscriptions: ids, Reason: "non_payment", Cause: cause.Collections})
+			_, err = s.Start(ctx, tx, Request{Subscriptions: ids, Reason: "non_payment", Cause: orders.ByCollections})
 			if err != nil {
 				return err
 			}

@@ -9,7 +9,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
-	"meridian/central/core/orders/cause"
+	"meridian/central/core/orders"
 	"meridian/central/core/payments"
 	"meridian/central/database/db"
 	"meridian/central/office/billing/invoices"
@@ -111,11 +111,11 @@ func (s *Service) preview(ctx context.Context, c *api.Call, in previewRequest) (
 
 // Quote previews the end of services at an instant, or now if that is zero. Call it outside a transaction.
 func (s *Service) Quote(ctx context.Context, c *api.Call, subscriptions []string, at time.Time) (Preview, error) {
-	return s.QuoteFor(ctx, c, subscriptions, at, cause.Customer)
+	return s.QuoteFor(ctx, c, subscriptions, at, orders.ByCustomer)
 }
 
 // QuoteFor is Quote for an end with a cause, which decides whether exit fees apply.
-func (s *Service) QuoteFor(ctx context.Context, c *api.Call, subscriptions []string, at time.Time, why cause.Cause) (Preview, error) {
+func (s *Service) QuoteFor(ctx context.Context, c *api.Call, subscriptions []string, at time.Time, why orders.Cause) (Preview, error) {
 	return s.quote(ctx, c, subscriptions, at, func(string) bool { return !why.Rules().ExitFee })
 }
 

@@ -9,7 +9,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 	"meridian/central/office/sales/equipment"
 	"meridian/internal/pure/money"
@@ -163,7 +162,7 @@ type filter struct {
 }
 
 func list(ctx context.Context, tx store.Tx, c *api.Call, in filter) (api.List[Listed], error) {
-	where := clause.Where{Args: []any{in.Limit + 1}}
+	where := db.Where{Args: []any{in.Limit + 1}}
 	if err := where.After(in.After, `(requested_at, id) < (?, ?)`, new(time.Time), new(string)); err != nil {
 		return api.List[Listed]{}, err
 	}

@@ -13,7 +13,6 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/core/accounts"
 	"meridian/central/core/orders"
-	"meridian/central/core/orders/cause"
 	"meridian/central/database/db"
 	"meridian/central/office/billing/runs"
 	"meridian/central/office/customers/addons"
@@ -35,7 +34,7 @@ type Request struct {
 
 	AsOf time.Time `json:"-"` // the end of a last day of service before today; the caller has checked it
 
-	Cause cause.Cause `json:"-"`
+	Cause orders.Cause `json:"-"`
 }
 
 // Check validates the reason and the note.
@@ -135,7 +134,7 @@ func (s *Service) Start(ctx context.Context, tx store.Tx, in Request) (Terminati
 }
 
 // command orders a subscription's region to end it, and returns the order's id.
-func (s *Service) command(ctx context.Context, tx store.Tx, subscription string, why cause.Cause) (string, error) {
+func (s *Service) command(ctx context.Context, tx store.Tx, subscription string, why orders.Cause) (string, error) {
 	end := feed.Order{Subscription: subscription, Action: feed.ActionTerminate}
 	o, err := s.env.Core.Orders.SellTx(ctx, tx, end, orders.Terms{Cause: why})
 	return o.ID, err
@@ -171,7 +170,7 @@ func (s *Service) insert(ctx context.Context, tx store.Tx, in *Request, first *a
 }
 
 func (s *Service) startRoute(ctx context.Context, tx store.Tx, c *api.Call, in Request) (Termination, error) {
-	in.Cause = cause.Customer
+	in.Cause = orders.ByCustomer
 	t, err := s.Start(ctx, tx, in)
 	c.Object = "account/" + t.Account
 	return t, err

@@ -8,7 +8,7 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/office/selfcare/portal"
-	"meridian/central/office/support/mailbox/token"
+	"meridian/central/office/support/mailbox"
 	"meridian/central/office/support/tickets"
 	"meridian/internal/web"
 )
@@ -20,7 +20,7 @@ const (
 
 // Links returns the addresses of a ticket and of its survey. The survey works also while tickets are switched off.
 func (s *Service) Links(ctx context.Context, tx store.Tx, ticket string) (conversation, survey string, err error) {
-	secret, err := token.Make(s.env.DataKey, token.Survey, ticket)
+	secret, err := mailbox.MakeToken(s.env.DataKey, mailbox.SurveyToken, ticket)
 	if err != nil {
 		return "", "", err
 	}
@@ -57,7 +57,7 @@ func ratingPage(r *portal.Request, t *tickets.Detail) error {
 // surveyPage serves the link in the closing message. It shows only the ticket's number. It calls the service itself,
 // because self-care's API has no writes without a session.
 func (s *Service) surveyPage(r *portal.Request) error {
-	id := token.Find(s.env.DataKey, token.Survey, r.Param("token"))
+	id := mailbox.FindToken(s.env.DataKey, mailbox.SurveyToken, r.Param("token"))
 	if id == "" {
 		return fault.New(fault.NotFound, "", "", "this link is not valid", "copy all of it from the message")
 	}

@@ -11,26 +11,25 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/central/office/testkit/portaltest"
 	"meridian/internal/pure/money"
 )
 
-func TestMain(m *testing.M) { fixture.Main(m, nil) }
+func TestMain(m *testing.M) { testkit.Main(m, nil) }
 
-type object = fixture.Body
+type object = testkit.Body
 
 const get, post = http.MethodGet, http.MethodPost
 
 // world is a centre with its self-care.
 type world struct {
-	*fixture.World
+	*testkit.World
 	site     *portaltest.Site
 	stranger *portaltest.Client
 }
 
 func start(t *testing.T, change func(*central.Config)) *world {
-	w := &world{World: fixture.Start(t, change)}
+	w := &world{World: testkit.Start(t, change)}
 	w.openSite()
 	return w
 }

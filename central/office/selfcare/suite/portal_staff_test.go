@@ -16,7 +16,6 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/office/selfcare/portal"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/replication/identity"
 )
 
@@ -36,7 +35,7 @@ func view(w portalWorld) {
 	head, agent := w.company("Harbour", "", "north"), w.User("northerner", access.Agent, "north")
 	route := "/v1/customers/" + head.Customer + "/portal/view"
 	cookie, err := http.ParseSetCookie(w.SubmitPage(agent, "/console/customers/"+head.Customer+"/self-care", "do", "view").Header.Get("Set-Cookie"))
-	fixture.Must(w.T, err)
+	testkit.Must(w.T, err)
 	v := w.site.With(cookie.Value)
 	w.Pass(2 * time.Minute)
 	w.Contains(v.Page("/my/").Text(), "You are viewing as Harbour")
@@ -91,7 +90,7 @@ func ownListener(w portalWorld) {
 		r.Header.Set("Cookie", portal.SessionCookie+"="+me.Token)
 		r.Header.Set("Sec-Fetch-Site", "cross-site")
 		resp, err := http.DefaultClient.Do(r)
-		fixture.Must(w.T, err)
+		testkit.Must(w.T, err)
 		resp.Body.Close()
 		w.Equal("another site's request to "+path, resp.StatusCode, 403)
 	}
@@ -101,7 +100,7 @@ func ownListener(w portalWorld) {
 	w.Contains(cfg.Validate().Error(), "portal.http_cert_file")
 
 	bundle, err := w.CA.Issue(identity.Centre(), time.Now(), time.Hour)
-	fixture.Must(w.T, err)
+	testkit.Must(w.T, err)
 	cfg.Portal.Listen, cfg.Portal.CertFile, cfg.Portal.KeyFile = "127.0.0.1:0", w.T.TempDir()+"/my.crt", w.T.TempDir()+"/my.key"
 	os.WriteFile(cfg.Portal.CertFile, bundle.CertPEM, 0o600)
 	os.WriteFile(cfg.Portal.KeyFile, bundle.KeyPEM, 0o600)
@@ -112,7 +111,7 @@ func ownListener(w portalWorld) {
 	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	r.Header.Set("X-Forwarded-For", "192.0.2.44")
 	resp, err := (&http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}).RoundTrip(r)
-	fixture.Must(w.T, err)
+	testkit.Must(w.T, err)
 	resp.Body.Close()
 	w.Contains(resp.Header.Get("Set-Cookie"), "; Secure")
 	w.Contains(w.auditLog(), "192.0.2.44")

@@ -13,7 +13,6 @@ import (
 	"meridian/central/office/selfcare/portal"
 	"meridian/central/office/selfcare/wallet"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/central/office/testkit/portaltest"
 	"meridian/internal/send/mail/mailtest"
 	"meridian/internal/send/telegram/telegramtest"
@@ -34,7 +33,7 @@ type takeoverWorld struct {
 func TestTakingOverACustomer(t *testing.T) {
 	t.Parallel()
 	registry, err := metrics.NewRegistry()
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	centre := start(t, func(cfg *central.Config) { cfg.Registry = registry })
 	w := &takeoverWorld{portalWorld: portalWorld{centre}, smtp: mailtest.Start(t), bot: telegramtest.Start(t)}
 	w.Post("/v1/notification-channels/email", object{"enabled": true, "server": w.smtp.Addr, "security": "none", "from": "billing@example.net"}, nil)

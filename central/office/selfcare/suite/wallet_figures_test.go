@@ -8,7 +8,7 @@ import (
 
 	"meridian/central/core/access"
 	"meridian/central/office/customers/care"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/journal"
 )
 
@@ -31,7 +31,7 @@ func TestABalanceIsOneFigureOnEveryPage(t *testing.T) {
 		w.Post("/v1/deposits", object{"account": id, "amount": "1000", "currency": c.currency, "method": "bank"}, nil)
 		for n := range int64(3) {
 			w.book(journal.Entry{Kind: journal.KindRecurring, Account: id, Subscription: id, Bucket: id + "/cash", Unit: journal.Unit(c.currency),
-				Amount: fixture.Micro(c.fee), Quantity: 86400, Ref: fmt.Sprintf("%s/line/%d", id, time.Now().Unix()-n*86400), Offering: id, Version: 1})
+				Amount: testkit.Micro(c.fee), Quantity: 86400, Ref: fmt.Sprintf("%s/line/%d", id, time.Now().Unix()-n*86400), Offering: id, Version: 1})
 		}
 
 		var a care.Activity

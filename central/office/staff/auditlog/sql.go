@@ -13,7 +13,6 @@ import (
 
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 )
 
@@ -44,7 +43,7 @@ func getRow(ctx context.Context, tx store.Tx, id string) (row, error) {
 
 // filter separates the conditions that narrow an index scan from those that test each row.
 type filter struct {
-	indexed, all clause.Where
+	indexed, all db.Where
 	scans        bool
 }
 

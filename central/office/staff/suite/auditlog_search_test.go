@@ -12,14 +12,14 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/office/staff/auditlog"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/web"
 )
 
 var day = time.Date(2020, 3, 1, 0, 0, 0, 0, time.UTC)
 
 // withRows adds entries a, b, c… to the log, one an hour from day on. Each has user, action, object, before, after.
-func withRows(t *testing.T, c *fixture.World, rows ...[5]string) {
+func withRows(t *testing.T, c *testkit.World, rows ...[5]string) {
 	t.Helper()
 	var lines []access.Audit
 	for i, r := range rows {
@@ -30,7 +30,7 @@ func withRows(t *testing.T, c *fixture.World, rows ...[5]string) {
 }
 
 // search returns the ids of the entries of 2020 that match, read in pages of two.
-func search(c *fixture.World, filters ...string) (ids string) {
+func search(c *testkit.World, filters ...string) (ids string) {
 	for after := ""; ; {
 		var page auditlog.Result
 		c.Get(web.URL("/v1/audit/search", slices.Concat([]string{"limit", "2", "after", after, "until", "2021-01-01T00:00:00Z"}, filters)...), &page)
@@ -44,7 +44,7 @@ func search(c *fixture.World, filters ...string) (ids string) {
 }
 
 func TestSearch(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	omar := c.User("omar", access.Agent)
 	var long strings.Builder // does not compress into an index entry
 	for i := range 2000 {
@@ -108,7 +108,7 @@ func TestSearch(t *testing.T) {
 }
 
 func TestLongSearchPausesAndContinues(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	c.Exec(`INSERT INTO audit_log (id, at_us, operator, origin, action, object, before, after, chain_seq)
 		SELECT i::TEXT || ' ', i, 'anna', '', 'x', '', 'null', CASE WHEN i IN (1, 25, 26, 27) THEN '"needle"' ELSE 'null' END, 1
 		FROM generate_series(1, 50026) AS s (i)`) // the first request stops at 27
@@ -123,7 +123,7 @@ func TestLongSearchPausesAndContinues(t *testing.T) {
 //meridian:deep
 //meridian:norace
 func TestAuditLogPages(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	anna := c.Subscriber("Анна Петрова", "anna", "north", "30.00")
 	c.Post("/v1/deposits", map[string]string{"account": anna.Account, "amount": "29.90", "currency": "EUR", "method": "desk"}, nil)
 	withRows(t, c, [5]string{"=1+1", "sign-in failed", "user/admin", `null`, `{"reason":"wrong password"}`},

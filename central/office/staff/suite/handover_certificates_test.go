@@ -8,14 +8,13 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/office/platform/regionsettings"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/region/loginrule"
 )
 
 // The nodes refuse certificates that are older than the setting. edge/aaa tests that.
 func TestRegionsLearnOfAHandover(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	answerQueries(t, c, "north", journal.SessionKey{})
 	old, heir := c.Subscriber("Ann", "ann", "north", "100"), c.Subscriber("Bob", "bob", "north", "100")
 	before := time.Now().Unix()

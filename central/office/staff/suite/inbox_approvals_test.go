@@ -14,7 +14,6 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/office/staff/inbox"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 type proposed struct {
@@ -38,7 +37,7 @@ func deposit(account, amount string) string {
 	return fmt.Sprintf(`{"account":%q,"amount":%q,"method":"cash","reference":"receipt 17"}`, account, amount)
 }
 
-func expectBalance(t *testing.T, c *fixture.World, account, want string) {
+func expectBalance(t *testing.T, c *testkit.World, account, want string) {
 	t.Helper()
 	var out struct{ Balance string }
 	if c.Get("/v1/accounts/"+account, &out); out.Balance != want {
@@ -47,7 +46,7 @@ func expectBalance(t *testing.T, c *fixture.World, account, want string) {
 }
 
 func TestAPaymentAboveTheLimitIsBookedOnceWhenApproved(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	anna := c.Subscriber("Anna Petrova", "anna", "north", "")
 	cashier, colleague := c.User("cashier", access.Cashier, "north"), c.User("colleague", access.Cashier)
 	finance, southern := c.User("finance", access.Finance, "north"), c.User("southern", access.Finance, "south")
@@ -101,7 +100,7 @@ func TestAPaymentAboveTheLimitIsBookedOnceWhenApproved(t *testing.T) {
 }
 
 func TestWhoMayApproveAnAmount(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	anna := c.Subscriber("Anna", "anna", "north", "50000")
 	cashier, finance, second := c.User("cashier", access.Cashier), c.User("finance", access.Finance), c.User("second", access.Finance)
 
@@ -129,7 +128,7 @@ func TestWhoMayApproveAnAmount(t *testing.T) {
 }
 
 func TestOrdersAndImportsFollowTheRole(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	anna, sami := c.Subscriber("Anna", "anna2", "north", "100"), c.Subscriber("Sami", "sami", "south", "100")
 	order := func(rest string) string { return fmt.Sprintf(`{"subscription":%q,%s}`, anna.Subscription, rest) }
 	agent, finance := c.User("agent", access.Agent, "north"), c.User("fay", access.Finance, "north")
@@ -162,7 +161,7 @@ func TestOrdersAndImportsFollowTheRole(t *testing.T) {
 }
 
 func TestRolesDoNotWeakenDualApproval(t *testing.T) {
-	c := fixture.Start(t, func(cfg *central.Config) { cfg.Installation.SingleAdmin = true })
+	c := testkit.Start(t, func(cfg *central.Config) { cfg.Installation.SingleAdmin = true })
 	publishFree := func(client *testkit.Client, id string) (out proposed) {
 		plan, _, _ := strings.Cut(testkit.Offerings, "---")
 		client.Post("/v1/offerings", strings.NewReplacer("id: home", "id: "+id, "20.00", "0.00").Replace(plan), &out)

@@ -7,13 +7,12 @@ import (
 
 	"meridian/central/core/access"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 //meridian:deep
 //meridian:norace
 func TestFinanceApprovesInTheBrowser(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	anna, omar := c.Subscriber("Anna <script>Petrova", "anna", "north", ""), c.Subscriber("عمر الحسن", "omar", "south", "90000")
 	cashier := c.User("olga", access.Cashier)
 	ask(t, cashier, "/v1/deposits", "", deposit(anna.Account, "1500"))

@@ -9,7 +9,6 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/office/platform/giveaway"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/journal"
 )
 
@@ -21,7 +20,7 @@ func publish(u testkit.User, file string) string {
 }
 
 func TestOwnPricesCountAgainstTheLimit(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	const plan = "{id: %s, name: Line, currency: EUR, recurring: [{name: fee, price: %d, every: month}]%s}"
 	c.Post("/v1/offerings", fmt.Sprintf(plan, "list", 500, ""), nil)
 	own := func(id, company string, price int) string {
@@ -50,7 +49,7 @@ func TestOwnPricesCountAgainstTheLimit(t *testing.T) {
 }
 
 func TestBonusesHaveAnAuthor(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	const plan = `{id: plan, name: %s, currency: EUR, recurring: [{name: fee, price: 20, every: month}], promotions: [
 		{id: kept, name: Kept, kind: top-up, bonus: [{from: 10, amount: 2}]},
 		{id: raised, name: Raised, kind: top-up, bonus: [{from: 10, amount: %d}]}]}`
@@ -66,7 +65,7 @@ func TestBonusesHaveAnAuthor(t *testing.T) {
 	for promotion, amount := range map[string]string{"kept": "2", "raised": "5"} {
 		c.Settle("north", journal.Entry{
 			Kind: journal.KindBonus, At: now.UnixMicro(), Account: s.Account, Subscription: s.Subscription,
-			Bucket: s.Account + "/cash", Unit: "EUR", Amount: fixture.Micro(amount),
+			Bucket: s.Account + "/cash", Unit: "EUR", Amount: testkit.Micro(amount),
 			Ref: "payment", Detail: "A bonus (" + promotion + ")",
 		})
 	}
@@ -83,7 +82,7 @@ func TestBonusesHaveAnAuthor(t *testing.T) {
 }
 
 func TestAnUpgradeTurnsTheRulesForApprovalOn(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	const off, on = "20270104010007_giveaway_rules_off", "20270105160003_giveaway_rules_on"
 	rules := func() []bool {
 		var r giveaway.GiveawayRules

@@ -18,7 +18,6 @@ import (
 	"meridian/central/office/payments/vouchers"
 	"meridian/central/office/staff/inbox"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/money"
 )
 
@@ -26,13 +25,13 @@ type object = map[string]any
 
 // limitsWorld is one centre for all cases. Each case has users and accounts of its own.
 type limitsWorld struct {
-	*fixture.World
+	*testkit.World
 	t *testing.T
 }
 
 //meridian:deep
 func TestAmountLimits(t *testing.T) {
-	c := fixture.StartAt(t, time.Date(2041, time.March, 5, 12, 0, 0, 0, time.UTC))
+	c := testkit.StartAt(t, time.Date(2041, time.March, 5, 12, 0, 0, 0, time.UTC))
 	for _, run := range []func(limitsWorld){
 		requestsAddUp, simultaneousRequests, ordinaryDay, givingOverManyAccounts, statementsAreLimited, vouchersAreLimited,
 		creditIsLimited, everyRouteWaits, undeclaredRouteWaits, limitsWithoutTheirPermission,
@@ -293,7 +292,7 @@ func limitsWithoutTheirPermission(w limitsWorld) {
 }
 
 func TestAPriceChangeNeedsASecondPersonWhereThereIsOne(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	home, _, _ := strings.Cut(testkit.Offerings, "---")
 	plan := func(changes ...string) string { return strings.NewReplacer(changes...).Replace(home) }
 	publish := func(by *testkit.Client, changes ...string) string {

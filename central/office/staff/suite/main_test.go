@@ -4,9 +4,9 @@ import (
 	"net/http"
 	"testing"
 
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 const get, post = http.MethodGet, http.MethodPost
 
-func TestMain(m *testing.M) { fixture.Main(m, nil) }
+func TestMain(m *testing.M) { testkit.Main(m, nil) }

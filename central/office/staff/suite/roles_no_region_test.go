@@ -14,7 +14,6 @@ import (
 	"meridian/central/api"
 	"meridian/central/core/access"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 // closedMarker matches the names, texts and amounts of the objects that a user of north must not see.
@@ -26,7 +25,7 @@ type outsider struct {
 	objects map[string]string // ids by kind
 }
 
-func create(c *fixture.World, path string, body object) string {
+func create(c *testkit.World, path string, body object) string {
 	var made struct{ ID string }
 	c.Post(path, body, &made)
 	if made.ID == "" {
@@ -35,7 +34,7 @@ func create(c *fixture.World, path string, body object) string {
 	return made.ID
 }
 
-func furnishOutsider(t *testing.T, c *fixture.World, name string) outsider {
+func furnishOutsider(t *testing.T, c *testkit.World, name string) outsider {
 	t.Helper()
 	customer, account := "c-"+name, "a-"+name
 	ofAccount := "/v1/accounts/" + account
@@ -62,7 +61,7 @@ func furnishOutsider(t *testing.T, c *fixture.World, name string) outsider {
 }
 
 // acquire makes an account a former customer's of a branch, with the rows that all releases store for one.
-func acquire(c *fixture.World, account, region string) {
+func acquire(c *testkit.World, account, region string) {
 	c.Exec(`INSERT INTO branches (id, name, region, settings, revision, created_at) VALUES ($1, $1, $1, '{}', 1, now())
 		ON CONFLICT (id) DO NOTHING`, region)
 	c.Exec(`INSERT INTO branch_accounts
@@ -73,7 +72,7 @@ func acquire(c *fixture.World, account, region string) {
 // closedWalk calls routes and pages as an admin of north.
 type closedWalk struct {
 	*testing.T
-	centre          *fixture.World
+	centre          *testkit.World
 	northern, whole testkit.User
 	opened          map[string]bool // ids with which a user of all regions has seen a marker
 }
@@ -84,7 +83,7 @@ type closedWalk struct {
 //meridian:deep
 //meridian:norace
 func TestRegionalUsersSeeNothingOutside(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	nowhere, former := furnishOutsider(t, c, "nowhere"), furnishOutsider(t, c, "former")
 	acquire(c, "a-former", "south")
 	nowhere.objects["lead"] = create(c, "/v1/leads", object{"name": "Zebulon Xanthe", "phone": "5550100"})
@@ -192,14 +191,14 @@ func (w closedWalk) lacksMarker(target string, status int, body string) {
 }
 
 // replay runs a migration again, on rows as an earlier release has left them.
-func replay(c *fixture.World, migration string) {
+func replay(c *testkit.World, migration string) {
 	sql, err := os.ReadFile("../../../database/cockroach/migrations/" + migration + ".sql")
-	fixture.Must(c.T, err)
+	testkit.Must(c.T, err)
 	c.Exec(string(sql))
 }
 
 func TestRegionsOfCustomersWithoutServices(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	users := map[string]testkit.User{
 		"north": c.User("northern", access.Admin, "north"), "south": c.User("southern", access.Admin, "south"),
 	}

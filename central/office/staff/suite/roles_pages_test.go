@@ -5,13 +5,12 @@ import (
 
 	"meridian/central/core/access"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 //meridian:deep
 //meridian:norace
 func TestAdminManagesUsersAndRolesInTheBrowser(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	c.Post("/v1/users", `{"login":"olga","role":"cashier","name":"Ольга Смирнова","email":"olga@example.com","regions":["north"]}`, nil)
 	c.Post("/v1/users", `{"login":"omar","role":"noc","name":"عمر الحسن"}`, nil)
 	b := c.Browser(access.Admin)

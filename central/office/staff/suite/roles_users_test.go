@@ -10,12 +10,11 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/office/staff/roles"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/feed"
 )
 
 func TestUserLifeCycle(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	const create = `{"login":"omar","role":"agent","regions":["north"],"name":"<script>' OR 1=1","email":"omar@example.com","language":"ar","new_token":true}`
 	var omar roles.UserWithToken
 	if err := json.Unmarshal([]byte(c.Do(post, "/v1/users", "once", create).Body), &omar); err != nil || omar.Token == "" {
@@ -66,7 +65,7 @@ func TestUserLifeCycle(t *testing.T) {
 }
 
 func TestTheLastAdminStays(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	c.User("regional", access.Admin, "north")
 	for _, change := range [][2]string{{"/disable", ""}, {"", `{"role":"finance"}`}, {"", `{"regions":["north"]}`}, {"/token/remove", ""}} {
 		c.Refused(409, post, "/v1/users/admin"+change[0], change[1])
@@ -79,7 +78,7 @@ func TestTheLastAdminStays(t *testing.T) {
 }
 
 func TestNobodyGrantsMoreThanTheyHold(t *testing.T) {
-	c := fixture.Shared(t)
+	c := testkit.Shared(t)
 	const desk = `"personal:read","money:read","customers:read","payments:take","catalog:read","approvals:read","invoices:read"`
 	c.Post("/v1/roles", `{"name":"supervisor","permissions":[`+desk+`,"staff:read","staff:manage"],"limits":{"payments:take":"5000"}}`, nil)
 	boss, local := c.User("boss", "supervisor"), c.User("local", "supervisor", "north")
@@ -108,7 +107,7 @@ func TestNobodyGrantsMoreThanTheyHold(t *testing.T) {
 }
 
 func TestEditingRoles(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	noc := c.User("nadia", access.NOC)
 	noc.Refused(403, get, "/v1/offerings", nil)
 	var role roles.Role
@@ -147,7 +146,7 @@ func TestEditingRoles(t *testing.T) {
 // An earlier centre admits whoever this statement finds, and an earlier edge whoever has an
 // operator row that is not revoked.
 func TestEarlierReleasesAdmitNoNewRole(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	centreAdmits := func(u testkit.User) bool {
 		hash := access.HashToken(u.Token)
 		return len(c.Texts(`SELECT role FROM operators WHERE token_hash = $1 AND NOT revoked`, hash[:])) > 0

@@ -17,7 +17,6 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/office/kit/console"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 // mayRefuse lists the routes that can refuse an admitted user because of what the request asks.
@@ -26,7 +25,7 @@ var mayRefuse = []string{"POST /v1/orders", "POST /v1/mass-changes", "POST /v1/p
 
 type walk struct {
 	*testing.T
-	centre       *fixture.World
+	centre       *testkit.World
 	north, south site
 	seen         *sync.Map // markers that some response showed
 	harmless     *sync.Map // pieces of responses that have no marker
@@ -38,7 +37,7 @@ type walk struct {
 //meridian:deep
 //meridian:norace
 func TestWalk(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	w := walk{T: t, centre: c, north: furnish(t, c, "north"), south: furnish(t, c, "south"), seen: &sync.Map{}}
 	w.harmless = &sync.Map{}
 	testkit.Eventually(t, "the customers can be found", func() bool {
@@ -356,7 +355,7 @@ func setAt(object map[string]any, t reflect.Type, path, value string) {
 
 // The walk holds routes to their declarations. This holds the declarations to the roles' purposes.
 func TestWhatEachRoleIsFor(t *testing.T) {
-	routes := fixture.Shared(t).Env.API.Routes()
+	routes := testkit.Shared(t).Env.API.Routes()
 	for pattern, want := range map[string]string{
 		"POST /v1/deposits":               "admin agent cashier finance operator",
 		"POST /v1/chargebacks":            "admin finance operator",

@@ -14,7 +14,6 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/database/storetest"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 	"meridian/replication/link"
@@ -37,7 +36,7 @@ type site struct {
 }
 
 // furnish gives a region a customer with money, usage, an order, a NAS, a cashier and a proposal.
-func furnish(t *testing.T, c *fixture.World, region string) site {
+func furnish(t *testing.T, c *testkit.World, region string) site {
 	t.Helper()
 	s := site{region: region, user: "staff-" + region, ids: map[api.Kind]string{
 		api.RegionRef: region, api.CustomerRef: "c-" + region, api.AccountRef: "a-" + region, api.SubscriptionRef: "s-" + region,
@@ -80,7 +79,7 @@ func held(t *testing.T, u testkit.User, deposit string) string {
 }
 
 // answerQueries stands in for a region's nodes. It gives an empty response to all but a live query.
-func answerQueries(t *testing.T, c *fixture.World, region string, session journal.SessionKey) {
+func answerQueries(t *testing.T, c *testkit.World, region string, session journal.SessionKey) {
 	t.Helper()
 	live, err := json.Marshal(feed.Live{
 		At: time.Now().UnixMicro(),
@@ -91,7 +90,7 @@ func answerQueries(t *testing.T, c *fixture.World, region string, session journa
 		Balances: []feed.LiveBalance{{Bucket: "a-" + region + "/cash", Unit: "EUR", Free: 7_719_230_000}},
 		Refusals: []feed.LiveRefusal{{At: time.Now().Unix(), Count: 1, Login: "quill-" + region, CallingStation: "AA:BB:CC:77:00:01", Reason: "password"}},
 	})
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
 	t.Cleanup(func() { cancel(); wg.Wait() })

@@ -6,7 +6,7 @@ import (
 
 	"github.com/pquerna/otp/totp"
 
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/web/webtest"
 )
 
@@ -58,7 +58,7 @@ func TestBrowser(t *testing.T) {
 	seed := b.Eval(`document.querySelector("pre").textContent`)
 	fillCode := func() {
 		code, err := totp.GenerateCode(seed, w.Env.Now())
-		fixture.Must(t, err)
+		testkit.Must(t, err)
 		b.Fill("Code", code)
 		w.wait(30 * time.Second)
 	}

@@ -13,7 +13,7 @@ import (
 
 	"meridian/central"
 	"meridian/central/office/kit/feature"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 const (
@@ -23,7 +23,7 @@ const (
 
 func startWithProvider(t *testing.T, claim string) (*signInWorld, *mockoidc.MockOIDC) {
 	m, err := mockoidc.Run()
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	t.Cleanup(func() { m.Shutdown() })
 	w := startSignIn(t, func(cfg *central.Config) {
 		cfg.Security.OIDC = feature.OIDC{Issuer: m.Issuer(), ClientID: m.ClientID, ClientSecret: m.ClientSecret, Claim: claim}
@@ -38,7 +38,7 @@ func (v *visitor) atProvider() *url.URL {
 	v.client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	defer func() { v.client.CheckRedirect = nil }()
 	u, err := url.Parse(v.get(providerPath).Header.Get("Location"))
-	fixture.Must(v.t, err)
+	testkit.Must(v.t, err)
 	return u
 }
 
@@ -97,11 +97,11 @@ func TestOneResetLinksEverybodyAgain(t *testing.T) {
 
 	var done struct{ Unlinked []string }
 	w.Post(reset, "{}", &done)
-	fixture.Want(t, "[kate omar] false", done.Unlinked, kate.signedIn())
-	fixture.Contains(t, w.auditLog(), reset, `"unlinked":["kate","omar"]`)
+	testkit.Want(t, "[kate omar] false", done.Unlinked, kate.signedIn())
+	testkit.Contains(t, w.auditLog(), reset, `"unlinked":["kate","omar"]`)
 	var omar struct{ Password, OIDC bool }
 	w.Get("/v1/users/omar/sign-in", &omar)
-	fixture.Want(t, "{true false}", omar)
+	testkit.Want(t, "{true false}", omar)
 	for _, login := range []string{"kate", "omar"} {
 		as(w.visitor(home), "new", login).isProfile(login)
 		as(w.visitor(home), "old", login).is(403, callbackPath)
@@ -130,7 +130,7 @@ func TestSingleSignOnWithEntraID(t *testing.T) {
 	}
 	as(nil).is(403, callbackPath)
 	as(false).is(403, callbackPath)
-	fixture.Contains(t, w.auditLog(), "xms_edov")
+	testkit.Contains(t, w.auditLog(), "xms_edov")
 	as("0").is(403, callbackPath)
 	as("1").isProfile("kate")
 	as(true).isProfile("kate")

@@ -14,7 +14,7 @@ import (
 	"meridian/central"
 	"meridian/central/core/access"
 	"meridian/central/office/staff/signin"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/web"
 )
 
@@ -131,7 +131,7 @@ func (w *signInWorld) enrol(v *visitor) (seed string, code func() string) {
 	seed, sealed := form.find(`<pre dir="ltr">(\w+)</pre>`), form.find(`name="seed" value="([^"]+)"`)
 	code = func() string {
 		code, err := totp.GenerateCode(seed, w.Env.Now())
-		fixture.Must(w.T, err)
+		testkit.Must(w.T, err)
 		return code
 	}
 	v.post(path, "seed", sealed, "code", "12345", "current", password).is(422, path, "code is wrong", seed)
@@ -188,7 +188,7 @@ func (w *signInWorld) holdsNone(secrets ...string) {
 	w.T.Helper()
 	for _, query := range []string{`SELECT body FROM idempotency`, `SELECT convert_to(object || before || after, 'UTF8') FROM audit_log`,
 		`SELECT totp_seed FROM staff_credentials`, `SELECT convert_to(password, 'UTF8') FROM staff_credentials`, `SELECT hash FROM staff_tickets`} {
-		rows := fixture.Values[[]byte](w.T, w.Env.DB, query)
+		rows := testkit.Values[[]byte](w.T, w.Env.DB, query)
 		if len(rows) == 0 {
 			w.T.Fatalf("no row: %s", query)
 		}
@@ -230,7 +230,7 @@ func TestSetPasswordLink(t *testing.T) {
 }
 
 func TestOnlyAGreaterUserResetsCredentials(t *testing.T) {
-	w := &signInWorld{World: fixture.Shared(t)}
+	w := &signInWorld{World: testkit.Shared(t)}
 	agent, limited := w.clerk("lena"), w.User("northern", access.Admin, "north")
 	for _, action := range []string{"link", "password", "reset"} {
 		body := map[string]any{}
@@ -244,7 +244,7 @@ func TestOnlyAGreaterUserResetsCredentials(t *testing.T) {
 }
 
 func TestPreferences(t *testing.T) {
-	w := &signInWorld{World: fixture.Shared(t)}
+	w := &signInWorld{World: testkit.Shared(t)}
 	petra := w.clerk("petra")
 	v := w.visitor(home)
 	v.signIn("petra", password)
@@ -259,7 +259,7 @@ func TestPreferences(t *testing.T) {
 }
 
 func TestALoginThatIsCreatedAgainKeepsNoCredentials(t *testing.T) {
-	w := &signInWorld{World: fixture.Shared(t)}
+	w := &signInWorld{World: testkit.Shared(t)}
 	w.clerk("rita")
 	w.Post("/v1/users/rita", `{"email":"rita@example.com"}`, nil)
 	w.Post("/v1/users/rita/disable", nil, nil)

@@ -16,7 +16,6 @@ import (
 
 	"meridian/central"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/web"
 )
 
@@ -25,14 +24,14 @@ const password = "correct horse battery"
 // signInWorld is a centre behind a trusted proxy.
 // Its clock moves only by wait, so that no one-time code expires by itself.
 type signInWorld struct {
-	*fixture.World
+	*testkit.World
 	ahead atomic.Int64
 }
 
 func startSignIn(t *testing.T, changes ...func(*central.Config)) *signInWorld {
 	w := &signInWorld{}
 	began := time.Now()
-	w.World = fixture.Start(t, append(changes, func(cfg *central.Config) {
+	w.World = testkit.Start(t, append(changes, func(cfg *central.Config) {
 		cfg.OfficeClock = func() time.Time { return began.Add(time.Duration(w.ahead.Load())) }
 		cfg.Security.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
 	})...)
@@ -73,14 +72,14 @@ func (v *visitor) do(method, address string, form url.Values, header ...string) 
 		address = v.base + address
 	}
 	r, err := http.NewRequestWithContext(v.t.Context(), method, address, strings.NewReader(form.Encode()))
-	fixture.Must(v.t, err)
+	testkit.Must(v.t, err)
 	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	r.Header.Set("X-Forwarded-For", v.from)
 	for i := 0; i < len(header); i += 2 {
 		r.Header.Set(header[i], header[i+1])
 	}
 	resp, err := v.client.Do(r)
-	fixture.Must(v.t, err)
+	testkit.Must(v.t, err)
 	defer resp.Body.Close()
 	body, _ := io.ReadAll(resp.Body)
 	return page{testkit.Page{Status: resp.StatusCode, Header: resp.Header, Body: string(body)}, v.t, resp.Request.URL}

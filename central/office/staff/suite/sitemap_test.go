@@ -14,7 +14,6 @@ import (
 	"meridian/central/office/insight/sitemap"
 	"meridian/central/office/kit/console"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
 var anchor = regexp.MustCompile(`(?s)<a [^>]*href="([^"]*)"[^>]*>(.*?)</a>`)
@@ -33,7 +32,7 @@ func linksIn(page testkit.Page, from, to string) (labels, addresses []string) {
 //meridian:deep
 func TestSitemap(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	ann := c.Subscriber("Ann Lee", "ann", "north", "")
 	users := map[access.Role]testkit.User{}
 	for role := range access.BuiltInRoles() {
@@ -61,20 +60,20 @@ func TestSitemap(t *testing.T) {
 		pages := c.Env.Console.Pages(fstest.MapFS{"locales/ru.json": {Data: []byte(`{}`)}, "locales/ar.json": {Data: []byte(`{}`)}})
 		pages.Get("/console/extra", access.StaffManage, func(r *console.Request) error { return r.Render("Extra") })
 		pages.Nav(console.Entry{Group: console.Money, Label: "An extra page", Path: "/console/extra"})
-		fixture.Contains(t, c.Page(admin, "/console/settings").Text(), "An extra page")
-		fixture.Lacks(t, c.Page(admin, "/console/").Text(), "An extra page")
-		fixture.Lacks(t, c.Page(users[access.Finance], "/console/settings").Text(), "An extra page")
+		testkit.Contains(t, c.Page(admin, "/console/settings").Text(), "An extra page")
+		testkit.Lacks(t, c.Page(admin, "/console/").Text(), "An extra page")
+		testkit.Lacks(t, c.Page(users[access.Finance], "/console/settings").Text(), "An extra page")
 	})
 
 	t.Run("the home page lists the role's work", func(t *testing.T) {
 		finance, cashier := users[access.Finance], users[access.Cashier]
-		cashier.Do("POST", "/v1/deposits", "", fixture.Body{"account": ann.Account, "amount": "5000.00", "currency": "EUR", "method": "card"})
-		c.Post("/v1/tickets", fixture.Body{"customer": ann.Customer, "subject": "Slow", "text": "Slow in the evening", "category": "connection"}, nil)
+		cashier.Do("POST", "/v1/deposits", "", testkit.Body{"account": ann.Account, "amount": "5000.00", "currency": "EUR", "method": "card"})
+		c.Post("/v1/tickets", testkit.Body{"customer": ann.Customer, "subject": "Slow", "text": "Slow in the evening", "category": "connection"}, nil)
 		c.Post("/v1/outages", `{"title":"Cable","regions":["north"],"text":"A cable is cut."}`, nil)
-		fixture.Contains(t, c.Page(finance, "/console/").Text(), "Requests for your approval 1", "Unassigned tickets 1")
-		fixture.Contains(t, c.Page(agent, "/console/").Text(), "Ongoing outages 1", "Unassigned tickets 1")
-		fixture.Lacks(t, c.Page(cashier, "/console/").Text(), "Requests for your approval", "tickets", "outages")
-		fixture.Contains(t, c.Page(users[access.Marketer], "/console/").Text(), "Nothing waits for you.")
+		testkit.Contains(t, c.Page(finance, "/console/").Text(), "Requests for your approval 1", "Unassigned tickets 1")
+		testkit.Contains(t, c.Page(agent, "/console/").Text(), "Ongoing outages 1", "Unassigned tickets 1")
+		testkit.Lacks(t, c.Page(cashier, "/console/").Text(), "Requests for your approval", "tickets", "outages")
+		testkit.Contains(t, c.Page(users[access.Marketer], "/console/").Text(), "Nothing waits for you.")
 		for role, user := range users {
 			if text := c.Page(user, "/console/").Text(); strings.Contains(text, "Not counted") {
 				t.Errorf("%s: %s", role, text)
@@ -82,13 +81,13 @@ func TestSitemap(t *testing.T) {
 		}
 
 		// Whoever opens the customer learns of the outage, also without tickets:read.
-		fixture.Contains(t, c.Page(cashier, "/console/customers/"+ann.Customer+"/statement").Text(), "Known outage: A cable is cut.")
+		testkit.Contains(t, c.Page(cashier, "/console/customers/"+ann.Customer+"/statement").Text(), "Known outage: A cable is cut.")
 		omar := c.Subscriber("Omar Haddad", "omar", "south", "")
-		fixture.Lacks(t, c.Page(cashier, "/console/customers/"+omar.Customer).Text(), "outage")
+		testkit.Lacks(t, c.Page(cashier, "/console/customers/"+omar.Customer).Text(), "outage")
 	})
 }
 
-func testMenus(t *testing.T, c *fixture.World, users map[access.Role]testkit.User) {
+func testMenus(t *testing.T, c *testkit.World, users map[access.Role]testkit.User) {
 	want := map[access.Role]string{
 		access.Admin:    "Home, Customers, Sales, Support, Payments, Billing, Catalog, Network, Reports, Settings",
 		access.Agent:    "Home, Customers, Sales, Support, Payments, Billing, Catalog, Network",
@@ -121,7 +120,7 @@ func testMenus(t *testing.T, c *fixture.World, users map[access.Role]testkit.Use
 }
 
 // openListed follows the menu, the pages of each section, Settings, and the links of the home page.
-func openListed(t *testing.T, c *fixture.World, user testkit.User) {
+func openListed(t *testing.T, c *testkit.World, user testkit.User) {
 	home := c.Page(user, "/console/")
 	_, menu := linksIn(home, `<nav class="side"`, "</nav>")
 	_, paths := linksIn(home, "Your work", "</main>")
@@ -137,7 +136,7 @@ func openListed(t *testing.T, c *fixture.World, user testkit.User) {
 	}
 }
 
-func testFinding(t *testing.T, c *fixture.World, users map[access.Role]testkit.User, ann string) {
+func testFinding(t *testing.T, c *testkit.World, users map[access.Role]testkit.User, ann string) {
 	admin, russian := users[access.Admin], users[access.Admin]
 	russian.Principal.Language = "ru"
 	for _, tc := range []struct {
@@ -168,11 +167,11 @@ func testFinding(t *testing.T, c *fixture.World, users map[access.Role]testkit.U
 			t.Errorf("%s searches %q: status %d, led to %q, want %q", tc.user.Principal.Role, tc.q, page.Status, got, tc.want)
 		}
 	}
-	fixture.Contains(t, c.Page(admin, "/console/search?suggest=1&q=ann").Text(), "Ann Lee", "Announce an outage")
-	fixture.Contains(t, c.Page(admin, "/console/settings?q=remind").Text(), "Collections", "Collection policies")
-	fixture.Contains(t, c.Page(admin, "/console/customers?do=change-plan&q=ann").Body, "Choose the customer", "/console/customers/"+ann+"/change-plan")
-	fixture.Lacks(t, c.Page(users[access.Cashier], "/console/customers?do=change-plan").Body, "/change-plan")
+	testkit.Contains(t, c.Page(admin, "/console/search?suggest=1&q=ann").Text(), "Ann Lee", "Announce an outage")
+	testkit.Contains(t, c.Page(admin, "/console/settings?q=remind").Text(), "Collections", "Collection policies")
+	testkit.Contains(t, c.Page(admin, "/console/customers?do=change-plan&q=ann").Body, "Choose the customer", "/console/customers/"+ann+"/change-plan")
+	testkit.Lacks(t, c.Page(users[access.Cashier], "/console/customers?do=change-plan").Body, "/change-plan")
 
 	c.Post("/v1/customers", `{"kind":"company","name":"Tax Office"}`, nil)
-	fixture.Contains(t, c.Page(admin, "/console/search?q=tax").Body, "Tax Office", "Also found:", `href="/console/billing/tax"`)
+	testkit.Contains(t, c.Page(admin, "/console/search?q=tax").Body, "Tax Office", "Also found:", `href="/console/billing/tax"`)
 }

@@ -8,7 +8,6 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/base/store"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/records"
 	"meridian/central/office/kit/jobs"
@@ -89,7 +88,7 @@ func (s *service) entries(ctx context.Context, tx store.Tx, condition string, ar
 }
 
 func (s *service) page(ctx context.Context, tx store.Tx, p api.Page, ticket, outcome string) (api.List[Received], error) {
-	var where clause.Where
+	var where db.Where
 	where.Filter(`ticket = ?`, ticket)
 	where.Filter(`outcome = ?`, outcome)
 	if err := where.After(p.After, `(received_at, id) < (?, ?)`, new(time.Time), new(string)); err != nil {

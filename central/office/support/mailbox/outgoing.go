@@ -11,7 +11,6 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/kit/events"
 	"meridian/central/office/kit/jobs"
-	"meridian/central/office/support/mailbox/token"
 	"meridian/central/office/support/notify"
 	"meridian/central/office/support/tickets"
 	"meridian/internal/send"
@@ -86,7 +85,7 @@ func (s *service) notice(ctx context.Context, tx store.Tx, c tickets.Change, t *
 	if err != nil || b.Settings.Address == "" {
 		return n, err
 	}
-	reference, err := token.Make(s.DataKey, token.Reply, t.ID)
+	reference, err := MakeToken(s.DataKey, ReplyToken, t.ID)
 	n.Thread = notify.Thread{ID: reference + "." + n.Topic + c.Message, ReplyTo: b.Settings.Address, Reference: reference}
 	return n, err
 }

@@ -13,7 +13,6 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/records/normal"
-	"meridian/central/office/support/mailbox/token"
 	"meridian/central/office/support/tickets"
 	"meridian/internal/format/mailin"
 )
@@ -72,7 +71,7 @@ func (s *service) receive(ctx context.Context, tx store.Tx, raw []byte, m mailin
 	if err != nil {
 		return Received{}, err
 	}
-	e := entry{Received: Received{ID: id, ReceivedAt: s.Now(), Subject: cut(token.Hide(m.Subject), tickets.MaxSubject)}, SenderHash: sender}
+	e := entry{Received: Received{ID: id, ReceivedAt: s.Now(), Subject: cut(hideTokens(m.Subject), tickets.MaxSubject)}, SenderHash: sender}
 	if m.From != "" {
 		owners, err := s.people.ByEmail(ctx, tx, m.From)
 		if err != nil {
@@ -89,7 +88,7 @@ func (s *service) receive(ctx context.Context, tx store.Tx, raw []byte, m mailin
 		if err := s.notify.TakeBounce(ctx, tx, &m); err != nil {
 			return Received{}, err
 		}
-	case m.Origin == mailin.AutoReply, token.Find(s.DataKey, token.Reply, m.ID) != "": // the latter is one of ours
+	case m.Origin == mailin.AutoReply, FindToken(s.DataKey, ReplyToken, m.ID) != "": // the latter is one of ours
 		e.Outcome = Ignored
 	case m.From == "":
 		e.Outcome, e.Problem = Failed, Unreadable
@@ -114,7 +113,7 @@ func (s *service) ticketOf(m *mailin.Message) string {
 			text += "\n" + string(f.Data[:min(len(f.Data), 16<<10)])
 		}
 	}
-	return token.Find(s.DataKey, token.Reply, text)
+	return FindToken(s.DataKey, ReplyToken, text)
 }
 
 // refused reports whether trying again at once would fail in the same way.
@@ -167,7 +166,7 @@ func (s *service) file(ctx context.Context, tx store.Tx, m *mailin.Message, e *e
 
 // write passes as much of a message to put as a ticket takes, and notes the problem if that is not all.
 func (e *entry) write(m *mailin.Message, text string, put func(text string, files []tickets.File) error) error {
-	text = cmp.Or(token.Hide(text), e.Subject, "…")
+	text = cmp.Or(hideTokens(text), e.Subject, "…")
 	var files []tickets.File
 	room, kept := tickets.MaxFileBytes, cut(text, tickets.MaxText)
 	for _, f := range m.Files {

@@ -8,7 +8,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/readtx"
 )
@@ -98,7 +97,7 @@ func listCustomerMessages(
 
 // readLog returns one line more than the limit, if there is one. An empty customer stands for all.
 func readLog(ctx context.Context, tx store.Tx, user access.Principal, customer string, in LogFilter) ([]CustomerMessage, error) {
-	var where clause.Where
+	var where db.Where
 	if err := keepVisible(ctx, tx, &where, user, customer); err != nil {
 		return nil, err
 	}
@@ -133,7 +132,7 @@ type MessageRetry struct {
 
 func (s *Service) retry(ctx context.Context, tx store.Tx, c *api.Call, in MessageRetry) (MessageRetry, error) {
 	now := s.env.Now()
-	visible := clause.Where{Args: []any{in.Key, in.ID, string(in.Channel), now, now.Add(24 * time.Hour)}}
+	visible := db.Where{Args: []any{in.Key, in.ID, string(in.Channel), now, now.Add(24 * time.Hour)}}
 	if err := keepVisible(ctx, tx, &visible, c.User, in.ID); err != nil {
 		return in, err
 	}

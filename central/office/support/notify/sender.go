@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/base/isolation"
 	"meridian/central/base/store"
 	"meridian/internal/send"
 	"meridian/internal/send/mail"
@@ -134,7 +133,7 @@ func (x *sender) exchange(ctx context.Context, next []*delivery) error {
 	if len(x.finished)+len(next) == 0 && x.round == (round{}) {
 		return nil
 	}
-	write, cancel := context.WithTimeout(isolation.Snapshot(context.WithoutCancel(ctx)), 10*time.Second)
+	write, cancel := context.WithTimeout(store.WithSnapshot(context.WithoutCancel(ctx)), 10*time.Second)
 	defer cancel()
 	leased, err := store.Run(write, x.env.DB, "notify.exchange", func(ctx context.Context, tx store.Tx) ([]*delivery, error) {
 		if err := x.record(ctx, tx, x.finished); err != nil {

@@ -5,7 +5,6 @@ import (
 
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/database/clause"
 	"meridian/central/database/corerows"
 	"meridian/central/database/db"
 	"meridian/central/office/billing/invoices"
@@ -14,7 +13,7 @@ import (
 
 // keepVisible limits a customer's messages, AS n, to those that a user may read. A user who lacks one of the
 // customer's regions sees those about their own regions' accounts, services and invoices, and those about none.
-func keepVisible(ctx context.Context, tx store.Tx, where *clause.Where, user access.Principal, customer string) error {
+func keepVisible(ctx context.Context, tx store.Tx, where *db.Where, user access.Principal, customer string) error {
 	if !user.Limited() {
 		return nil
 	}

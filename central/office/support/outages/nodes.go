@@ -17,8 +17,8 @@ import (
 	"meridian/central/office/platform/regionactions"
 	"meridian/central/office/platform/regionsettings"
 	"meridian/central/office/support/outages/impact"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/uptime"
-	"meridian/internal/setting"
 	"meridian/internal/web"
 )
 
@@ -39,8 +39,8 @@ func (s *service) followNodes(actions *regionactions.Service) {
 
 // sendToRegion lets the nodes of an outage's only region end it.
 func (s *service) sendToRegion(ctx context.Context, tx store.Tx, o *Outage, was []string) error {
-	ref := func(region string) setting.Ref {
-		return setting.Ref{Kind: uptime.KindOutage, Region: region, Key: o.ID}
+	ref := func(region string) feed.SettingRef {
+		return feed.SettingRef{Kind: uptime.KindOutage, Region: region, Key: o.ID}
 	}
 	if len(was) == 1 && (o.ResolvedAt != nil || !slices.Equal(was, o.Regions)) {
 		if err := regionsettings.Delete(ctx, s.Env, tx, ref(was[0])); err != nil {

@@ -11,7 +11,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 	"meridian/central/office/support/outages/impact"
 	"meridian/central/office/support/tickets"
@@ -97,7 +96,7 @@ type filter struct {
 }
 
 func (s *service) list(ctx context.Context, tx store.Tx, c *api.Call, in filter) (none api.List[Outage], _ error) {
-	where := clause.Where{Args: []any{regionsOf(c.User)}}
+	where := db.Where{Args: []any{regionsOf(c.User)}}
 	where.And(visible)
 	switch in.State {
 	case "active":

@@ -11,7 +11,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/jobs"
 	"meridian/central/office/support/tickets"
@@ -33,7 +32,7 @@ type ticketFilter struct {
 func (s *service) listTickets(
 	ctx context.Context, tx store.Tx, c *api.Call, in ticketFilter,
 ) (out api.List[tickets.Ticket], err error) {
-	where := clause.Where{Args: []any{regionsOf(c.User)}}
+	where := db.Where{Args: []any{regionsOf(c.User)}}
 	if err := where.After(in.After, `(t.created_at, t.id) < (?, ?)`, new(time.Time), new(string)); err != nil {
 		return out, err
 	}

@@ -9,11 +9,11 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/office/support/mailbox"
 	"meridian/central/office/support/outages"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 // walk reads a list one row at a time, and returns a field of each row. path ends with ? or &.
-func walk(w *fixture.World, path, field string) (values []any) {
+func walk(w *testkit.World, path, field string) (values []any) {
 	w.T.Helper()
 	for after := ""; len(values) < 10; {
 		var page api.List[body]
@@ -70,7 +70,7 @@ func TestListsFilterAndPage(t *testing.T) {
 }
 
 func TestFormsShowWhatTheySaved(t *testing.T) {
-	w := fixture.Start(t)
+	w := testkit.Start(t)
 	admin := w.User("boss", access.Admin)
 	submit := func(path string, fields ...string) string {
 		t.Helper()

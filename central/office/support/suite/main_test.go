@@ -8,16 +8,16 @@ import (
 	"time"
 
 	"meridian/central"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
-func TestMain(m *testing.M) { fixture.Main(m, fixture.Victims{"webhooks": webhookVictim}) }
+func TestMain(m *testing.M) { testkit.Main(m, testkit.Victims{"webhooks": webhookVictim}) }
 
-type body = fixture.Body
+type body = testkit.Body
 
 // stillWorld is a world whose office clock moves only when a test moves it, so that deadlines and waits are exact.
 type stillWorld struct {
-	*fixture.World
+	*testkit.World
 	seconds *atomic.Int64
 }
 
@@ -26,7 +26,7 @@ func startStill(t *testing.T, now time.Time, changes ...func(*central.Config)) s
 	w := stillWorld{seconds: new(atomic.Int64)}
 	w.SetClock(now)
 	clock := w.Now
-	w.World = fixture.Start(t, append(changes, func(cfg *central.Config) { cfg.OfficeClock = clock })...)
+	w.World = testkit.Start(t, append(changes, func(cfg *central.Config) { cfg.OfficeClock = clock })...)
 	return w
 }
 

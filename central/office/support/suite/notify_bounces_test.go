@@ -11,7 +11,7 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/office/support/mailbox"
 	"meridian/central/office/support/notify"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/send/mail"
 	"meridian/internal/send/mail/mailtest"
 )
@@ -135,7 +135,7 @@ func TestABounceIsExportedAndErased(t *testing.T) {
 	var person struct{ ID string }
 	const address = "gone@example.net"
 	f.Post("/v1/customers", body{"name": "Gone", "kind": "individual", "emails": []string{address}}, &person)
-	fixture.Must(t, f.Server.Office().Notify.SendSecret(t.Context(), notify.Email, address, "Code", "42", "42"))
+	testkit.Must(t, f.Server.Office().Notify.SendSecret(t.Context(), notify.Email, address, "Code", "42", "42"))
 	f.bounce(f.smtp.Wait(t, address), address, "failed", "5.1.1")
 	f.Contains(f.Do("GET", "/v1/customers/"+person.ID+"/export", "", nil).Body, `"address":"gone@example.net","bounced_at"`)
 	f.Post("/v1/customers/"+person.ID+"/erase", nil, nil)

@@ -15,7 +15,6 @@ import (
 	"meridian/central/office/kit/events"
 	"meridian/central/office/support/notify"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/money"
 )
 
@@ -107,7 +106,7 @@ func TestRateLimitHoldsTheQueueAndNoCode(t *testing.T) {
 	f.issueMany(20)
 	f.smtp.Wait(t, "Invoice")
 	for _, c := range []*testkit.Centre{f.Centre, other} {
-		fixture.Must(t, c.Server.Office().Notify.SendSecret(t.Context(), notify.Email, "anna@example.net", "Code", "42", "42"))
+		testkit.Must(t, c.Server.Office().Notify.SendSecret(t.Context(), notify.Email, "anna@example.net", "Code", "42", "42"))
 	}
 	f.awaitState(notify.Sent, 1)
 	f.Equal("an invoice and two codes", len(f.smtp.Messages()), 3)

@@ -16,7 +16,7 @@ import (
 	"meridian/central/office/kit/events"
 	"meridian/central/office/platform/outbox"
 	"meridian/central/office/support/notify"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/money"
 )
 
@@ -26,7 +26,7 @@ func TestASandboxDeliversToItsOutbox(t *testing.T) {
 	outside.Config.ConnState = connectionFails(t)
 	outside.Start()
 	t.Cleanup(outside.Close)
-	w := fixture.Start(t, fixture.SandboxAt(t, time.Date(2027, time.March, 1, 12, 0, 0, 0, time.UTC)),
+	w := testkit.Start(t, testkit.SandboxAt(t, time.Date(2027, time.March, 1, 12, 0, 0, 0, time.UTC)),
 		func(c *central.Config) {
 			c.Outside.PrivateTargets = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
 		})
@@ -71,7 +71,7 @@ func TestASandboxDeliversToItsOutbox(t *testing.T) {
 	w.Want("collection.step "+outside.URL, hook.Topic, hook.To)
 
 	// What is sent at once, without the queue.
-	fixture.Must(t, w.Server.Office().Notify.SendSecret(t.Context(), notify.Email, "b@example.net", "Code", "1234", "1234"))
+	testkit.Must(t, w.Server.Office().Notify.SendSecret(t.Context(), notify.Email, "b@example.net", "Code", "1234", "1234"))
 	w.Want("true 0", list("email")[0].Private, len(list("email")[0].Text))
 	var test notify.ChannelTestResult
 	w.Post("/v1/notification-channels/email/test", body{"to": "b@example.net"}, &test)

@@ -12,7 +12,7 @@ import (
 	"meridian/central/office/billing/collections"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/support/tickets"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 func (f ticketWorld) dispute(by tickets.Actor, invoice string, line int, amount string) string {
@@ -142,7 +142,7 @@ func approvals(f ticketWorld) {
 	for _, path := range slices.Repeat([]string{route(disputed, "dispute/credit"), route(late, "penalties/response/grant")}, 2) {
 		var held struct{ Proposal struct{ ID string } }
 		got := junior.Do("POST", path, "", body{})
-		fixture.Must(f.T, json.Unmarshal([]byte(got.Body), &held))
+		testkit.Must(f.T, json.Unmarshal([]byte(got.Body), &held))
 		f.Want("202", got.Status)
 		decisions = append(decisions, body{"id": held.Proposal.ID, "outcome": "approved"})
 	}
@@ -150,7 +150,7 @@ func approvals(f ticketWorld) {
 	f.Want("[201 201 409 409]", db.Column(decisions, func(d body) int { return f.Do("POST", "/v1/proposals/decide", "", d).Status }))
 	f.Want("-40.00 []", f.balance(s.Account), f.holds(s.Account))
 	findings, err := invoices.Verify(f.T.Context(), f.Env.DB)
-	fixture.Must(f.T, err)
+	testkit.Must(f.T, err)
 	for _, finding := range findings {
 		f.Want(finding.ID+" true", finding.ID, finding.OK)
 	}

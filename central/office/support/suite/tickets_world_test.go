@@ -17,7 +17,6 @@ import (
 	"meridian/central/office/support/tickets"
 	"meridian/central/office/support/tickets/sla"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/money"
 )
 
@@ -48,7 +47,7 @@ func TestTickets(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			f, centre := f, *f.Centre
-			f.World, centre.Client = &fixture.World{Centre: &centre, T: t}, testkit.NewClient(t, f.URL, testkit.AdminToken)
+			f.World, centre.Client = &testkit.World{Centre: &centre, T: t}, testkit.NewClient(t, f.URL, testkit.AdminToken)
 			f.agent.Client, f.finance.Client = testkit.NewClient(t, f.URL, f.agent.Token), testkit.NewClient(t, f.URL, f.finance.Token)
 			c.run(f)
 		})
@@ -61,7 +60,7 @@ func (f ticketWorld) pass(d time.Duration) {
 	f.Pass(d)
 	other := make(chan error)
 	go func() { other <- f.s.Check(f.T.Context()) }()
-	fixture.Must(f.T, errors.Join(f.s.Check(f.T.Context()), <-other))
+	testkit.Must(f.T, errors.Join(f.s.Check(f.T.Context()), <-other))
 }
 
 // call runs a method of the service, and returns "ok" or the code of its refusal.
@@ -71,7 +70,7 @@ func call[In, Out any](f ticketWorld, method func(context.Context, store.Tx, tic
 	if list := fault.List(err); len(list) > 0 {
 		return out, list[0].Code
 	}
-	fixture.Must(f.T, err)
+	testkit.Must(f.T, err)
 	return out, "ok"
 }
 
@@ -133,7 +132,7 @@ func (f ticketWorld) bill(s testkit.Subscriber, more ...invoices.Line) string {
 		err := f.Server.Office().Invoices.Issue(ctx, tx, []*invoices.Invoice{v})
 		return v.ID, err
 	})
-	fixture.Must(f.T, err)
+	testkit.Must(f.T, err)
 	return id
 }
 

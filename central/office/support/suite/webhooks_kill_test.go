@@ -16,7 +16,6 @@ import (
 	"meridian/central/office/billing/collections"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/money"
 )
 
@@ -56,7 +55,7 @@ func webhookVictim(cfg *central.Config, round int) {
 //meridian:deep
 func TestDeepKillingTheCentreDuringCollectionsAndWebhooks(t *testing.T) {
 	const debtors = 20
-	w := fixture.Start(t, allowLoopback, func(cfg *central.Config) {
+	w := testkit.Start(t, allowLoopback, func(cfg *central.Config) {
 		cfg.OfficeClock = func() time.Time { return due }
 		cfg.Database.BeforeCommit = func(name string, _ int) error {
 			if name == "jobs.claim" || name == "webhooks.claim" {
@@ -88,7 +87,7 @@ func TestDeepKillingTheCentreDuringCollectionsAndWebhooks(t *testing.T) {
 	c.Config.OfficeClock, c.Config.Database.BeforeCommit = clockOf(rounds), nil
 	c = testkit.Serve(t, c.Config)
 	testkit.Eventually(t, "the runs are done and the webhooks delivered", func() bool {
-		return len(fixture.Values[string](t, c.Env.DB, `SELECT id FROM jobs WHERE kind = 'collections.run' AND state <> 'done'
+		return len(testkit.Values[string](t, c.Env.DB, `SELECT id FROM jobs WHERE kind = 'collections.run' AND state <> 'done'
 			UNION ALL SELECT id FROM webhook_deliveries WHERE state <> 'delivered'`)) == 0
 	})
 
@@ -105,7 +104,7 @@ func TestDeepKillingTheCentreDuringCollectionsAndWebhooks(t *testing.T) {
 	if len(first) == len(crm.messages()) {
 		t.Error("no webhook was repeated, so no kill came between sending and recording")
 	}
-	if got, want := slices.Sorted(maps.Keys(first)), fixture.Values[string](t, c.Env.DB, `SELECT id FROM events ORDER BY id`); !slices.Equal(got, want) {
+	if got, want := slices.Sorted(maps.Keys(first)), testkit.Values[string](t, c.Env.DB, `SELECT id FROM events ORDER BY id`); !slices.Equal(got, want) {
 		t.Errorf("%d events arrived, and %d happened", len(got), len(want))
 	}
 	for i := range debtors {

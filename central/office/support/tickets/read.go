@@ -8,7 +8,6 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/base/store"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 	"meridian/central/office/support/tickets/sla"
 )
@@ -85,7 +84,7 @@ func messages(ctx context.Context, tx store.Tx, by Actor, ticket string, key *ti
 }
 
 // scope starts a condition on tickets AS t with the tickets that an actor reaches.
-func scope(by Actor) (where clause.Where) {
+func scope(by Actor) (where db.Where) {
 	switch {
 	case by.staff && by.user.Limited():
 		where.Args = []any{by.user.Regions}

@@ -8,7 +8,6 @@ import (
 	"meridian/central/api"
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/events"
 )
@@ -56,7 +55,7 @@ type byDelivery struct {
 func listDeliveries(
 	ctx context.Context, tx store.Tx, _ *api.Call, in deliveryFilter,
 ) (none api.List[WebhookDelivery], _ error) {
-	where := clause.Where{Args: []any{in.ID, in.Limit + 1}}
+	where := db.Where{Args: []any{in.ID, in.Limit + 1}}
 	where.Filter(`state = ?`, in.State)
 	where.Filter(`kind = ?`, in.Type)
 	if err := where.After(in.After, `(created_at, id) < (?, ?)`, new(time.Time), new(string)); err != nil {

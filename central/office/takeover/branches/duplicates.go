@@ -10,7 +10,6 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/customers/records"
 	"meridian/central/office/customers/records/normal"
-	"meridian/central/office/customers/records/taxnumber"
 	"meridian/central/office/takeover/merging"
 )
 
@@ -39,7 +38,7 @@ func (s *seenCustomers) add(p *records.Person) (match records.Match) {
 	for _, mark := range p.Marks() {
 		forms := []string{mark.Value}
 		if mark.Kind == "tax_id" {
-			forms = taxnumber.Forms(mark.Value)
+			forms = normal.TaxNumberForms(mark.Value)
 		}
 		for _, form := range forms {
 			other := s.first[maphash.Comparable(s.seed, records.Mark{Kind: mark.Kind, Value: form})]

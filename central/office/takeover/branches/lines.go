@@ -8,7 +8,6 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/base/store"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 )
 
@@ -98,7 +97,7 @@ func readLines[T any](ctx context.Context, s *service, tx store.Tx, list, class,
 		N      int64
 		Sealed []byte
 	}
-	where := clause.Where{Args: []any{page.Limit + 1}}
+	where := db.Where{Args: []any{page.Limit + 1}}
 	where.And(`run = ?`, list)
 	where.Filter(`class = ?`, class)
 	where.Filter(`topic = ?`, topic)

@@ -12,8 +12,8 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/platform/regionsettings"
 	"meridian/central/office/takeover/branches/internal/parity"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/pool"
-	"meridian/internal/setting"
 	"meridian/internal/setting/reply"
 	"meridian/internal/takeover/oldreply"
 	"meridian/internal/takeover/pack"
@@ -34,7 +34,7 @@ type network struct {
 }
 
 // inForce reads the settings of a kind that apply in a region, by key.
-func inForce[T any](ctx context.Context, tx store.Tx, kind setting.Kind, region string) (map[string]*T, error) {
+func inForce[T any](ctx context.Context, tx store.Tx, kind feed.SettingKind, region string) (map[string]*T, error) {
 	all, err := regionsettings.List[T](ctx, tx, kind)
 	out := map[string]*T{}
 	for _, item := range all { // the region's own comes after that of all regions

@@ -10,7 +10,7 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
 	"meridian/central/database/db"
-	"meridian/central/office/billing/invoices/charges"
+	"meridian/central/office/billing/invoices"
 	"meridian/central/office/billing/runs"
 	"meridian/central/office/customers/timeline"
 	"meridian/central/office/platform/projection"
@@ -114,9 +114,9 @@ func (l *loader) nextBills(ctx context.Context, u *unit) (next []bill, _ error) 
 	for i := range steps {
 		for _, step := range steps[i] {
 			at := time.Unix(step.At, 0).In(l.pack.Location())
-			row := charges.New(step.Plan, projection.OneTime, step.Component, step.Net(), at)
+			row := invoices.ForecastCharge(step.Plan, projection.OneTime, step.Component, step.Net(), at)
 			row.Subscription = services[i].ID
-			rows = append(rows, charges.Split(step.Plan, row)...)
+			rows = append(rows, invoices.SplitCharge(step.Plan, row)...)
 		}
 	}
 	issued, err := composer.Invoices(ctx, l.branch.Region, ends, rows)

@@ -12,7 +12,6 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
 	"meridian/central/core/orders"
-	"meridian/central/core/orders/cause"
 	"meridian/central/core/payments"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/jobs"
@@ -153,7 +152,7 @@ func (w *worker) terminate(ctx context.Context, tx store.Tx, r *Run, b *waveBatc
 			return o.Subscription == id && o.Action == feed.ActionTerminate && o.NotBefore == 0
 		}) {
 			end := feed.Order{Subscription: id, Action: feed.ActionTerminate, Reason: rollBackName(r.Branch, r.Number)}
-			_, err = w.Core.Orders.SellTx(ctx, tx, end, orders.Terms{Cause: cause.Takeover})
+			_, err = w.Core.Orders.SellTx(ctx, tx, end, orders.Terms{Cause: orders.ByTakeover})
 		}
 	}
 	return err

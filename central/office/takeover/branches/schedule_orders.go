@@ -9,7 +9,6 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/accounts/imports"
 	"meridian/central/core/orders"
-	"meridian/central/core/orders/cause"
 	"meridian/central/office/billing/collections"
 	"meridian/central/office/billing/postpaid"
 	"meridian/central/office/customers/care"
@@ -64,7 +63,7 @@ func (l *loader) placeSteps(ctx context.Context, tx store.Tx, u *unit) error {
 	}
 	for _, o := range u.barOrders() {
 		o.Reason = asBefore(l.branch.ID)
-		if _, err := l.Core.Orders.SellTx(ctx, tx, o, orders.Terms{Cause: cause.Takeover}); err != nil {
+		if _, err := l.Core.Orders.SellTx(ctx, tx, o, orders.Terms{Cause: orders.ByTakeover}); err != nil {
 			return err
 		}
 	}
@@ -111,7 +110,7 @@ func (l *loader) placeTerms(ctx context.Context, tx store.Tx, u *unit, i int) er
 // placePause pauses or suspends a service. An add-on that is paused with its plan gets no pause, so it resumes with it.
 func (l *loader) placePause(ctx context.Context, tx store.Tx, u *unit, i int) (err error) {
 	s := &u.subscriptions[i].Steps
-	pause := orders.Pause{Subscription: u.target.Subscriptions[i].ID, Reason: asBefore(l.branch.ID), OrderCause: cause.Takeover}
+	pause := orders.Pause{Subscription: u.target.Subscriptions[i].ID, Reason: asBefore(l.branch.ID), OrderCause: orders.ByTakeover}
 	pausedAlike := func(plan *steps) bool { return plan.Pause && (s.PauseUntil == 0 || plan.PauseUntil == s.PauseUntil) }
 	switch {
 	case s.Pause && !l.follows(u, i, pausedAlike):

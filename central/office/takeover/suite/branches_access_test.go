@@ -14,7 +14,7 @@ import (
 	"meridian/central/office/network/realms"
 	"meridian/central/office/takeover/branches"
 	"meridian/central/office/takeover/branches/nextstep"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/money"
 	"meridian/internal/takeover/pack"
 	"meridian/internal/takeover/shadow"
@@ -64,7 +64,7 @@ func (f *branch) nextStep() nextstep.Step {
 	var b branches.Branch
 	f.Get(f.path, &b)
 	step, err := nextstep.Of(&b, func(path string, out any) error { f.Get(f.path+path, out); return nil })
-	fixture.Must(f.T, err)
+	testkit.Must(f.T, err)
 	return step
 }
 
@@ -81,7 +81,7 @@ func accessRows(id string, balance money.Amount, until time.Time, change func(*p
 //meridian:deep
 func TestAccessDifferencesHoldAWaveBack(t *testing.T) {
 	t.Parallel()
-	f := newBranch(t, fixture.Start(t).Centre, "access")
+	f := newBranch(t, testkit.Start(t).Centre, "access")
 	now := time.Now().UTC().Truncate(time.Second)
 	until := time.Date(now.Year(), now.Month()+2, 1, 0, 0, 0, 0, time.UTC)
 	type (
@@ -178,7 +178,7 @@ stranger missing [shadow]`)
 
 //meridian:deep
 func TestBrowserAccessDifferencesAreWaivedByGroup(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	f, until := newBranch(t, c.Centre, "lake"), time.Now().AddDate(0, 1, 0)
 	f.take(time.Now(), accessRows("slow", 0, until, func(_ *pack.Subscription, a *pack.Access) { a.DownKbps, a.EndsAt = 50_000, time.Time{} }))
 	b := c.Browser(access.Admin)

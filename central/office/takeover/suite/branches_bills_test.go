@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"meridian/central/office/takeover/branches"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/takeover/pack"
@@ -43,8 +43,8 @@ func (b *billed) inArrears(status string, month time.Month) {
 
 // billedBranch is extracted on 14 March and grandfathered on the 16th. The plan cheap is mapped to home.
 func billedBranch(t *testing.T, rows ...[]any) *branch {
-	w := fixture.StartAt(t, nextYear(3, 16))
-	level := fixture.Watermark(time.Now().Add(-time.Hour))
+	w := testkit.StartAt(t, nextYear(3, 16))
+	level := testkit.Watermark(time.Now().Add(-time.Hour))
 	level.Detail = journal.LevelDetail(9)
 	w.Settle("north", level)
 	f := newBranch(t, w.Centre, "bills")

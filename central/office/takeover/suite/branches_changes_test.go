@@ -12,7 +12,6 @@ import (
 	"meridian/central/office/sales/mass"
 	"meridian/central/office/takeover/branches"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/money"
 	"meridian/internal/send/mail/mailtest"
 	"meridian/internal/takeover/pack"
@@ -20,7 +19,7 @@ import (
 
 func TestAfterTheCutOver(t *testing.T) {
 	t.Parallel()
-	w := fixture.Start(t)
+	w := testkit.Start(t)
 	for id, run := range map[string]func(*branch){
 		"later": laterChanges, "older": movedByAnOldRelease, "letters": waveLetters, "level": discountNeedsLevel,
 	} {
@@ -146,7 +145,7 @@ func movedByAnOldRelease(f *branch) {
 	const problems = "older/wave/1/problems"
 	warning, err := f.Env.DataKey.Seal("branch migration", problems,
 		[]byte(`{"account":"o1","message":"the paused subscription becomes a blocked one, which pays no fees"}`))
-	fixture.Must(f.T, err)
+	testkit.Must(f.T, err)
 	f.Exec(`INSERT INTO branch_lines (run, n, class, topic, key, subjects, sealed) VALUES ($1, 999, 'warning', '', '', '', $2)`, problems, warning)
 	f.Want("o1 status", f.openItems("/bars"))
 

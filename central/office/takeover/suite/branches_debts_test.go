@@ -13,7 +13,7 @@ import (
 	"meridian/central/office/payments/books"
 	"meridian/central/office/selfcare/wallet"
 	"meridian/central/office/takeover/branches"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/central/office/testkit/portaltest"
 	"meridian/internal/pure/money"
 	"meridian/internal/takeover/pack"
@@ -21,7 +21,7 @@ import (
 
 func TestMigratedDebtKeepsItsDueDates(t *testing.T) {
 	t.Parallel()
-	f := newBranch(t, fixture.Start(t).Centre, "debts")
+	f := newBranch(t, testkit.Start(t).Centre, "debts")
 	ago := func(days int) time.Time { return time.Now().UTC().AddDate(0, 0, -days) }
 	f.take(time.Now(), subscriber("owes", -850*eur), []any{
 		pack.Invoice{ID: "1", Account: "owes", Number: "OLD-1", Date: ago(114), Due: ago(100), Total: 500 * eur, Open: 500 * eur},
@@ -60,7 +60,7 @@ func TestMigratedDebtKeepsItsDueDates(t *testing.T) {
 
 func TestMigratedDebtsFromWaveToRollBack(t *testing.T) {
 	t.Parallel()
-	f := newBranch(t, fixture.Start(t).Centre, "owed")
+	f := newBranch(t, testkit.Start(t).Centre, "owed")
 	now := time.Now().UTC()
 	ago := func(days int) time.Time { return now.AddDate(0, 0, -days) }
 	fee := func(account string, days int) pack.Charge {

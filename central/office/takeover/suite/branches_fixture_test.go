@@ -14,7 +14,6 @@ import (
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/takeover/branches"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/verify"
 	"meridian/internal/takeover/pack"
@@ -24,7 +23,7 @@ const eur = money.Micro
 
 // branch is one branch in the region north.
 type branch struct {
-	*fixture.World
+	*testkit.World
 	id, path string
 }
 
@@ -111,7 +110,7 @@ func (f *branch) waiveAll() {
 
 func (f *branch) query(sql string, args ...any) string {
 	f.T.Helper()
-	return strings.TrimSpace(fmt.Sprintln(fixture.Values[any](f.T, f.Env.Reports, sql, args...)...))
+	return strings.TrimSpace(fmt.Sprintln(testkit.Values[any](f.T, f.Env.Reports, sql, args...)...))
 }
 
 func (f *branch) balance(account string) string {
@@ -124,9 +123,9 @@ func (f *branch) verify() {
 	f.T.Helper()
 	ctx := f.T.Context()
 	findings, err := invoices.Verify(ctx, f.Env.DB)
-	fixture.Must(f.T, err)
+	testkit.Must(f.T, err)
 	reader, err := f.Env.DB.Reader(ctx)
-	fixture.Must(f.T, err)
+	testkit.Must(f.T, err)
 	defer reader.Close(ctx)
 	for _, x := range append(findings, verify.Check(ctx, reader, nil, nil, verify.Options{})...) {
 		if !x.OK {
@@ -165,32 +164,32 @@ func (f *branch) uploadRows(at time.Time, rows ...[]any) {
 	f.T.Helper()
 	var zip bytes.Buffer
 	w := pack.NewWriter(&zip, pack.Branch{Name: f.id, Currency: "EUR", Zone: "UTC", ExtractedAt: at})
-	fixture.Must(f.T, pack.Add(w, pack.Plan{ID: "p", Price: 20 * eur}))
+	testkit.Must(f.T, pack.Add(w, pack.Plan{ID: "p", Price: 20 * eur}))
 	for _, row := range slices.Concat(rows...) {
 		switch row := row.(type) {
 		case pack.Plan:
-			fixture.Must(f.T, pack.Add(w, row))
+			testkit.Must(f.T, pack.Add(w, row))
 		case pack.Customer:
-			fixture.Must(f.T, pack.Add(w, row))
+			testkit.Must(f.T, pack.Add(w, row))
 		case pack.Account:
-			fixture.Must(f.T, pack.Add(w, row))
+			testkit.Must(f.T, pack.Add(w, row))
 		case pack.Subscription:
-			fixture.Must(f.T, pack.Add(w, row))
+			testkit.Must(f.T, pack.Add(w, row))
 		case pack.Access:
-			fixture.Must(f.T, pack.Add(w, row))
+			testkit.Must(f.T, pack.Add(w, row))
 		case pack.Invoice:
-			fixture.Must(f.T, pack.Add(w, row))
+			testkit.Must(f.T, pack.Add(w, row))
 		case pack.Payment:
-			fixture.Must(f.T, pack.Add(w, row))
+			testkit.Must(f.T, pack.Add(w, row))
 		case pack.NAS:
-			fixture.Must(f.T, pack.Add(w, row))
+			testkit.Must(f.T, pack.Add(w, row))
 		case pack.Charge:
-			fixture.Must(f.T, pack.Add(w, row))
+			testkit.Must(f.T, pack.Add(w, row))
 		default:
-			fixture.Must(f.T, pack.Add(w, row.(pack.Session)))
+			testkit.Must(f.T, pack.Add(w, row.(pack.Session)))
 		}
 	}
-	fixture.Must(f.T, w.Close())
+	testkit.Must(f.T, w.Close())
 	f.upload(zip.Bytes())
 }
 

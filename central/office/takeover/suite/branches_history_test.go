@@ -10,7 +10,7 @@ import (
 
 	"meridian/central/core/accounts/imports"
 	"meridian/central/office/takeover/branches"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/money"
 	"meridian/internal/takeover/pack"
 	"meridian/internal/takeover/sample"
@@ -18,7 +18,7 @@ import (
 
 func TestHistoryForTheReports(t *testing.T) {
 	t.Parallel()
-	w := fixture.Start(t)
+	w := testkit.Start(t)
 	for _, test := range []struct {
 		id  string
 		run func(*branch)
@@ -26,7 +26,7 @@ func TestHistoryForTheReports(t *testing.T) {
 		{"leavers", formerServices}, {"fees", coveredDays}, {"released", historyOfAnOldRelease},
 		{"sample", leaversOfTheSample}, {"file", fileImports},
 		{"discounts", func(f *branch) { // last, because a roll-back would wait for a region that responds
-			w.Settle("north", fixture.Watermark(time.Now().Add(-time.Hour)))
+			w.Settle("north", testkit.Watermark(time.Now().Add(-time.Hour)))
 			f.respondAtLevel(8)
 			importedDiscounts(f)
 		}},
@@ -78,7 +78,7 @@ const (
 func (f *branch) wantRows(rows string, byAccount map[string]string) {
 	f.T.Helper()
 	for account, want := range byAccount {
-		got := fixture.Values[string](f.T, f.Env.DB, `SELECT `+rows+` JOIN branch_accounts AS b ON b.account = x.account
+		got := testkit.Values[string](f.T, f.Env.DB, `SELECT `+rows+` JOIN branch_accounts AS b ON b.account = x.account
 			WHERE b.branch = $1 AND b.source_id = $2 ORDER BY 1`, f.id, account)
 		f.Equal(account, strings.ReplaceAll(strings.Join(got, ", "), "2025-", ""), want)
 	}
@@ -196,7 +196,7 @@ func historyOfAnOldRelease(f *branch) {
 func leaversOfTheSample(f *branch) {
 	var zip bytes.Buffer
 	_, err := sample.Write(&zip, "package", sample.Options{Subscribers: 50, Months: 12, Seed: 1, Clean: true, At: time.Now()})
-	fixture.Must(f.T, err)
+	testkit.Must(f.T, err)
 	f.upload(zip.Bytes())
 	f.Post(f.path+"/plans/grandfather", "{}", nil)
 	f.run("/waves", everyone)
@@ -220,7 +220,7 @@ func fileImports(f *branch) {
 	}, nil)
 	f.Equal("imported without a date", f.query(`SELECT s.login FROM published.file_imports AS x
 		JOIN subscriptions AS s ON s.id = x.subscription AND s.account = x.account AND s.created_at = x.at`), "no-date")
-	fixture.Must(f.T, f.Server.Office().Reports.RollUp(f.T.Context()))
+	testkit.Must(f.T, f.Server.Office().Reports.RollUp(f.T.Context()))
 	for login, want := range map[string]string{"no-date": "imported", "sold": "new"} {
 		f.Equal("the first movement of "+login, f.Text(`SELECT m.movement FROM analytics.service_months AS m
 			JOIN subscriptions AS s ON s.id = m.subscription WHERE s.login = $1 ORDER BY m.month LIMIT 1`, login), want)

@@ -11,7 +11,6 @@ import (
 	"meridian/central"
 	"meridian/central/office/takeover/branches"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/internal/takeover/pack"
 )
 
@@ -34,7 +33,7 @@ func killWave(cfg *central.Config, round int) {
 func TestDeepAKilledWaveContinuesWithoutDuplicates(t *testing.T) {
 	const subscribers = 1300 // two partitions, eight batches
 	var leaveJobs atomic.Bool
-	c := fixture.Start(t, func(cfg *central.Config) {
+	c := testkit.Start(t, func(cfg *central.Config) {
 		cfg.Database.BeforeCommit = func(name string, _ int) error {
 			if name == "jobs.claim" && leaveJobs.Load() {
 				return errors.New("the job is for the victims")

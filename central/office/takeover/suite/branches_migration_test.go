@@ -11,7 +11,7 @@ import (
 
 	"meridian/central/core/access"
 	"meridian/central/office/takeover/branches"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/pure/journal"
 	"meridian/internal/takeover/pack"
 	"meridian/internal/takeover/sample"
@@ -19,7 +19,7 @@ import (
 
 func TestMigration(t *testing.T) {
 	t.Parallel()
-	w := fixture.Start(t)
+	w := testkit.Start(t)
 	for _, test := range []struct {
 		id  string
 		run func(*branch)
@@ -47,7 +47,7 @@ func TestMigration(t *testing.T) {
 func allSteps(f *branch) {
 	var zip bytes.Buffer
 	_, err := sample.Write(&zip, "package", sample.Options{Subscribers: 40, Months: 3, At: time.Now()})
-	fixture.Must(f.T, err)
+	testkit.Must(f.T, err)
 	f.upload(zip.Bytes())
 	f.Contains(fmt.Sprint(f.problems(f.run("/dry-runs", "{}"))), "is not mapped")
 
@@ -125,11 +125,11 @@ func unknownSpeedAndLastDay(f *branch) {
 	now := time.Now()
 	w := pack.NewWriter(&zip, pack.Branch{Name: f.id, Currency: "EUR", Zone: "UTC", ExtractedAt: now})
 	for id, unknown := range map[string]bool{"lastday": false, "queued": true} {
-		fixture.Must(f.T, errors.Join(pack.Add(w, pack.Plan{ID: id, Price: 20 * eur, SpeedUnknown: unknown}),
+		testkit.Must(f.T, errors.Join(pack.Add(w, pack.Plan{ID: id, Price: 20 * eur, SpeedUnknown: unknown}),
 			pack.Add(w, pack.Customer{ID: id}), pack.Add(w, pack.Account{ID: id, Customer: id}),
 			pack.Add(w, pack.Subscription{ID: id, Account: id, Plan: id, Login: id, Password: "secret", PaidUntil: now, Sessions: 3})))
 	}
-	fixture.Must(f.T, w.Close())
+	testkit.Must(f.T, w.Close())
 	f.upload(zip.Bytes())
 	var published branches.Decided
 	f.Post(f.path+"/plans/grandfather", "{}", &published)
@@ -242,7 +242,7 @@ func rollBack(f *branch) {
 	f.Contains(fmt.Sprint(f.Refused(http.StatusConflict, "POST", f.path+"/waves/1/roll-back", `{"reason":"again"}`)), "has been rolled back")
 
 	// The region comes back with a fee that it charged meanwhile.
-	ledger, sub := fixture.NewLedger(f.T, f.Env.Core.Regions, "north"), f.query(`SELECT id FROM subscriptions WHERE account = $1`, rich)
+	ledger, sub := testkit.NewLedger(f.T, f.Env.Core.Regions, "north"), f.query(`SELECT id FROM subscriptions WHERE account = $1`, rich)
 	ledger.Add(journal.Entry{Kind: journal.KindRecurring, Account: rich, Subscription: sub, Bucket: rich + "/cash", Unit: "EUR", Amount: 20 * eur,
 		Ref: sub + "/monthly fee/1798761600", Quantity: 31 * 86400, Offering: "home", Version: 1})
 	for _, a := range made {

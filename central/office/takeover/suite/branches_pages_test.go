@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"meridian/central/core/access"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/takeover/pack"
 	"meridian/internal/takeover/sample"
 	"meridian/internal/web/webtest"
@@ -30,14 +30,14 @@ func uploadPackage(b *webtest.Browser, data []byte) {
 //
 //meridian:deep
 func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	o := sample.Options{Subscribers: 30, At: time.Now(), NAS: "127.0.0.1"}
 	var file bytes.Buffer
 	_, err := sample.Write(&file, "package", o)
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	c.Subscriber("Namesake", o.Login(3), "south", "")
 	p, err := pack.Read(bytes.NewReader(file.Bytes()), int64(file.Len()))
-	fixture.Must(t, err)
+	testkit.Must(t, err)
 	for known := range pack.Rows[pack.Customer](t.Context(), p) {
 		if known.ID == "5" {
 			c.Post("/v1/customers", map[string]any{"kind": "individual", "name": known.Name, "emails": []string{known.Email}}, nil)

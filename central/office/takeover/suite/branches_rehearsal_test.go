@@ -7,7 +7,7 @@ import (
 
 	"meridian/central/core/access"
 	"meridian/central/office/takeover/branches"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/takeover/pack"
 )
 
@@ -17,7 +17,7 @@ import (
 func TestRehearsalShowsWhoIsDunned(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2028, time.March, 6, 10, 0, 0, 0, time.UTC)
-	f := newBranch(t, fixture.Start(t, fixture.SandboxAt(t, now)).Centre, "lake")
+	f := newBranch(t, testkit.Start(t, testkit.SandboxAt(t, now)).Centre, "lake")
 	f.Contains(f.Refused(http.StatusConflict, "POST", f.path+"/rehearsal", "{}").Message, "no package")
 	f.take(now, subscriber("owes", -50*eur), subscriber("paid", 50*eur), []any{
 		pack.Invoice{ID: "1", Account: "owes", Number: "OLD-1", Date: now.AddDate(0, 0, -10), Due: now.AddDate(0, 0, 1), Total: 50 * eur, Open: 50 * eur},

@@ -14,7 +14,7 @@ import (
 	"meridian/central"
 	"meridian/central/office/customers/records/normal"
 	"meridian/central/office/takeover/branches"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/takeover/pack"
 	"meridian/internal/takeover/shadow"
 )
@@ -40,7 +40,7 @@ func spreadsheets(flags string, tables ...string) []byte {
 
 func TestEachDifferenceOfAReplyIsKeptOrListed(t *testing.T) {
 	t.Parallel()
-	f := newBranch(t, fixture.Start(t).Centre, "reply")
+	f := newBranch(t, testkit.Start(t).Centre, "reply")
 	const rate = "Mikrotik-Rate-Limit = 3M/7M 6M/10M 2M/5M 8/8"
 	f.upload(spreadsheets(",yes", "accounts", "id,customer,balance\n1,1,50\n2,2,50\n3,3,50", "plans",
 		"id,price,down_kbps,up_kbps\n1,10,7000,3000",
@@ -75,7 +75,7 @@ odd reply [rep]: Acme-Colour = "red", Tunnel-Password = "•••" > `)
 
 func TestFixedAddressMovesOnAPlanWithoutALimitOfSessions(t *testing.T) {
 	t.Parallel()
-	f := newBranch(t, fixture.Start(t).Centre, "fixed")
+	f := newBranch(t, testkit.Start(t).Centre, "fixed")
 	f.upload(spreadsheets(",", "accounts", "id,customer,balance\n1,1,50\n2,2,50", "plans",
 		"id,price,max_sessions\n1,10,1000000",
 		"subscriptions", "id,account,plan,login,password,ip_address\n1,1,1,fixed,pw,10.1.0.1\n2,2,1,pooled,pw,"))
@@ -89,7 +89,7 @@ func TestFixedAddressMovesOnAPlanWithoutALimitOfSessions(t *testing.T) {
 
 func TestStatementOfTheLiveBranchAgreesWithItsPackage(t *testing.T) {
 	t.Parallel()
-	f := newBranch(t, fixture.Start(t).Centre, "sold")
+	f := newBranch(t, testkit.Start(t).Centre, "sold")
 	ago := func(days int) string { return time.Now().UTC().AddDate(0, 0, -days).Format(time.RFC3339) }
 	f.upload(spreadsheets(",", "accounts", "id,customer,balance\n1,1,40\n2,2,-20\n3,3,0", "plans", "id,price\n1,10",
 		"subscriptions", "id,account,plan,login,password,status,ends_at\n1,1,1,pays,pw,,\n2,2,1,owes,pw,suspended,\n3,3,1,left,pw,closed,"+ago(45),
@@ -108,7 +108,7 @@ func TestStatementOfTheLiveBranchAgreesWithItsPackage(t *testing.T) {
 
 func TestTwoBranchesInOneRegion(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t).Centre
+	c := testkit.Start(t).Centre
 	a, b := newBranch(t, c, "a"), newBranch(t, c, "b")
 	seen := func(n int64, login, route string) shadow.Answer {
 		return shadow.Answer{Node: "north-1", At: time.Now().UnixNano() + n, Login: login, Accepted: true,
@@ -149,7 +149,7 @@ of-either other_branch [shadow]`)
 
 func TestANewAccountGetsNoContractNumberOfABranch(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	var numbers []string
 	for n := range int64(200) {
 		numbers = append(numbers, fmt.Sprint(normal.WithCheckDigit(10_000_000+n)))
@@ -163,7 +163,7 @@ func TestANewAccountGetsNoContractNumberOfABranch(t *testing.T) {
 
 func TestUnreadColumnsAndDamagedPasswordsStopAWave(t *testing.T) {
 	t.Parallel()
-	f := newBranch(t, fixture.Start(t).Centre, "west")
+	f := newBranch(t, testkit.Start(t).Centre, "west")
 	f.upload(spreadsheets(",", "accounts", "id,customer,Saldo,Comment\n1,1,120.00,x\n2,2,-45.00,y\n3,3,0,z",
 		"plans", "id,price,Download speed (kbps)\n1,15.00,20000",
 		"subscriptions", "id,account,plan,login,password\n1,1,1,wanda,1.23457E+11\n2,2,1,willi,#NAME?\n3,3,1,wim,pw"))
@@ -181,7 +181,7 @@ func TestUnreadColumnsAndDamagedPasswordsStopAWave(t *testing.T) {
 func TestALargeBranchIsDeletedInSteps(t *testing.T) {
 	t.Parallel()
 	var refuseJobs atomic.Bool
-	c := fixture.Start(t, func(cfg *central.Config) {
+	c := testkit.Start(t, func(cfg *central.Config) {
 		cfg.Database.BeforeCommit = func(name string, _ int) error {
 			if refuseJobs.Load() && name == "jobs.claim" {
 				return errors.New("the test holds the jobs")
@@ -220,7 +220,7 @@ func TestALargeBranchIsDeletedInSteps(t *testing.T) {
 
 func TestABranchWithoutWavesIsMovedAndDeleted(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t).Centre
+	c := testkit.Start(t).Centre
 	prepare := func() (f *branch, offering string) {
 		f = newBranch(t, c, "east")
 		f.upload(spreadsheets(",", "accounts", "id,customer\n1,1", "plans", "id,price\n1,15",

@@ -6,14 +6,14 @@ import (
 	"time"
 
 	"meridian/central/office/billing/collections"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/takeover/pack"
 )
 
 //meridian:deep
 func TestAnImportedSuspensionLastsUntilItsDebtIsPaid(t *testing.T) {
 	t.Parallel()
-	w := fixture.Start(t)
+	w := testkit.Start(t)
 	f := newBranch(t, w.Centre, "debt")
 	f.Post("/v1/collections/calendar", `{"weekend":[],"holidays":[],"from_hour":0,"until_hour":24}`, nil)
 	rows, due := withStatus("cut", "suspended"), time.Now().AddDate(0, 0, -30)

@@ -6,14 +6,14 @@ import (
 	"time"
 
 	"meridian/central/office/takeover/branches"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/takeover/pack"
 )
 
 //meridian:deep
 func TestADryRunChecksTheContract(t *testing.T) {
 	t.Parallel()
-	f := newBranch(t, fixture.Start(t).Centre, "terms")
+	f := newBranch(t, testkit.Start(t).Centre, "terms")
 	now := time.Now().UTC().Truncate(time.Second)
 	until := time.Date(now.Year(), now.Month()+2, 1, 0, 0, 0, 0, time.UTC)
 	type (

@@ -6,17 +6,16 @@ import (
 	"testing"
 
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 )
 
-func TestMain(m *testing.M) { fixture.Main(m, fixture.Victims{"wave": killWave}) }
+func TestMain(m *testing.M) { testkit.Main(m, testkit.Victims{"wave": killWave}) }
 
-type body = fixture.Body
+type body = testkit.Body
 
 // visit returns a world on a running centre that calls the API with a token, and reports to t, which may be a subtest.
 // Only the world that started the centre can set its clock.
-func visit(t testing.TB, c *testkit.Centre, token string) *fixture.World {
+func visit(t testing.TB, c *testkit.Centre, token string) *testkit.World {
 	own := *c
 	own.Client = testkit.NewClient(t, c.URL, token)
-	return &fixture.World{Centre: &own, T: t}
+	return &testkit.World{Centre: &own, T: t}
 }

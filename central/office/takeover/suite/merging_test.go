@@ -18,7 +18,6 @@ import (
 	"meridian/central/office/takeover/branches"
 	"meridian/central/office/takeover/merging"
 	"meridian/central/office/testkit"
-	"meridian/central/office/testkit/fixture"
 	"meridian/central/office/testkit/portaltest"
 	"meridian/internal/takeover/pack"
 )
@@ -26,7 +25,7 @@ import (
 //meridian:deep
 func TestDuplicateCustomers(t *testing.T) {
 	t.Parallel()
-	c := fixture.Start(t).Centre
+	c := testkit.Start(t).Centre
 	for _, test := range []struct {
 		id  string
 		run func(*branch)
@@ -61,7 +60,7 @@ func TestNameAndAddress(t *testing.T) {
 		{"-|14 Mill Lane", "?|14 Mill Lane", false},
 	} {
 		a, b := person(test.a), person(test.b)
-		fixture.Equal(t, test.a+" and "+test.b, []bool{a.Resembles(b) != "", b.Resembles(a) != ""}, []bool{test.same, test.same})
+		testkit.Equal(t, test.a+" and "+test.b, []bool{a.Resembles(b) != "", b.Resembles(a) != ""}, []bool{test.same, test.same})
 	}
 }
 
@@ -80,7 +79,7 @@ func everyTableFollowsAMerge(f *branch) {
 		[]string{"rollup_month_totals.customer", "rollup_months.customer", "rollup_services.customer"},
 		// These hold no id of a customer in Meridian.
 		strings.Fields(`branch_accounts.source_customer bank_payers.payer overdue_limits.payer`))
-	columns := fixture.Values[string](f.T, f.Env.Reports, `SELECT c.table_name || '.' || c.column_name FROM information_schema.columns AS c
+	columns := testkit.Values[string](f.T, f.Env.Reports, `SELECT c.table_name || '.' || c.column_name FROM information_schema.columns AS c
 		JOIN information_schema.tables AS t ON t.table_schema = c.table_schema AND t.table_name = c.table_name
 		WHERE c.table_schema = 'public' AND t.table_type = 'BASE TABLE' AND c.data_type = 'text'
 			AND (c.column_name LIKE '%customer%' OR c.column_name IN ('payer', 'parent', 'survivor'))`)
@@ -277,7 +276,7 @@ func namesAndAddressesInWaves(f *branch) {
 
 //meridian:deep
 func TestBrowserMergesDuplicates(t *testing.T) {
-	c := fixture.Start(t)
+	c := testkit.Start(t)
 	f := &branch{World: c}
 	for _, s := range []testkit.Subscriber{c.Subscriber("Vera Holt", "vera", "north", "30.00"), c.Subscriber("HOLT, Vera", "vholt", "south", "7.00")} {
 		c.Post("/v1/customers/change", `{"customer":"`+s.Customer+`","phones":["+447700900777"],"addresses":[{"street":"4 Mill Lane","city":"York"}]}`, nil)

@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"meridian/central/office/takeover/branches"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 )
 
 func TestOwnFieldsInAMigrationPackage(t *testing.T) {
 	t.Parallel()
-	f := newBranch(t, fixture.StartWithFields(t).Centre, "fields")
+	f := newBranch(t, testkit.StartWithFields(t).Centre, "fields")
 	var file bytes.Buffer
 	archive := zip.NewWriter(&file)
 	for name, text := range map[string]string{
@@ -24,11 +24,11 @@ func TestOwnFieldsInAMigrationPackage(t *testing.T) {
 		"subscriptions": "id,account,plan,login,password,fields.laid,imsi\n1,1,p,ann,secret,2020-05-01,001010000000007",
 	} {
 		table, err := archive.Create(name + ".csv")
-		fixture.Must(t, err)
+		testkit.Must(t, err)
 		_, err = io.WriteString(table, text+"\n")
-		fixture.Must(t, err)
+		testkit.Must(t, err)
 	}
-	fixture.Must(t, archive.Close())
+	testkit.Must(t, archive.Close())
 	f.upload(file.Bytes())
 	f.Post(f.path+"/plans", branches.MapRequest{Plan: list[branches.Plan](f, f.path+"/plans")[0].Key, Offering: "home"}, nil)
 	f.waiveAll()
@@ -42,7 +42,7 @@ func TestOwnFieldsInAMigrationPackage(t *testing.T) {
 
 func TestOwnFieldsOfAPackageAreReadLikeItsOtherColumns(t *testing.T) {
 	t.Parallel()
-	f := newBranch(t, fixture.StartWithFields(t).Centre, "marks")
+	f := newBranch(t, testkit.StartWithFields(t).Centre, "marks")
 	f.upload(spreadsheets(",", "plans", "id,price\np,20", "accounts", "id,customer,balance\n1,1,0\n2,2,0\n3,3,0",
 		"subscriptions", "id;account;plan;login;password;fields.laid;fields.floor\n"+
 			"1;1;p;ann;secret;05/01/2020;1.250\n2;2;p;bob;secret;12/31/2020;"))

@@ -6,13 +6,13 @@ import (
 
 	"meridian/central/core/access"
 	"meridian/central/office/takeover/branches"
-	"meridian/central/office/testkit/fixture"
+	"meridian/central/office/testkit"
 	"meridian/internal/takeover/survey"
 )
 
 //meridian:deep
 func TestBrowserMappingAsksAboutEndsAndKeepsOwnFields(t *testing.T) {
-	c := fixture.StartWithFields(t)
+	c := testkit.StartWithFields(t)
 	f := newBranch(t, c.Centre, "lake")
 	b := c.Browser(access.Admin)
 	b.Open(lakePage + "/extract")
@@ -38,7 +38,7 @@ func TestBrowserMappingAsksAboutEndsAndKeepsOwnFields(t *testing.T) {
 
 func TestStatementOfTheLiveBranchHasDiscountsAndTax(t *testing.T) {
 	t.Parallel()
-	f := newBranch(t, fixture.Start(t).Centre, "net")
+	f := newBranch(t, testkit.Start(t).Centre, "net")
 	f.upload(spreadsheets(",", "accounts", "id,customer,postpaid,credit_limit\n1,1,yes,50", "plans", "id,price\n1,10",
 		"subscriptions", "id,account,plan,login,password\n1,1,1,half,pw"))
 	f.Post(f.path+"/plans/grandfather", "{}", nil)

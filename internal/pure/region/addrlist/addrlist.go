@@ -9,14 +9,14 @@ import (
 	"slices"
 	"time"
 
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 )
 
 // Kind is the setting, by the id of a NAS, that gives it a list.
-const Kind setting.Kind = "address-list"
+const Kind feed.SettingKind = "address-list"
 
 // KindEnded is the setting, by a prefix, that keeps it blocked after its line has ended. The value is an Ended.
-const KindEnded setting.Kind = "ended-address"
+const KindEnded feed.SettingKind = "ended-address"
 
 // Ended says whose a prefix was. It has no effect while any line has the prefix.
 type Ended struct {

@@ -1,8 +1,8 @@
 package local
 
 import (
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
-	"meridian/internal/setting"
 )
 
 // EmergencyCredit lends Amount until Until. A request without an amount gets as much as the limits allow.
@@ -11,13 +11,13 @@ const EmergencyCredit Kind = "emergency_credit"
 // Settings of emergency credit.
 const (
 	// CreditSetting holds CreditLimits under CreditKey.
-	CreditSetting setting.Kind = "emergency_credit"
-	CreditKey     string       = "limits"
+	CreditSetting feed.SettingKind = "emergency_credit"
+	CreditKey     string           = "limits"
 	// DeniedSetting lists, under CreditKey, the accounts that get none.
-	DeniedSetting setting.Kind = "credit_denied"
+	DeniedSetting feed.SettingKind = "credit_denied"
 	// GivenSetting holds each Given that the centre has booked, so that a new epoch counts it. Its keys are the
 	// numbers below MaxCredits, used in turn.
-	GivenSetting setting.Kind = "credit_given"
+	GivenSetting feed.SettingKind = "credit_given"
 )
 
 const (

@@ -3,7 +3,7 @@ package local
 import (
 	"fmt"
 
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 )
 
 // Actions of hotspot cards, whose code is a login. Target is the card's serial number. See docs/network/hotspot.md.
@@ -18,9 +18,9 @@ const (
 
 // Settings of a batch of hotspot cards.
 const (
-	HotspotTermsSetting setting.Kind = "hotspot_terms" // HotspotTerms; the key is the batch's number
-	HotspotCodesSetting setting.Kind = "hotspot_codes" // HotspotCodes; the same key
-	HotspotKnownSetting setting.Kind = "hotspot_known" // HotspotKnown; the key is HotspotCard.KnownKey
+	HotspotTermsSetting feed.SettingKind = "hotspot_terms" // HotspotTerms; the key is the batch's number
+	HotspotCodesSetting feed.SettingKind = "hotspot_codes" // HotspotCodes; the same key
+	HotspotKnownSetting feed.SettingKind = "hotspot_known" // HotspotKnown; the key is HotspotCard.KnownKey
 )
 
 // Refusals of a HotspotLogin.

@@ -3,7 +3,7 @@ package local
 import (
 	"encoding/json"
 
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 )
 
 // Kinds of repairs. The Data of the first four is a Repair.
@@ -64,8 +64,8 @@ func ReadRepair(data string) (r Repair, ok bool) {
 
 // The setting by which the centre tells a region how far it has decided on its repairs. It holds a Decided.
 const (
-	DecidedSetting setting.Kind = "repairs_decided"
-	DecidedKey     string       = "until"
+	DecidedSetting feed.SettingKind = "repairs_decided"
+	DecidedKey     string           = "until"
 )
 
 // Decided is the ledger entry of the newest repair that the centre has adopted or overruled.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"unicode"
 
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/invariant"
 	"meridian/internal/pure/money"
-	"meridian/internal/setting"
 )
 
 // Actions on vouchers that are bound to a region. Only that region decides who gets one.
@@ -23,8 +23,8 @@ const (
 
 // Settings of a bound batch. The key is its number.
 const (
-	BatchSetting setting.Kind = "voucher_batch" // Batch
-	GoneSetting  setting.Kind = "voucher_gone"  // Gone
+	BatchSetting feed.SettingKind = "voucher_batch" // Batch
+	GoneSetting  feed.SettingKind = "voucher_gone"  // Gone
 )
 
 // ClaimQuery asks a region for a VoucherClaim. The subject is the Action in JSON, and the answer is Claimed or a Refusal.

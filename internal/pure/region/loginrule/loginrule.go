@@ -6,18 +6,18 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 )
 
 // Kinds of settings.
 const (
-	KindRules      setting.Kind = "login-rules"   // Rules, of one region, by RulesKey
-	KindAlias      setting.Kind = "login-alias"   // a subscription's id, of one region, by the alias
-	KindIdentifier setting.Kind = "login-id"      // a subscription's id, of all regions, by Identifier.Key
-	KindBinding    setting.Kind = "login-binding" // Binding, of all regions, by subscription
+	KindRules      feed.SettingKind = "login-rules"   // Rules, of one region, by RulesKey
+	KindAlias      feed.SettingKind = "login-alias"   // a subscription's id, of one region, by the alias
+	KindIdentifier feed.SettingKind = "login-id"      // a subscription's id, of all regions, by Identifier.Key
+	KindBinding    feed.SettingKind = "login-binding" // Binding, of all regions, by subscription
 	// KindHandover is when a subscription got its login from another holder, in Unix seconds. It is of all regions, by
 	// subscription. Certificates that were issued before then do not open the login.
-	KindHandover setting.Kind = "login-handover"
+	KindHandover feed.SettingKind = "login-handover"
 )
 
 // Query asks a region for what it has learned of a subscription. The response is a Learned.

@@ -1,9 +1,9 @@
 package loginrule
 
-import "meridian/internal/setting"
+import "meridian/internal/pure/feed"
 
 // KindSecurity is a Security, of one region, by the NAS's id.
-const KindSecurity setting.Kind = "nas-security"
+const KindSecurity feed.SettingKind = "nas-security"
 
 // Policies for an Access-Request without Message-Authenticator.
 const (

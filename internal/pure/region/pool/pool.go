@@ -9,11 +9,11 @@ import (
 	"net/netip"
 	"strings"
 
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 )
 
 // Kind is the kind of the setting that holds a Pool. Its key is the pool's name.
-const Kind setting.Kind = "pool"
+const Kind feed.SettingKind = "pool"
 
 // Query asks a region for a list of Use. It has no subject.
 const Query = "pools"

@@ -1,8 +1,8 @@
 package uptime
 
 import (
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/local"
-	"meridian/internal/setting"
 )
 
 // Kinds of a region's actions. Target is the outage's id, and Data is the Outage in JSON.
@@ -18,7 +18,7 @@ const (
 )
 
 // KindOutage is the setting, by id, of an outage that lies in one region and is not resolved at the centre.
-const KindOutage setting.Kind = "outage"
+const KindOutage feed.SettingKind = "outage"
 
 // Limits.
 const (

@@ -6,11 +6,11 @@ import (
 	"strconv"
 	"strings"
 
-	"meridian/internal/setting"
+	"meridian/internal/pure/feed"
 )
 
 // Kind is the kind of a Peer, which is stored for one region under the id of its NAS.
-const Kind setting.Kind = "nas-diameter"
+const Kind feed.SettingKind = "nas-diameter"
 
 // Default ports (RFC 6733, section 2.1, with its errata).
 const (

@@ -18,7 +18,7 @@ import (
 	"meridian/internal/pure/tariff"
 )
 
-func TestMain(m *testing.M) { testkit.Main(m) }
+func TestMain(m *testing.M) { testkit.Main(m, nil) }
 
 // addressWorld is a region whose lines change addresses, with the true holder of each address in each minute.
 type addressWorld struct {
@@ -125,7 +125,7 @@ func lookUp(c *testkit.Centre, address string, at time.Time) (out projection.Loo
 func TestTheLookupAgreesWithTheTrueHolders(t *testing.T) {
 	t.Parallel()
 	const minutes = 360
-	c := testkit.Start(t)
+	c := testkit.StartCentre(t)
 	start := time.Date(2026, time.March, 10, 20, 0, 0, 0, time.UTC)                 // it runs past midnight, when daily records close
 	w := &addressWorld{t: t, dice: rand.New(rand.NewPCG(80, 1)), region: fsm.New()} //nolint:gosec // a test
 	w.apply(&command.Configure{Region: "north", Policy: command.DefaultPolicy(), Level: command.Level})

@@ -53,7 +53,7 @@ type feeWorld struct {
 func startFees(t *testing.T) *feeWorld {
 	w := &feeWorld{clock: &atomic.Int64{}, newYear: time.Date(time.Now().Year()+3, time.January, 1, 0, 0, 0, 0, time.UTC)}
 	w.clock.Store(w.newYear.Add(-105 * time.Hour).Unix())
-	c := testkit.Start(t, func(cfg *central.Config) { cfg.OfficeClock = w.now })
+	c := testkit.StartCentre(t, func(cfg *central.Config) { cfg.OfficeClock = w.now })
 	w.region = &region{t: t, c: c, state: fsm.New(), ledger: storetest.NewEdge("north")}
 	c.Post("/v1/offerings", feePlans, nil)
 	policy := command.DefaultPolicy()

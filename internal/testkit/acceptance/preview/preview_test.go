@@ -25,7 +25,7 @@ import (
 	"meridian/internal/pure/money"
 )
 
-func TestMain(m *testing.M) { testkit.Main(m) }
+func TestMain(m *testing.M) { testkit.Main(m, nil) }
 
 const common = `currency: EUR, valid_from: "2020-01-01T00:00:00Z", service: internet, profile: {session_limit: 1, interim: 60s},
    reservation: {quota: 10MB, ttl: 600s}, overrun: owed`
@@ -164,7 +164,7 @@ func live(t *testing.T, c *testkit.Centre, lines []*line) {
 
 //meridian:deep
 func TestPreviewOnARegionsLedger(t *testing.T) {
-	c := testkit.Start(t)
+	c := testkit.StartCentre(t)
 	c.Post("/v1/offerings", plans, nil)
 	var lines []*line
 	for _, plan := range []string{"calendar", "rolling", "flat"} {

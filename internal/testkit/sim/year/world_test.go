@@ -115,7 +115,7 @@ func newWorld(t *testing.T, start time.Time) *world {
 	t.Helper()
 	w := &world{t: t, rng: rand.New(rand.NewPCG(*seed, 21)), byID: map[string]*account{}, seen: map[string]int{}} //nolint:gosec // it must repeat
 	w.clock.Store(start.UnixMicro())
-	w.Centre = testkit.Start(t, func(cfg *central.Config) {
+	w.Centre = testkit.StartCentre(t, func(cfg *central.Config) {
 		cfg.OfficeClock, cfg.CoreClock, cfg.Feed.Lead = w.now, w.now, 1<<30
 		cfg.Database.BeforeCommit = func(op string, _ int) error {
 			if hook := w.onCommit.Load(); hook != nil {

@@ -29,7 +29,7 @@ var (
 	firstDay = time.Date(2025, time.January, 1, 0, 0, 0, 0, time.UTC)
 )
 
-func TestMain(m *testing.M) { testkit.Main(m) }
+func TestMain(m *testing.M) { testkit.Main(m, nil) }
 
 //meridian:deep
 func TestDeepBillingYear(t *testing.T) {

@@ -13,7 +13,6 @@ import (
 	"meridian/central/office/customers/records"
 	"meridian/central/office/customers/records/selection"
 	"meridian/central/office/kit/console"
-	"meridian/central/office/kit/console/branchfilter"
 	"meridian/internal/pure/feed"
 	"meridian/internal/web"
 )
@@ -156,7 +155,7 @@ func (c *choices) region() web.Field {
 
 // branch also offers the accounts of no branch, which Home calls own customers.
 func (c *choices) branch() web.Field {
-	field := branchfilter.Field(c.r, web.T(c.r, "Acquired branch"))
+	field := console.BranchFilter(c.r, web.T(c.r, "Acquired branch"))
 	if field.Options != nil {
 		field.Options = append(field.Options, web.Option{Value: "-", Label: web.T(c.r, "Own customers")})
 	}

@@ -10,7 +10,7 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/billing/invoices/charged"
 	"meridian/central/office/billing/runs/losttime"
-	"meridian/central/office/sales/termination/ends"
+	"meridian/central/office/sales/termination"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/region/uptime"
@@ -30,7 +30,7 @@ func (c *checker) checkReturnedDays(ctx context.Context) (verify.Finding, error)
 	f := verify.Finding{ID: "I10", Detail: "no day was given back both for an outage and for a backdated end"}
 	services, err := db.Rows[backdatedEnd](ctx, c.tx, "list backdated ends", `SELECT e.account, e.subscription, e.as_of,
 			e.requested_at
-		FROM `+ends.Backdated+` AS e JOIN `+losttime.Amounts+` AS o ON o.account = e.account AND o.subscription = e.subscription
+		FROM `+termination.BackdatedEnds+` AS e JOIN `+losttime.Amounts+` AS o ON o.account = e.account AND o.subscription = e.subscription
 		GROUP BY 1, 2, 3, 4 HAVING max(o.fixed) = 0 ORDER BY 1, 2`)
 	if err != nil {
 		return f, err

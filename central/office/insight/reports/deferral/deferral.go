@@ -17,7 +17,7 @@ import (
 	"meridian/central/office/billing/invoices/dayend"
 	"meridian/central/office/customers/timeline"
 	"meridian/central/office/kit/feature"
-	"meridian/central/office/payments/books/closes"
+	"meridian/central/office/payments/books"
 	"meridian/internal/pure/money"
 )
 
@@ -94,7 +94,7 @@ type Edge struct {
 
 // services lists none in a month that 0.4.0 has closed, so that the report still agrees with the books.
 func (e Edge) services(ctx context.Context, tx store.Tx, accounts []string) ([]service, error) {
-	frozen, err := closes.BeforePeriods(ctx, tx, e.Day)
+	frozen, err := books.ClosedBeforePeriods(ctx, tx, e.Day)
 	if err != nil {
 		return nil, err
 	}

@@ -21,10 +21,10 @@ import (
 	"meridian/internal/web/webtest"
 )
 
-func TestMain(m *testing.M) { testkit.Main(m) }
+func TestMain(m *testing.M) { testkit.Main(m, nil) }
 
 func start(t *testing.T) *testkit.Centre {
-	return testkit.Start(t, func(cfg *central.Config) { cfg.Manual = meridian.Manual() })
+	return testkit.StartCentre(t, func(cfg *central.Config) { cfg.Manual = meridian.Manual() })
 }
 
 // reader fetches each page of the manual once, without signing in.

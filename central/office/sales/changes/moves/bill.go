@@ -7,7 +7,6 @@ import (
 
 	"meridian/central/base/store"
 	"meridian/central/office/billing/invoices"
-	"meridian/central/office/billing/invoices/charges"
 	"meridian/central/office/billing/runs"
 	"meridian/central/office/platform/projection"
 	"meridian/internal/pure/contract"
@@ -114,7 +113,7 @@ func monthly(
 // Rows prepares the charges of an average month for Invoice.
 func Rows(o *tariff.Offering, month []contract.Charge, at time.Time) (rows []projection.Unbilled) {
 	for i := range month {
-		rows = append(rows, charges.Split(o, charges.New(o, projection.OneTime, month[i].Component, month[i].Amount, at))...)
+		rows = append(rows, invoices.SplitCharge(o, invoices.ForecastCharge(o, projection.OneTime, month[i].Component, month[i].Amount, at))...)
 	}
 	return rows
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"meridian/central/base/store"
-	"meridian/central/core/orders/cause"
+	"meridian/central/core/orders"
 	"meridian/central/office/kit/calendar"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/tariff"
@@ -30,7 +30,7 @@ func (p *Planner) giveDiscounts(ctx context.Context, tx store.Tx, x *Subject, m 
 	}
 	old := m.Given
 	m.Given = slices.Clone(m.Taper)
-	if setUp && !cause.Operator.Rules().SetUp {
+	if setUp && !orders.ByOperator.Rules().SetUp {
 		// The time is wide, because the region's clock may lag and the order may be late. The order's result ends it.
 		m.Given = append(m.Given, contract.Discount{Offering: m.Target, SetUp: true, Percent: tariff.Hundred,
 			From: m.AnnouncedAt.Add(-time.Hour).Unix(), Until: at.AddDate(1, 0, 0).Unix()})

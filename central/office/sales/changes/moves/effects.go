@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/office/sales/changes/moves/speeds"
 	"meridian/internal/pure/contract/addon"
 	"meridian/internal/pure/tariff"
 )
@@ -55,10 +54,10 @@ func (r *Result) NoticeData(target string) map[string]string {
 // Effects compares the service before and after the move.
 func (a *Arrival) Effects() (e Effects) {
 	from, to := a.held(), a.Target()
-	if speeds.Falls(from.Profile.DownBps, to.Profile.DownBps) {
+	if SpeedFalls(from.Profile.DownBps, to.Profile.DownBps) {
 		e.Down = to.Profile.DownBps
 	}
-	if speeds.Falls(from.Profile.UpBps, to.Profile.UpBps) {
+	if SpeedFalls(from.Profile.UpBps, to.Profile.UpBps) {
 		e.Up = to.Profile.UpBps
 	}
 	e.Discount = len(a.LostDiscounts()) > 0

@@ -9,7 +9,6 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/customers/offerings"
 	"meridian/central/office/kit/console"
-	"meridian/central/office/kit/console/branchfilter"
 	"meridian/central/office/sales/mass/retire"
 	"meridian/internal/web"
 )
@@ -54,7 +53,7 @@ type termsView struct {
 }
 
 func termsPage(r *console.Request, kind string) error {
-	v := &termsView{r: r, kind: kind, route: retire.Route, branches: branchfilter.Field(r, web.T(r, "Branch"))}
+	v := &termsView{r: r, kind: kind, route: retire.Route, branches: console.BranchFilter(r, web.T(r, "Branch"))}
 	plans, err := loadPlans(r, "subscribers", "true")
 	if err != nil {
 		return err

@@ -8,7 +8,7 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/core/statements/revenue"
-	"meridian/central/office/billing/invoices/taxcodes"
+	"meridian/central/office/billing/invoices"
 	"meridian/central/office/customers/records/idfile"
 	"meridian/central/office/kit/console"
 	"meridian/central/office/sales/mass"
@@ -87,7 +87,7 @@ func termInputs(r *console.Request, a *mass.Action, earlier string) (inputs []te
 	if err != nil {
 		return nil, err
 	}
-	taxes, err := taxcodes.Load(r)
+	taxes, err := invoices.LoadTaxCodes(r)
 	if err != nil {
 		return nil, err
 	}

@@ -4,7 +4,7 @@ import (
 	"context"
 	"strings"
 
-	"meridian/central/core/orders/cause"
+	"meridian/central/core/orders"
 	"meridian/central/office/sales/mass"
 	"meridian/internal/web"
 )
@@ -68,9 +68,9 @@ func channelOptions(ctx context.Context) []web.Option {
 func causeOptions(ctx context.Context) []web.Option {
 	return []web.Option{
 		{Label: web.None},
-		{Value: string(cause.Operator), Label: web.T(ctx, "We do: no exit fee")},
-		{Value: string(cause.Customer), Label: web.T(ctx, "The customers: exit fees apply")},
-		{Value: string(cause.Collections), Label: web.T(ctx, "We do, for debt: exit fees apply")},
+		{Value: string(orders.ByOperator), Label: web.T(ctx, "We do: no exit fee")},
+		{Value: string(orders.ByCustomer), Label: web.T(ctx, "The customers: exit fees apply")},
+		{Value: string(orders.ByCollections), Label: web.T(ctx, "We do, for debt: exit fees apply")},
 	}
 }
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/billing/invoices/charges"
+	"meridian/central/office/billing/invoices"
 	"meridian/central/office/customers/timeline"
 	"meridian/central/office/platform/projection"
 	"meridian/central/office/sales/changes/moves"
@@ -106,9 +106,9 @@ func (e *engine) planMove(ctx context.Context, x *subject, next bill, promotion 
 	}
 	for i := range fees {
 		if fee := &fees[i]; fee.Kind == contract.Fee {
-			c := charges.New(p.Offering, projection.Fee, fee.Component, fee.Amount, time.Unix(fee.Due, 0).In(p.Location))
+			c := invoices.ForecastCharge(p.Offering, projection.Fee, fee.Component, fee.Amount, time.Unix(fee.Due, 0).In(p.Location))
 			c.PeriodStart, c.PeriodEnd = time.Unix(fee.From, 0), time.Unix(fee.To, 0)
-			rows = append(rows, charges.Split(p.Offering, c)...)
+			rows = append(rows, invoices.SplitCharge(p.Offering, c)...)
 		}
 	}
 	rows = slices.DeleteFunc(rows, func(c projection.Unbilled) bool { return c.Kind.Billable(c.FirstAt, cycle[0]) })

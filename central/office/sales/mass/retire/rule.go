@@ -7,8 +7,8 @@ import (
 
 	"meridian/central/base/fault"
 	"meridian/central/core/accounts"
+	"meridian/central/office/sales/changes/moves"
 	"meridian/central/office/sales/changes/moves/sample"
-	"meridian/central/office/sales/changes/moves/speeds"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
@@ -141,7 +141,7 @@ func (e *engine) consider(ctx context.Context, x *subject, old bill, id string) 
 	b.doubt = cmp.Or(b.doubt, old.doubt)
 	c = candidate{bill: b, target: id}
 	throttled := b.lowest < min(old.lowest, sample.Speed(o.Profile.DownBps))
-	if throttled && !speeds.Same(old.lowest, b.lowest) {
+	if throttled && !moves.SameSpeed(old.lowest, b.lowest) {
 		c.fairUse = b.lowest
 	}
 	c.slower = effects.Slower() || c.fairUse != 0

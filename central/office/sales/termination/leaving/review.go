@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"meridian/central/base/isolation"
 	"meridian/central/base/observe"
 	"meridian/central/base/store"
 	"meridian/central/database/corerows"
@@ -81,7 +80,7 @@ func (s *service) reviewDue(ctx context.Context) (more bool, _ error) {
 	if s.Agenda != nil && requests == s.idle.requests && now < s.idle.until {
 		return false, nil
 	}
-	next, err := store.Run(isolation.Snapshot(ctx), s.DB, "leaving.review", func(ctx context.Context, tx store.Tx) (int64, error) {
+	next, err := store.Run(store.WithSnapshot(ctx), s.DB, "leaving.review", func(ctx context.Context, tx store.Tx) (int64, error) {
 		accounts, err := db.Values[string](ctx, tx, "list due reviews",
 			`SELECT account FROM unpaid_reviews WHERE due_at <= $1 ORDER BY due_at LIMIT $2`, now, reviewBatch)
 		if err != nil {

@@ -6,17 +6,16 @@ import (
 	"slices"
 
 	"meridian/central/base/store"
-	"meridian/central/database/clause"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/records"
 	"meridian/central/office/platform/projection/evidence"
 	"meridian/central/office/platform/regionsettings"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/addrlist"
-	"meridian/internal/setting"
 )
 
 // services selects the services after the checkpoint that the outage can affect, wherever they are attached.
-func (v *survey) services() (where clause.Where) {
+func (v *survey) services() (where db.Where) {
 	where.And(`s.id > ? AND (s.closed_at = 0 OR s.closed_at > ?)`, v.progress.Checkpoint, v.StartedAt.UnixMicro())
 	if len(v.Regions) > 0 {
 		where.And(`s.home = ANY(?::TEXT[])`, v.Regions)
@@ -121,7 +120,7 @@ func (v *survey) locate(ctx context.Context, lines []*line) ([]*line, error) {
 			l.place = seen[l.ID].Place
 		}
 		if err == nil && v.Scope.NAS != "" {
-			ref := setting.Ref{Kind: addrlist.Kind, Region: v.Regions[0], Key: v.Scope.NAS}
+			ref := feed.SettingRef{Kind: addrlist.Kind, Region: v.Regions[0], Key: v.Scope.NAS}
 			list, err = regionsettings.Get[addrlist.Settings](ctx, tx, ref)
 		}
 		return err

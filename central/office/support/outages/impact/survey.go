@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"meridian/central/base/store"
-	"meridian/central/database/clause"
 	"meridian/central/database/corerows"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/jobs"
@@ -195,7 +194,7 @@ func (v *survey) askRegions(ctx context.Context, lines []*line, wanted func(*lin
 // replaceLines stores the lines whose ids follow one id, up to another or to the end. A measurement stays until there is
 // a new one, and a credited line keeps the time for which it was credited.
 func (v *survey) replaceLines(ctx context.Context, tx store.Tx, lines []*line, after, last string) error {
-	where := clause.Where{}
+	where := db.Where{}
 	where.And(`outage = ? AND subscription > ? AND subscription <> ALL(?::TEXT[]) AND NOT credited`, v.ID, after,
 		idsOf(lines))
 	where.Filter(`subscription <= ?`, last)

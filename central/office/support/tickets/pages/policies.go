@@ -10,7 +10,7 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/office/billing/invoices/taxcodes"
+	"meridian/central/office/billing/invoices"
 	"meridian/central/office/customers/care/frame"
 	"meridian/central/office/kit/calendar"
 	"meridian/central/office/kit/console"
@@ -104,7 +104,7 @@ func policyPage(r *console.Request) error {
 	if i := slices.IndexFunc(policies, func(p sla.Policy) bool { return p.ID == r.Query("id") }); i >= 0 {
 		p = policies[i]
 	}
-	taxes, err := taxcodes.Load(r)
+	taxes, err := invoices.LoadTaxCodes(r)
 	if err != nil {
 		return err
 	}

@@ -13,7 +13,7 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
 	"meridian/central/core/statements/usage"
-	"meridian/central/office/billing/invoices/charges"
+	"meridian/central/office/billing/invoices"
 	"meridian/central/office/customers/offerings/replay"
 	"meridian/central/office/customers/timeline"
 	"meridian/central/office/kit/calendar"
@@ -170,7 +170,7 @@ func (s *Usage) Rate(p *Plan, subscriber replay.Subscriber, until time.Time) (ro
 		}
 		for i := range step.Results {
 			if r := &step.Results[i]; r.Event != "fee" && r.Event != "one-time" {
-				rows, lowest = append(rows, charges.Of(t, p.Offering, p.Location, r)...), min(lowest, p.speedAfter(r))
+				rows, lowest = append(rows, invoices.RatedCharges(t, p.Offering, p.Location, r)...), min(lowest, p.speedAfter(r))
 			}
 		}
 	}

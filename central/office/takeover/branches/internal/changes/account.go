@@ -10,7 +10,6 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
 	"meridian/central/core/orders"
-	"meridian/central/core/orders/cause"
 	"meridian/central/database/db"
 	"meridian/central/office/billing/entities"
 	"meridian/central/office/billing/invoices"
@@ -131,7 +130,7 @@ func (s Service) readOrders(ctx context.Context, tx store.Tx, a *account) error 
 		case l == nil, o.Status == orders.Refused:
 		case o.Action == feed.ActionBar && o.Reason == WaveReason+a.Branch && o.NotBefore != 0:
 			l.endBar = o.NotBefore
-		case o.Cause == cause.Repeat:
+		case o.Cause == orders.Repeated:
 		case o.Action == feed.ActionBar, o.Action == feed.ActionUnbar:
 			l.endBar, l.barOrdered, l.statusOrdered = 0, true, true
 		case o.Action == feed.ActionPause && o.To == feed.PauseHoliday:

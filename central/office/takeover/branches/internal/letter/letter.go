@@ -11,7 +11,7 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/office/billing/entities"
-	"meridian/central/office/billing/invoices/charges"
+	"meridian/central/office/billing/invoices"
 	"meridian/central/office/billing/runs"
 	"meridian/central/office/customers/records"
 	"meridian/central/office/customers/timeline"
@@ -154,9 +154,9 @@ func (s *Sender) comingFees(
 		plans = append(plans, line.Versions()...)
 		for i := range steps {
 			step := &steps[i]
-			fee := charges.New(step.Plan, projection.Fee, step.Component, step.Net(), time.Unix(step.At, 0).In(zone))
+			fee := invoices.ForecastCharge(step.Plan, projection.Fee, step.Component, step.Net(), time.Unix(step.At, 0).In(zone))
 			fee.Subscription, fee.PeriodStart, fee.PeriodEnd = id, time.Unix(step.From, 0), time.Unix(step.To, 0)
-			fees = append(fees, charges.Split(step.Plan, fee)...)
+			fees = append(fees, invoices.SplitCharge(step.Plan, fee)...)
 		}
 	}
 	return fees, plans, nil

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/sales/changes/moves/speeds"
+	"meridian/central/office/sales/changes/moves"
 	"meridian/internal/format/passhash"
 	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/takeover/shadow"
@@ -173,7 +173,7 @@ func (s *Service) differences(old *Old) (list []Difference) {
 	case old.SpeedUnknown: // a person has chosen the offering
 		list = append(list, Difference{Cause: SpeedUnknown, Old: Unknown, New: speed(down, up)})
 	case !exact && (old.DownKbps+old.UpKbps == 0 || s.Offering.Switched()):
-	case !speeds.Same(old.DownKbps, down) || !speeds.Same(old.UpKbps, up):
+	case !moves.SameSpeed(old.DownKbps, down) || !moves.SameSpeed(old.UpKbps, up):
 		list = append(list, Difference{Cause: Speed, Old: speed(old.DownKbps, old.UpKbps), New: speed(down, up)})
 	}
 	if was, is := address(old.Address), address(s.Address); was != is && (exact || was != "" && is != "") {

@@ -1,6 +1,0 @@
-// Package terms lets other features read the minimum terms of sales orders in SQL.
-package terms
-
-// OfPlanChanges is a subquery with the plan changes that began a minimum term.
-const OfPlanChanges = `(SELECT id, customer, subscription, offering, created_at, activated_at, term_ends_at
-	FROM sales_orders WHERE process = 'plan_change' AND term_ends_at IS NOT NULL)`
