@@ -1,4 +1,3 @@
-// Package office lists the features that stand on the settlement core. See docs/development/design/office.md.
 package office
 
 import (

@@ -5,8 +5,8 @@ import (
 	"strconv"
 
 	"meridian/edge/command"
-	"meridian/edge/internal/counter"
 	"meridian/edge/session"
+	"meridian/edge/session/counter"
 )
 
 // doubtsRecord and the id of a NAS is the key of the number of its reports that could be read in two ways.

@@ -4,8 +4,8 @@ import (
 	"cmp"
 
 	"meridian/edge/command"
-	"meridian/edge/internal/counter"
 	"meridian/edge/session"
+	"meridian/edge/session/counter"
 	"meridian/internal/pure/journal"
 )
 

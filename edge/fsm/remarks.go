@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"meridian/edge/command"
-	"meridian/edge/internal/counter"
 	"meridian/edge/session"
+	"meridian/edge/session/counter"
 	"meridian/internal/pure/canon"
 	"meridian/internal/pure/journal"
 )

@@ -2,8 +2,8 @@ package fsm
 
 import (
 	"meridian/edge/command"
-	"meridian/edge/internal/counter"
 	"meridian/edge/session"
+	"meridian/edge/session/counter"
 )
 
 // From command.LevelPlausible on, rising counters of one id are one session, whatever the request's date and session

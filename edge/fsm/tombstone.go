@@ -6,8 +6,8 @@ import (
 	"math"
 
 	"meridian/edge/command"
-	"meridian/edge/internal/counter"
 	"meridian/edge/session"
+	"meridian/edge/session/counter"
 	"meridian/internal/pure/canon"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/verify"

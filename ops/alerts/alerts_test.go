@@ -81,7 +81,7 @@ func TestAlertsAreWhole(t *testing.T) {
 	// The office's features define their own alarms.
 	officeName := regexp.MustCompile(`(?:Definition\{\s*Name: |\.alarm\()"([a-z_]+)"`)
 	office := filepath.Join("..", "..", "central", "office")
-	for _, path := range append(glob(t, filepath.Join(office, "*", "*.go")), glob(t, filepath.Join(office, "internal", "*", "*", "*.go"))...) {
+	for _, path := range append(glob(t, filepath.Join(office, "*", "*", "*.go")), glob(t, filepath.Join(office, "*", "*", "*", "*.go"))...) {
 		for _, m := range officeName.FindAllStringSubmatch(read(t, path), -1) {
 			pages[m[1]] = true
 		}

@@ -29,7 +29,7 @@ func (x *takeover) answers(logins ...string) {
 // takeOver moves the accounts of one of the readers' test files.
 func (x *takeover) takeOver(old *mariadbtest.Server, system string) {
 	x.t.Helper()
-	source := old.Load(x.t, system, []byte(readFile(x.t, "..", "branch", "extract", "testdata", system+".sql")))
+	source := old.Load(x.t, system, []byte(readFile(x.t, "../../takeover/extract/testdata", system+".sql")))
 	cmd := exec.CommandContext(x.t.Context(), binary, "branch", "extract", "--system", system, "--from", source, "--name", system, "--currency", "EUR",
 		"--zone", "Europe/Berlin", "--key-file", "abills.key", "--as-of", "2026-12-27T13:20:00Z", "--out", system+".zip")
 	cmd.Dir = x.dir

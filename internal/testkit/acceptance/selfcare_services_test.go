@@ -17,7 +17,7 @@ func TestDeepSelfCareServices(t *testing.T) {
 	d := &careDesk{host: newHost(t)}
 	d.serve("meridian up --dir billing")
 	d.env = "export MERIDIAN_DIR=billing"
-	d.write("plans.yaml", readFile(t, "..", "..", "cmd", "meridian", "showcase", "plans.yaml"))
+	d.write("plans.yaml", readFile(t, "../../../cmd/meridian/demo/showcase/plans.yaml"))
 	d.run("meridian ctl catalog publish plans.yaml; echo my-radius-secret | meridian ctl nas create --id bng-1 --address 127.0.0.1 --vendor generic")
 	base := d.expose("8080")
 	d.api = testkit.NewClient(t, base, readFile(t, d.dir, "billing", "keys", "admin.token"))

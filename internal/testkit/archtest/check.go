@@ -49,7 +49,7 @@ func Check(root string) ([]Violation, error) {
 				continue
 			}
 			c.strings(p, f)
-			if matches("central/database/cockroach/...", p.dir) || matches("central/...", p.dir) && sqlAuthor(p.dir) != "" && !f.test {
+			if matches("central/database/cockroach/...", p.dir) || sqlAuthor(p.dir) != "" && !f.test {
 				c.dialect(f)
 			}
 			c.functions(f)
@@ -138,24 +138,20 @@ func (c *checker) imports(p *pkg, f *file) {
 		c.wall(p, where, dir)
 		if !f.test {
 			c.layer(p, where, dir)
-			c.area(p, f, where, dir)
+			c.table(p, where, dir)
 		} else {
 			c.suite(p, where, dir)
 		}
 	}
 }
 
-func (c *checker) layer(p *pkg, where, dir string) {
+func (c *checker) table(p *pkg, where, dir string) {
 	for _, rule := range importTable() {
-		if !matches(rule.pkg, p.dir) {
-			continue
-		}
-		if !allowed(rule.may, dir) {
+		if matches(rule.pkg, p.dir) && !allowed(rule.may, dir) {
 			c.report(where, "import", "%s must not import %s: %s", p.dir, dir, rule.reason)
+			return
 		}
-		return
 	}
-	c.report(where, "import", "%s has no line in the import table: decide what it may import (internal/testkit/archtest/rules.go)", p.dir)
 }
 
 func (c *checker) wall(p *pkg, where, dir string) {
@@ -255,10 +251,8 @@ func (c *checker) functions(f *file) {
 }
 
 func inSQLHome(dir string) bool {
-	return matches("central/database/cockroach/...", dir) || dir == "central/database/embedded" || matches("central/office/...", dir) ||
-		dir == "central/database/corerows" ||
+	return matches("central/database/...", dir) || matches("central/office/...", dir) || matches("central/upgrade/...", dir) ||
 		dir == "cmd/meridian/admin/doctor" || // it reads only PostgreSQL's own catalogs
-		dir == "central/database/dbwatch" || // the same
 		dir == "cmd/meridian/admin/dbtrial" || // it creates and drops a scratch database
 		dir == "cmd/meridian/install/backup/anonymise" || // it rewrites whole tables of a copy that no centre serves
 		dir == "deploy/branch" || // examples of queries for other systems

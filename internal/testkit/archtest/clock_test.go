@@ -23,7 +23,7 @@ var sqlClock = regexp.MustCompile(`(?i)(^|[^.\w])((now|timeofday|(clock|statemen
 
 // businessCode lists the packages that must take the time from their configuration, so that it follows a sandbox.
 func businessCode() []string {
-	return []string{"central/...", "central/core", "edge/aaa", "edge/console", "edge/internal/selfcare", "edge/mediation"}
+	return []string{"central/...", "edge/aaa", "edge/console", "edge/internal/selfcare", "edge/mediation"}
 }
 
 // realTimeCode lists the packages and files in businessCode that may read the machine's clock without wallMark.
@@ -31,7 +31,7 @@ func realTimeCode() []string {
 	return []string{
 		// Test support and benchmarks.
 		"central/database/cockroach/peersql", "central/office/billing/runs/workload", "central/office/payments/intake/baresql",
-		"central/office/testkit/fixture", "central/office/testkit", "central/office/insight/reports/workload",
+		"central/office/testkit", "central/office/insight/reports/workload",
 		// Mechanisms.
 		"central/office/platform/backups", "central/office/kit/loop", "central/office/kit/jobs/long",
 		"central/office/kit/roster",

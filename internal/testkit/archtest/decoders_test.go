@@ -19,7 +19,7 @@ var decodes = regexp.MustCompile(`^(` +
 	`github.com/parquet-go/parquet-go\.(OpenFile|Read\w*|New\w*Reader)|\.(ParseMultipartForm|MultipartReader))$`)
 
 // notServed are the folders that no centre or node runs on outside input.
-var notServed = regexp.MustCompile(`^(cmd/|internal/(archtest|chaos|sim|testrun|tests)(/|$))|(test|/fixture)$`)
+var notServed = regexp.MustCompile(`^cmd/|/testkit(/|$)|test$`)
 
 func TestOnlyListedFilesDecodeWithoutLimits(t *testing.T) {
 	tree, _, err := load(filepath.Join("..", "..", ".."))

@@ -3,7 +3,6 @@ package archtest
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 )
@@ -22,21 +21,18 @@ func TestCrossReadsOnlyShrink(t *testing.T) {
 	}
 }
 
-func TestAreasAreDocumented(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "development", "architecture.md"))
+func TestLayersAreDocumented(t *testing.T) {
+	page, err := os.ReadFile("../../../docs/development/architecture.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	rest := string(page)
-	for _, area := range Areas() {
-		var found bool
-		if _, rest, found = strings.Cut(rest, "\n| "+area.Name+" |"); !found {
-			t.Fatalf("docs/development/architecture.md lacks the area %s, or has it out of order", area.Name)
-		}
-		row, _, _ := strings.Cut(rest, "\n")
-		for _, feature := range area.Released {
-			if !slices.Contains(strings.Fields(row), feature) {
-				t.Errorf("docs/development/architecture.md lacks %s in the area %s", feature, area.Name)
+	for root, folders := range layers {
+		_, rest, _ := strings.Cut(string(page), "\n| `"+root+"/` |")
+		rest, _, _ = strings.Cut(rest, "\n\n")
+		for _, folder := range folders {
+			var found bool
+			if _, rest, found = strings.Cut(rest, "\n| `"+folder+"` |"); !found {
+				t.Fatalf("docs/development/architecture.md lacks %s/%s, or has it out of order", root, folder)
 			}
 		}
 	}
@@ -57,14 +53,18 @@ func TestOfficeWalls(t *testing.T) {
 	}{
 		"an earlier area": {file: tickets, text: `import "meridian/central/office/billing/invoices"`},
 		"the same area":   {file: tickets, text: `import "meridian/central/office/support/notify/pages"`},
-		"a later area":    {file: tickets, text: `import "meridian/central/office/selfcare/portal"`, want: "must not import central/office/selfcare/portal (selfcare)"},
-		"from internal": {file: "central/office/kit/loop/a.go", text: `import "meridian/central/office/staff/roles"`,
-			want: "(platform) must not import"},
-		"the released one": {file: "central/office/sales/leads/form.go", text: `import "meridian/central/office/selfcare/portal"`},
-		"a second one":     {file: "central/office/sales/leads/a.go", text: `import "meridian/central/office/selfcare/portal"`, want: "must not import"},
-		"in no area":       {file: "central/office/internal/loyalty/a.go", want: "loyalty is in no area"},
-		"a lone binary":    {file: "central/office/payments/bank/a_test.go", text: `import "meridian/central/office/testkit"`, want: "belongs in"},
-		"a suite":          {file: "central/office/payments/suite/a_test.go", text: `import "meridian/central"`},
+		"a later area": {file: tickets, text: `import "meridian/central/office/selfcare/portal"`,
+			want: "must not import central/office/selfcare/portal, which comes after support"},
+		"the root":     {file: tickets, text: `import "meridian/central/office"`, want: "comes after support"},
+		"test support": {file: tickets, text: `import "meridian/central/office/testkit"`, want: "is for tests"},
+		"from the core": {file: "central/core/orders/a.go", text: `import "meridian/central/office/kit/jobs"`,
+			want: "comes after core"},
+		"from internal": {file: "internal/format/a/a.go", text: `import "meridian/central/base/fault"`,
+			want: "internal is below the servers"},
+		"from a pure package": {file: "edge/fsm/a.go", text: `import "meridian/edge/activity"`, want: "only pure ones"},
+		"in no area":          {file: "central/office/loyalty/a.go", want: "has no folder loyalty"},
+		"a lone binary":       {file: "central/office/payments/bank/a_test.go", text: `import "meridian/central/office/testkit"`, want: "belongs in"},
+		"a suite":             {file: "central/office/payments/suite/a_test.go", text: `import "meridian/central"`},
 
 		"an own table":  {file: tickets, text: `const q = "UPDATE tickets SET a = 1"`},
 		"a view":        {file: tickets, text: `const q = "SELECT id FROM open_invoices"`},

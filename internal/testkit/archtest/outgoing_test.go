@@ -71,7 +71,7 @@ func TestOnlyListedFilesConnectToOtherSystems(t *testing.T) {
 	unused := maps.Clone(mayConnect)
 	for _, p := range tree.pkgs {
 		office, edge := strings.HasPrefix(p.dir+"/", "central/office/"), strings.HasPrefix(p.dir+"/", "edge/")
-		if !office && !edge || strings.HasSuffix(p.dir, "test") {
+		if !office && !edge || strings.HasSuffix(p.dir, "test") || forTests(p.dir) {
 			continue
 		}
 		for _, f := range p.files {

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-var rebuildsContracts = regexp.MustCompile(`^meridian/internal/(contract\.Recovery|feed\.(HistoryOf|FeesOf|PeriodsOf))$`)
+var rebuildsContracts = regexp.MustCompile(`^meridian/internal/pure/(contract\.Recovery|feed\.(HistoryOf|FeesOf|PeriodsOf))$`)
 
 // ownPricing lists what a file does to put a contract together by itself.
 func ownPricing(f *ast.File) []string {

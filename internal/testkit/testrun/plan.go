@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -146,16 +145,11 @@ func (pl plan) required(packages []*testPackage, listed []testID) []testID {
 
 // inArea keeps the packages of one area of the office: its suite and its features.
 func inArea(packages []*testPackage, name string) ([]*testPackage, error) {
-	var names []string
-	for _, area := range archtest.Areas() {
-		if names = append(names, area.Name); area.Name != strings.ReplaceAll(name, "-", "") {
-			continue
-		}
-		return slices.DeleteFunc(packages, func(p *testPackage) bool {
-			_, dir, _ := strings.Cut(p.path, "/")
-			suite := dir == filepath.Join("central/office/internal/suite", area.Name)
-			return !suite && archtest.AreaOf(dir) != area.Name
-		}), nil
+	area := strings.ReplaceAll(name, "-", "")
+	if !slices.Contains(archtest.Areas(), area) {
+		return nil, fmt.Errorf("there is no area %q: choose one of %s", name, strings.Join(archtest.Areas(), ", "))
 	}
-	return nil, fmt.Errorf("there is no area %q: choose one of %s", name, strings.Join(names, ", "))
+	return slices.DeleteFunc(packages, func(p *testPackage) bool {
+		return !strings.Contains(p.path, "/central/office/"+area+"/")
+	}), nil
 }

@@ -92,11 +92,11 @@ func TestPlanRefusesWhatWouldLoseATest(t *testing.T) {
 
 func TestArea(t *testing.T) {
 	var packages []*testPackage
-	for _, dir := range strings.Fields("portal/pages internal/suite/selfcare internal/suite/billing bank internal/loop") {
+	for _, dir := range strings.Fields("selfcare/portal/pages selfcare/suite billing/suite payments/bank") {
 		packages = append(packages, &testPackage{path: "m/central/office/" + dir})
 	}
 	got, err := inArea(packages, "self-care")
-	if want := []string{"m/central/office/portal/pages", "m/central/office/internal/suite/selfcare"}; err != nil || !reflect.DeepEqual(paths(got), want) {
+	if want := []string{"m/central/office/selfcare/portal/pages", "m/central/office/selfcare/suite"}; err != nil || !reflect.DeepEqual(paths(got), want) {
 		t.Errorf("got %v, %v; want %v", paths(got), err, want)
 	}
 	var errs bytes.Buffer

@@ -10,14 +10,14 @@ import (
 
 var (
 	// carriers are the files that pass on the statements and transactions of others.
-	carriers = regexp.MustCompile(`^central/(cockroach/(tx|pipeline|office|portions|reports)\.go|` +
-		`cockroach/internal/record/(record|sender)\.go|(store|office/db)/\w+\.go)$`)
+	carriers = regexp.MustCompile(`^central/(database/cockroach/(tx|pipeline|office|portions|reports)\.go|` +
+		`database/internal/record/(record|sender)\.go|(base/store|database/db)/\w+\.go)$`)
 
 	// migrating matches the functions that run any migrations, a test's too. Migrate gives them the product's.
 	migrating = regexp.MustCompile(`^meridian/central/database/cockroach\.(\(\*migrator\)\.|\(\*DB\)\.MigrateWith$|exec[A-Z])`)
 
 	// fixtures are the tests, their helpers, and the code that makes up data for benchmarks.
-	fixtures = regexp.MustCompile(`_test\.go$|/(\w+test|testdb|fixture|workload)/|^cmd/meridian/bench/`)
+	fixtures = regexp.MustCompile(`_test\.go$|/(\w+test|testdb|workload)/|^central/office/testkit/|^cmd/meridian/bench/`)
 )
 
 // sender returns the place that sent the running statement or began the running transaction, and whether that place is

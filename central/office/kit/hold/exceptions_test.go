@@ -15,7 +15,7 @@ func TestEachExceptionExists(t *testing.T) {
 	var source strings.Builder
 	office := os.DirFS("../..")
 	err := fs.WalkDir(office, ".", func(name string, _ fs.DirEntry, err error) error {
-		own := path.Dir(name) == "internal/platform/hold"
+		own := path.Dir(name) == "kit/hold"
 		if err != nil || path.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go") || own {
 			return err
 		}

@@ -9,8 +9,8 @@ func Table() []Mutation {
 			Name: "counter-down", Breaks: "a session's counters never go down", Seed: 1, Caught: "V",
 			Edits: []Edit{
 				{"edge/session/session.go", "	if !newer {\n		return old, true\n	}", "	if !newer {\n		return reported, true\n	}"},
-				{"edge/internal/counter/counter.go", "<= 0:\n		return d.total, false", "<= 0:\n		return value, false"},
-				{"edge/internal/counter/guard.go", "	case added == 0:\n", "	case read < c.total:\n		return read, 0\n	case added == 0:\n"},
+				{"edge/session/counter/counter.go", "<= 0:\n		return d.total, false", "<= 0:\n		return value, false"},
+				{"edge/session/counter/guard.go", "	case added == 0:\n", "	case read < c.total:\n		return read, 0\n	case added == 0:\n"},
 			},
 		},
 		{

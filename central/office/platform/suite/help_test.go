@@ -1,6 +1,4 @@
-//meridian:norace
-
-package integration
+package suite_test
 
 import (
 	"html"
@@ -21,26 +19,24 @@ import (
 	"meridian/internal/web/webtest"
 )
 
-func TestMain(m *testing.M) { testkit.Main(m, nil) }
-
-func start(t *testing.T) *testkit.Centre {
+func startWithManual(t *testing.T) *testkit.Centre {
 	return testkit.StartCentre(t, func(cfg *central.Config) { cfg.Manual = meridian.Manual() })
 }
 
-// reader fetches each page of the manual once, without signing in.
-type reader struct {
+// helpReader fetches each page of the manual once, without signing in.
+type helpReader struct {
 	client *testkit.Client
 	pages  map[string]testkit.Response
 }
 
-func (r reader) get(address string) testkit.Response {
+func (r helpReader) get(address string) testkit.Response {
 	if _, ok := r.pages[address]; !ok {
 		r.pages[address] = r.client.Do(http.MethodGet, address, "", nil)
 	}
 	return r.pages[address]
 }
 
-func (r reader) exists(link string) bool {
+func (r helpReader) exists(link string) bool {
 	address, anchor, _ := strings.Cut(link, "#")
 	page := r.get(address)
 	return page.Status == http.StatusOK && (anchor == "" || strings.Contains(page.Body, ` id="`+anchor+`"`))
@@ -52,9 +48,10 @@ var (
 )
 
 //meridian:deep
+//meridian:norace
 func TestManual(t *testing.T) {
-	c := start(t)
-	r := reader{testkit.NewClient(t, c.URL, ""), map[string]testkit.Response{}}
+	c := startWithManual(t)
+	r := helpReader{testkit.NewClient(t, c.URL, ""), map[string]testkit.Response{}}
 	t.Run("links lead to every page, and all of them resolve", r.crawl)
 
 	t.Run("every page of the console has a section", func(t *testing.T) {
@@ -104,7 +101,7 @@ func TestManual(t *testing.T) {
 	})
 }
 
-func (r reader) crawl(t *testing.T) {
+func (r helpReader) crawl(t *testing.T) {
 	seen := map[string]bool{"/help/": true}
 	for queue := []string{"/help/"}; len(queue) > 0; queue = queue[1:] {
 		for _, m := range pageLink.FindAllStringSubmatch(r.get(queue[0]).Body, -1) {
@@ -124,7 +121,7 @@ func (r reader) crawl(t *testing.T) {
 	for address := range seen {
 		reached[r.get(address).Body] = true
 	}
-	err := fs.WalkDir(os.DirFS("../../../../.."), "docs", func(file string, _ fs.DirEntry, err error) error {
+	err := fs.WalkDir(os.DirFS("../../../.."), "docs", func(file string, _ fs.DirEntry, err error) error {
 		if path.Ext(file) == ".md" && !reached[r.get("/help/"+file).Body] {
 			t.Errorf("no link of the manual leads to %s, or manual.go does not embed it", file)
 		}
@@ -136,8 +133,9 @@ func (r reader) crawl(t *testing.T) {
 }
 
 //meridian:deep
+//meridian:norace
 func TestManualInTheBrowser(t *testing.T) {
-	c, site := start(t), http.NewServeMux()
+	c, site := startWithManual(t), http.NewServeMux()
 	site.Handle("/console/", c.Env.Console.As(c.User("olga", access.Admin).Principal))
 	site.Handle("/help/", help.Handler(meridian.Manual(), c.Config.Logger))
 	server := httptest.NewServer(site)

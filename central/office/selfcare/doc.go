@@ -1,0 +1,2 @@
+// Package selfcare is the area of the subscribers' own pages and API.
+package selfcare

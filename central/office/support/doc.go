@@ -1,0 +1,2 @@
+// Package support is the area of messages, tickets, outages and outside systems.
+package support

@@ -1,0 +1,2 @@
+// Package tools has the commands that need no server: catalog, rate, bank, branch, churn and language.
+package tools
