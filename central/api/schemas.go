@@ -18,6 +18,7 @@ var importPath = regexp.MustCompile(`[\w.]+/`)
 var schemaPrefixes = strings.NewReplacer(
 	"office/billing/runs.", "billing.",
 	"office/customers/records.", "customers.",
+	"office/network/iplookup.", "projection.",
 	"office/network/live.", "network.",
 	"office/platform/jobpages.", "platform.",
 	"office/sales/changes.", "sales.",

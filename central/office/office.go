@@ -37,6 +37,7 @@ import (
 	"meridian/central/office/network/cdrsources"
 	"meridian/central/office/network/cgnat"
 	"meridian/central/office/network/exporters"
+	"meridian/central/office/network/iplookup"
 	"meridian/central/office/network/live"
 	"meridian/central/office/network/loginrules"
 	"meridian/central/office/network/nocaccess"
@@ -82,6 +83,7 @@ import (
 	portalpages "meridian/central/office/selfcare/portal/pages"
 	"meridian/central/office/selfcare/profile"
 	"meridian/central/office/selfcare/services"
+	"meridian/central/office/selfcare/signup"
 	"meridian/central/office/selfcare/wallet"
 	"meridian/central/office/staff/auditlog"
 	"meridian/central/office/staff/inbox"
@@ -236,6 +238,7 @@ func (o *wiring) network(env *feature.Env) {
 	cdrsources.Register(env)
 	pools.Register(env)
 	cgnat.Register(env)
+	iplookup.Register(env)
 	exporters.Register(env)
 	replies.Register(env)
 	nocaccess.Register(env)
@@ -291,7 +294,7 @@ func (o *wiring) takeover(env *feature.Env) {
 func (o *wiring) selfcare(env *feature.Env) {
 	o.Portal = portal.Register(env, o.Customers, o.Notify, o.guard)
 	portalpages.Register(env.Console)
-	o.Leads.ServeForm(o.Portal)
+	signup.Register(o.Portal, o.Leads)
 	wallet.RegisterWithCustomers(env, o.Portal, o.Customers, o.Invoices, o.forms)
 	services.RegisterWithFlows(env, o.Portal, o.holidays, o.flows)
 	profile.Register(env, o.Portal, o.Customers, o.guard)

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/platform/projection"
+	"meridian/central/office/network/iplookup"
 	"meridian/central/office/testkit"
 	"meridian/internal/testkit/flowtest"
 )
@@ -38,7 +38,7 @@ func TestDeepWhoWasBehindTheNAT(t *testing.T) {
 	finds := func(address string, n int, want string) {
 		t.Helper()
 		eventually(t, patience, func() error {
-			var got projection.Lookup
+			var got iplookup.Lookup
 			if err := h.decode(fmt.Sprintf("meridian ctl ip-lookup %s --at %s", address, minute(n).Format(time.RFC3339)), &got); err != nil {
 				return err
 			}

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/platform/projection"
+	"meridian/central/office/network/iplookup"
 	"meridian/central/office/testkit"
 )
 
@@ -33,12 +33,12 @@ func TestAddressesAndUnpaidFeesReachTheCentre(t *testing.T) {
 	holder := func(ip string, at time.Time, online bool) {
 		t.Helper()
 		eventually(t, patience, func() error {
-			var got projection.Lookup
+			var got iplookup.Lookup
 			if err := h.decode(fmt.Sprintf("meridian ctl ip-lookup %s --at %s", ip, at.Format(time.RFC3339)), &got); err != nil {
 				return err
 			}
 			if !got.Complete || len(got.Holders) != 1 || got.Holders[0].Login != "anna" ||
-				got.Holders[0].Online != online || got.Holders[0].Match != projection.Confirmed {
+				got.Holders[0].Online != online || got.Holders[0].Match != iplookup.Confirmed {
 				return fmt.Errorf("%s: %+v", ip, got)
 			}
 			return nil

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"meridian/central/office/platform/projection/natlog"
 )
 
 func clock(text string) time.Time {
@@ -15,11 +17,11 @@ func clock(text string) time.Time {
 
 // reports reads events such as "10:00 + a" of the ports 2048 to 2559. The signs are + allocated, - released, = held,
 // * all released and . session ended. A holder in capitals has a RADIUS session.
-func reports(text string) (events []Event) {
+func reports(text string) (events []natlog.Event) {
 	for report := range strings.SplitSeq(text, ", ") {
 		f := strings.Fields(report)
-		e := Event{At: clock(f[0]), Private: f[2], FirstPort: 2048, LastPort: 2559, Seq: int64(len(events)),
-			Op: map[string]int{"+": Allocated, "-": Released, "=": Held, "*": Released, ".": Ended}[f[1]]}
+		e := natlog.Event{At: clock(f[0]), Private: f[2], FirstPort: 2048, LastPort: 2559, Seq: int64(len(events)),
+			Op: map[string]int{"+": natlog.Allocated, "-": natlog.Released, "=": natlog.Held, "*": natlog.Released, ".": natlog.Ended}[f[1]]}
 		if f[1] == "*" || f[1] == "." {
 			e.FirstPort, e.LastPort = 0, 0
 		}
@@ -102,13 +104,13 @@ func TestStretch(t *testing.T) {
 		{"15:00-15:01 15:01!15:01 15:01-15:02", 3, false, Gap},
 		{"", 2, false, Gap},
 	} {
-		s := Stretch{From: Event{At: clock("10:00"), Seq: 1, Timely: c.timely}}
+		s := Stretch{From: natlog.Event{At: clock("10:00"), Seq: 1, Timely: c.timely}}
 		if c.until > 0 {
-			s.Until = &Event{Seq: c.until}
+			s.Until = &natlog.Event{Seq: c.until}
 		}
-		var spans []Span
+		var spans []natlog.Span
 		for i, text := range strings.Fields(c.spans) {
-			spans = append(spans, Span{Seq: int64(i + 1), From: clock(text[:5]), To: clock(text[6:]), Unbroken: text[5] == '-'})
+			spans = append(spans, natlog.Span{Seq: int64(i + 1), From: clock(text[:5]), To: clock(text[6:]), Unbroken: text[5] == '-'})
 		}
 		if got := s.Judge(spans, clock("10:15")); got != c.want {
 			t.Errorf("%+v: %q", c, got)

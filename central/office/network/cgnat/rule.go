@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"meridian/central/base/fault"
+	"meridian/central/office/platform/projection/natlog"
 )
 
 const (
@@ -115,7 +116,7 @@ func (r *NATRule) clashes(o *NATRule) bool {
 
 // Translate returns the private address of a port, or those of all ports if it is 0.
 func (r *NATRule) Translate(ip netip.Addr, port int, at time.Time) (out []NATTranslation) {
-	if !ip.Is4() || at.Before(r.From.Add(-Margin)) || r.Until != nil && at.After(r.Until.Add(Margin)) {
+	if !ip.Is4() || at.Before(r.From.Add(-natlog.Margin)) || r.Until != nil && at.After(r.Until.Add(natlog.Margin)) {
 		return nil
 	}
 	private, before := parseAddresses(r.Private), (number(ip)-r.used().first)*int64(r.SharedBy)

@@ -4,29 +4,15 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"meridian/central/office/platform/projection/natlog"
 )
-
-// lateness is how long after its own time an event may reach the ledger's batch and still be timely.
-const lateness = 2 * time.Minute
-
-// Span is a time in which a collector listened to an exporter, by the node's clock.
-type Span struct {
-	Seq      int64 // of its ledger entry
-	From, To time.Time
-	Unbroken bool
-}
-
-// Timely reports whether an event of the span arrived at about its own time. Only then do the node's clock and the
-// device's say the same about how far the records reach.
-func (s Span) Timely(at time.Time) bool {
-	return !at.Before(s.To.Add(-lateness)) && !at.After(s.To.Add(Margin))
-}
 
 // Stretch is the part of an exporter's records in which none may be missing.
 type Stretch struct {
-	From  Event
-	Until *Event // nil if there is no later event
-	Free  bool   // it is to prove that nobody had the port
+	From  natlog.Event
+	Until *natlog.Event // nil if there is no later event
+	Free  bool          // it is to prove that nobody had the port
 }
 
 // Limits returns the last entry of From's epoch, and the latest start of a span, that Judge needs.
@@ -36,14 +22,14 @@ func (s *Stretch) Limits(at time.Time) (seq int64, from time.Time) {
 		seq = max(s.From.Seq, s.Until.Seq)
 	}
 	if s.From.Timely {
-		from = at.Add(lateness)
+		from = at.Add(natlog.Lateness)
 	}
 	return seq, from
 }
 
 // Judge reads the exporter's spans in ledger order, from that of s.From on. It returns Gap, Silent, or "" if the
 // records are complete for the time.
-func (s *Stretch) Judge(spans []Span, at time.Time) Doubt {
+func (s *Stretch) Judge(spans []natlog.Span, at time.Time) Doubt {
 	if len(spans) == 0 || spans[0].Seq != s.From.Seq || s.From.At.After(at) {
 		return Gap
 	}
@@ -56,14 +42,14 @@ func (s *Stretch) Judge(spans []Span, at time.Time) Doubt {
 		if span.To.After(heard) {
 			heard = span.To
 		}
-		if span.Seq >= last || s.From.Timely && !heard.Before(at.Add(lateness)) {
+		if span.Seq >= last || s.From.Timely && !heard.Before(at.Add(natlog.Lateness)) {
 			return ""
 		}
 	}
 	switch {
 	case s.Until != nil:
 		return Gap
-	case s.Free && heard.After(at.Add(Margin)):
+	case s.Free && heard.After(at.Add(natlog.Margin)):
 		return ""
 	}
 	return Silent
@@ -71,10 +57,10 @@ func (s *Stretch) Judge(spans []Span, at time.Time) Doubt {
 
 // FreeStretches returns, for each IPFIX exporter of the events, the records in which a lost allocation of a port would
 // be. For port 0 they are those around the time.
-func FreeStretches(events []Event, port int, at time.Time) (out []Stretch) {
+func FreeStretches(events []natlog.Event, port int, at time.Time) (out []Stretch) {
 	events = slices.SortedFunc(slices.Values(events), inOrder)
 	for _, e := range events {
-		if e.SessionID != "" || e.ofAll() {
+		if e.SessionID != "" || e.OfAll() {
 			continue
 		}
 		i := slices.IndexFunc(out, func(s Stretch) bool { return s.From.Region == e.Region && s.From.NAS == e.NAS })
@@ -83,7 +69,7 @@ func FreeStretches(events []Event, port int, at time.Time) (out []Stretch) {
 			out = append(out, Stretch{From: e, Free: true})
 		case e.At.After(at) && out[i].Until == nil:
 			out[i].Until = &e
-		case !e.At.After(at) && (port == 0 || e.covers(port)):
+		case !e.At.After(at) && (port == 0 || e.Covers(port)):
 			out[i].From = e
 		}
 	}

@@ -6,10 +6,9 @@ package cgnat
 import (
 	"slices"
 	"time"
-)
 
-// Margin is how far the clocks of a NAT device, a NAS and the source of a question may differ.
-const Margin = 30 * time.Second
+	"meridian/central/office/platform/projection/natlog"
+)
 
 // Doubt is a reason why an answer is not confirmed.
 type Doubt string
@@ -74,4 +73,4 @@ func (t *NATTranslation) DoubtIf(cond bool, d Doubt) {
 }
 
 // Near reports whether two clocks could disagree about the order of two times.
-func Near(a, b time.Time) bool { return a.Sub(b).Abs() <= Margin }
+func Near(a, b time.Time) bool { return a.Sub(b).Abs() <= natlog.Margin }

@@ -4,6 +4,7 @@ import (
 	"net/netip"
 	"strings"
 
+	"meridian/internal/pure/journal"
 	"meridian/internal/pure/region/pool"
 )
 
@@ -37,7 +38,7 @@ func macOf(station string) string {
 func (s *Session) setAddresses(texts []string) (networks []string) {
 	var prefixes []string
 	for _, text := range texts {
-		p, ok := parseNetwork(text)
+		p, ok := ParseNetwork(text)
 		switch {
 		case !ok:
 			continue
@@ -54,8 +55,8 @@ func (s *Session) setAddresses(texts []string) (networks []string) {
 	return networks
 }
 
-// parseNetwork reads a prefix, or an address as a prefix of full length.
-func parseNetwork(text string) (netip.Prefix, bool) {
+// ParseNetwork reads a prefix, or an address as a prefix of full length.
+func ParseNetwork(text string) (netip.Prefix, bool) {
 	if p, err := netip.ParsePrefix(text); err == nil {
 		return p.Masked(), true
 	}
@@ -64,9 +65,24 @@ func parseNetwork(text string) (netip.Prefix, bool) {
 	return netip.PrefixFrom(ip, ip.BitLen()), err == nil && !ip.IsUnspecified()
 }
 
-// networksAround lists every value of session_addresses.network that contains ip. A lookup is then a
+const (
+	// mostUnknown is how slow a clock is taken to be at most, in seconds, if that could not be measured.
+	mostUnknown = 3600
+	// mostError bounds a stored error, in seconds, so that no date overflows.
+	mostError = 100 * 365 * 86400
+)
+
+// ClockOf returns the part of a region's measurement that the lookup uses.
+func ClockOf(k journal.Clock) journal.Clock {
+	if k.Unknown {
+		return journal.Clock{Least: min(max(k.Least, -mostUnknown), 0), Unknown: true}
+	}
+	return journal.Clock{Least: min(max(k.Least, -mostError), mostError), Most: min(max(k.Most, -mostError), mostError)}
+}
+
+// NetworksAround lists every value of session_addresses.network that contains ip. A lookup is then a
 // few probes of an ordinary index, on either database.
-func networksAround(ip netip.Addr) []string {
+func NetworksAround(ip netip.Addr) []string {
 	ip = ip.Unmap().WithZone("")
 	out := []string{netip.PrefixFrom(ip, ip.BitLen()).String()}
 	for bits := pool.ShortestRoute; bits < ip.BitLen(); bits++ {

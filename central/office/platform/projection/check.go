@@ -153,11 +153,11 @@ func (c *statusChanges) applyReply(r *statusRow, fee *feed.FeeStatus, at, now ti
 	}
 	wait := maxRecheck
 	if fee.Next != 0 {
-		wait = min(max(instant(fee.Next).Sub(at), 0)+minRecheck, maxRecheck)
+		wait = min(max(Instant(fee.Next).Sub(at), 0)+minRecheck, maxRecheck)
 	}
 	r.AsOf, r.CheckAt = &at, new(now.Add(wait))
 	if fee.PaidUntil != 0 {
-		r.PaidUntil = new(instant(fee.PaidUntil))
+		r.PaidUntil = new(Instant(fee.PaidUntil))
 	} else if fee.UnpaidSince == 0 {
 		r.PaidUntil = nil
 	}
@@ -168,7 +168,7 @@ func (c *statusChanges) applyReply(r *statusRow, fee *feed.FeeStatus, at, now ti
 		c.cutOff(r, causeOverLimit, at, now)
 	case fee.UnpaidSince != 0:
 		r.Cause = ""
-		c.setUnpaid(r, new(instant(fee.UnpaidSince)), at)
+		c.setUnpaid(r, new(Instant(fee.UnpaidSince)), at)
 	case fee.NoMoney:
 		c.cutOff(r, causeCreditUsed, at, now)
 	default:

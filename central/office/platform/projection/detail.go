@@ -139,7 +139,7 @@ type Share struct {
 }
 
 func (s *Share) add(p piece) {
-	at := instant(p.at)
+	at := Instant(p.at)
 	if s.FirstAt.IsZero() {
 		s.FirstAt = at
 	}
@@ -162,7 +162,7 @@ func shareAfter(kind ChargeKind, timeline []byte, until time.Time) (rest Share, 
 		if r.Err() != nil {
 			break
 		}
-		if !kind.Billable(instant(p.at), until) {
+		if !kind.Billable(Instant(p.at), until) {
 			rest.add(p)
 			p.write(&w)
 		}

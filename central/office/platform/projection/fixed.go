@@ -26,9 +26,15 @@ func keepFormerAddresses(ctx context.Context, tx store.Tx, changes []observe.Cha
 	return nil
 }
 
-// fixedHolders returns the subscriptions whose fixed address it was within the second of the lookup's time. An address
+// FixedAddress is a time in which a subscription had a fixed address. To is nil while it lasts.
+type FixedAddress struct {
+	Region, Subscription, Account string
+	From, To                      *time.Time
+}
+
+// FixedAt returns the subscriptions of some regions whose fixed address it was within the second of a time. An address
 // is held since the subscription's last change of address, which is an event.
-func (l *Lookup) fixedHolders(ctx context.Context, tx store.Tx, ip netip.Addr) ([]Holder, error) {
+func FixedAt(ctx context.Context, tx store.Tx, regions []string, ip netip.Addr, at time.Time) ([]FixedAddress, error) {
 	rows, err := db.Rows[struct {
 		Region, Subscription, Account string
 		CreatedAt, ClosedAt           int64
@@ -40,8 +46,8 @@ func (l *Lookup) fixedHolders(ctx context.Context, tx store.Tx, ip netip.Addr) (
 		WHERE home = ANY($1::TEXT[]) AND address = $2 AND address <> ''
 			UNION ALL SELECT region, subscription, until_at FROM former_addresses WHERE address = $2 AND region = ANY($1::TEXT[]) AND until_at > $3) AS h
 		JOIN published.subscriptions AS s ON s.id = h.subscription JOIN published.accounts AS a ON a.id = s.account ORDER BY h.subscription`,
-		db.Column(l.Regions, func(c Coverage) string { return c.Region }), ip.String(), l.At, string(observe.AddressChanged))
-	var out []Holder
+		regions, ip.String(), at, string(observe.AddressChanged))
+	var out []FixedAddress
 	for _, r := range rows {
 		from, to := time.UnixMicro(r.CreatedAt), r.UntilAt
 		if r.Since != nil {
@@ -50,15 +56,12 @@ func (l *Lookup) fixedHolders(ctx context.Context, tx store.Tx, ip netip.Addr) (
 		if to == nil && r.ClosedAt != 0 {
 			to = new(time.UnixMicro(r.ClosedAt))
 		}
-		if from.Unix() > l.At.Unix() || to != nil && !to.After(l.At) {
+		if from.Unix() > at.Unix() || to != nil && !to.After(at) {
 			continue
 		}
-		h := Holder{
-			Match: Assigned, Region: r.Region, Network: networksAround(ip)[0], Account: r.Account,
-			Subscription: r.Subscription, From: new(instant(from.Unix())),
-		}
+		h := FixedAddress{Region: r.Region, Subscription: r.Subscription, Account: r.Account, From: new(Instant(from.Unix()))}
 		if to != nil {
-			h.To = new(instant(to.Unix()))
+			h.To = new(Instant(to.Unix()))
 		}
 		out = append(out, h)
 	}

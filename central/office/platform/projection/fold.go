@@ -198,9 +198,9 @@ func (b *batch) addSession(e *journal.Entry) {
 		return
 	}
 	u := e.Usage
-	key := sessionKey{e.Subscription, instant(e.Session.Start), e.Region, e.Session.NAS, e.Session.ID}
+	key := sessionKey{e.Subscription, Instant(e.Session.Start), e.Region, e.Session.NAS, e.Session.ID}
 	s := Session{Subscription: key.Subscription, StartedAt: key.StartedAt, Region: key.Region, NAS: key.NAS, SessionID: key.SessionID,
-		Account: e.Account, Service: u.Service, LastSeen: instant(u.To), Seconds: u.CumulativeSeconds,
+		Account: e.Account, Service: u.Service, LastSeen: Instant(u.To), Seconds: u.CumulativeSeconds,
 		BytesIn: counter(u.CumulativeIn), BytesOut: counter(u.CumulativeOut),
 		Cause: int64(u.TerminateCause), MAC: macOf(u.CallingStation), CallingStation: u.CallingStation,
 		CalledStation: u.CalledStation, NASPort: u.NASPort,

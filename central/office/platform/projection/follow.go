@@ -44,8 +44,8 @@ type generation struct {
 	Clearing   bool
 }
 
-// position is where all projections stand.
-type position struct {
+// Position is where all projections stand.
+type Position struct {
 	generation
 	cursors []cursor // by region and epoch
 	extras  bool     // corrections or settled late entries wait
@@ -59,7 +59,8 @@ func readGeneration(ctx context.Context, tx store.Tx) (generation, error) {
 	return g, err
 }
 
-func readPosition(ctx context.Context, tx store.Tx) (p position, err error) {
+// ReadPosition reads how far the projections are.
+func ReadPosition(ctx context.Context, tx store.Tx) (p Position, err error) {
 	if p.generation, err = readGeneration(ctx, tx); err != nil {
 		return p, err
 	}
@@ -87,12 +88,12 @@ func behind() feature.Probe {
 	}, State: `SELECT sum(seq) FROM projection_cursors WHERE region > ''`} // another server may have moved them
 }
 
-func (p *Projector) position(ctx context.Context) (position, error) {
-	return store.Read(ctx, p.env.DB, "projection.position", readPosition)
+func (p *Projector) position(ctx context.Context) (Position, error) {
+	return store.Read(ctx, p.env.DB, "projection.position", ReadPosition)
 }
 
 // next returns the oldest unfinished epoch of each region.
-func (p *position) next() (out []cursor) {
+func (p *Position) next() (out []cursor) {
 	for _, c := range p.cursors {
 		if c.Seq < c.Head && (len(out) == 0 || out[len(out)-1].Region != c.Region) {
 			out = append(out, c)

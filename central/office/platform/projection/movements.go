@@ -35,7 +35,7 @@ const movementKey = `account, day, kind, currency`
 
 // addMovement books an entry that moves money and is not a charge, and reports whether e is one.
 func (b *batch) addMovement(e *journal.Entry, amount money.Amount) bool {
-	key := Movement{Account: e.Account, Day: instant(time.UnixMicro(e.At).Unix()).Truncate(24 * time.Hour), Currency: money.Currency(e.Unit)}
+	key := Movement{Account: e.Account, Day: Instant(time.UnixMicro(e.At).Unix()).Truncate(24 * time.Hour), Currency: money.Currency(e.Unit)}
 	switch {
 	case e.Kind == journal.KindGiven || e.Kind == journal.KindBonus:
 		key.Kind = Bonus

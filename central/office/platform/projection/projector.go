@@ -24,7 +24,7 @@ type Projector struct {
 	env     *feature.Env
 	tariffs *tariffs
 	turns   *store.Turns
-	seen    atomic.Pointer[position] // at the last poll
+	seen    atomic.Pointer[Position] // at the last poll
 
 	observers []MovementObserver
 
@@ -56,7 +56,6 @@ func Register(env *feature.Env) *Projector {
 	env.Alarm(alarm.Definition{Name: "projection_stalled", Severity: alarm.Warning,
 		Means: "The projections are failing, so sessions, traffic and charges in the console are out of date. Charging is not affected."}, p.stalled)
 	p.registerRoutes()
-	registerPages(env)
 	return p
 }
 
@@ -73,7 +72,7 @@ func (p *Projector) samples(ctx context.Context) (out []metrics.Sample) {
 	if err != nil {
 		return nil
 	}
-	for _, r := range pos.regions() {
+	for _, r := range pos.Regions() {
 		out = append(out, metrics.Sample{Name: "projection_lag_entries", Value: float64(r.Lag), Labels: []string{r.Region}},
 			metrics.Sample{Name: "projection_delay_seconds", Value: float64(r.behind), Labels: []string{r.Region}})
 	}
@@ -83,7 +82,7 @@ func (p *Projector) samples(ctx context.Context) (out []metrics.Sample) {
 // progress is each region's progress at the last poll.
 func (p *Projector) progress() []RegionProgress {
 	if pos := p.seen.Load(); pos != nil {
-		return pos.regions()
+		return pos.Regions()
 	}
 	return nil
 }

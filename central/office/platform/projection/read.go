@@ -187,7 +187,7 @@ func SubscriptionsByAddress(ctx context.Context, tx store.Tx, text string, limit
 	const recent = 200 // sessions to look at
 	if ip, err := netip.ParseAddr(text); err == nil {
 		found, err := db.PerKey[Session](ctx, tx, "subscriptions by IP address", `SELECT subscription, started_at FROM session_addresses
-			WHERE network = ? ORDER BY started_at DESC LIMIT $1`, db.Column(networksAround(ip), func(n string) []any { return []any{n} }), recent)
+			WHERE network = ? ORDER BY started_at DESC LIMIT $1`, db.Column(NetworksAround(ip), func(n string) []any { return []any{n} }), recent)
 		slices.SortFunc(found, func(a, b Session) int { return b.StartedAt.Compare(a.StartedAt) })
 		var ids []string
 		for i := range found {

@@ -99,7 +99,7 @@ func (p *Projector) watchRebuild(ctx context.Context, r *jobs.Run) error {
 }
 
 // seq is the last projected entry of an epoch.
-func (p *position) seq(region string, epoch int64) int64 {
+func (p *Position) seq(region string, epoch int64) int64 {
 	for _, c := range p.cursors {
 		if c.Region == region && c.Epoch == epoch {
 			return c.Seq
@@ -120,7 +120,8 @@ type RegionProgress struct {
 	dailyLag time.Duration // of the projected watermark
 }
 
-func (p *position) regions() (out []RegionProgress) {
+// Regions returns the progress of each region.
+func (p *Position) Regions() (out []RegionProgress) {
 	for _, c := range p.cursors {
 		if len(out) == 0 || out[len(out)-1].Region != c.Region {
 			out = append(out, RegionProgress{Region: c.Region})
@@ -128,7 +129,7 @@ func (p *position) regions() (out []RegionProgress) {
 		r := &out[len(out)-1]
 		r.Lag += c.Head - c.Seq
 		if c.Watermark > 0 {
-			r.CompleteUntil, r.dailyLag = new(instant(c.Watermark)), time.Duration(c.DailyLag)*time.Second
+			r.CompleteUntil, r.dailyLag = new(Instant(c.Watermark)), time.Duration(c.DailyLag)*time.Second
 		}
 		r.current = r.CompleteUntil != nil && r.CompleteUntil.Unix() >= c.ClosedUntil
 		if r.behind = 0; r.CompleteUntil != nil {

@@ -2,10 +2,7 @@ package projection
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
-	"net/netip"
-	"strings"
 	"time"
 
 	"meridian/central/api"
@@ -43,13 +40,6 @@ type chargesRequest struct {
 	api.Page
 	Days
 	ID string `json:"-" path:"id"`
-}
-
-type lookupRequest struct {
-	IP     string    `doc:"An IPv4 or IPv6 address." json:"-" maxLength:"64" query:"ip" required:"true"`
-	Port   int       `doc:"The source port. Only with it can one subscriber behind a NAT be found." json:"-" maximum:"65535" minimum:"1" query:"port"`
-	At     time.Time `doc:"The default is now." json:"-" query:"at"`
-	Reason string    `doc:"Why it is looked up, such as a case number. It goes into the audit log." json:"-" maxLength:"200" query:"reason"`
 }
 
 // DailyTraffic is the traffic of a range of days.
@@ -99,14 +89,10 @@ func (p *Projector) registerRoutes() {
 		api.Get(p.env.API, op("traffic", "Get a %s's traffic by day", access.CustomersRead), s.traffic)
 		readtx.Get(p.env, op("charges", "List a %s's charges by day and price component", access.MoneyRead), s.charges)
 	}
-	api.Get(p.env.API, api.Op{Path: "/v1/ip-lookup", ID: "look-up-ip", Summary: "Find who had an IP address at a time", Tag: "Usage",
-		Description: "Searches recorded sessions, open sessions and fixed addresses. An IPv6 address also matches the prefixes around it. " +
-			"A NAT's public address is first translated by rules and port blocks. Every lookup is audited.",
-		Permission: access.SessionsTrace, Scope: api.Filtered}, p.lookupRoute)
 	readtx.Get(p.env, api.Op{Path: "/v1/projections", ID: "get-projections", Summary: "Show how far sessions, traffic and charges have followed the ledgers",
 		Tag: "Jobs", Permission: access.JobsRead, Scope: api.National}, readtx.Plain(func(ctx context.Context, tx store.Tx) (Projections, error) {
-		pos, err := readPosition(ctx, tx)
-		return Projections{Regions: append([]RegionProgress{}, pos.regions()...)}, err
+		pos, err := ReadPosition(ctx, tx)
+		return Projections{Regions: append([]RegionProgress{}, pos.Regions()...)}, err
 	}))
 	api.Post(p.env.API, api.Op{Path: "/v1/projections/rebuild", ID: "rebuild-projections", Summary: "Rebuild sessions, traffic and charges from the ledgers",
 		Description: "They are incomplete until the job is done. Charging and settlement continue.",
@@ -209,41 +195,4 @@ func (p *Projector) days(in Days) (first, last time.Time, err error) {
 	c.Need(!first.After(last), "from", in.From, "the first day is after the last", "swap from and to")
 	c.Need(last.Before(first.AddDate(0, 0, maxDays)), "from", in.From, "the range is too long", fmt.Sprintf("ask for at most %d days at once", maxDays))
 	return first, last, c.Err()
-}
-
-func (p *Projector) lookupRoute(ctx context.Context, c *api.Call, in lookupRequest) (Lookup, error) {
-	const skew = time.Minute // between the caller's clock and the server's
-	now := p.env.CoreNow()
-	if in.At.IsZero() {
-		in.At = now
-	}
-	ip, err := netip.ParseAddr(strings.TrimSpace(in.IP))
-	var faults fault.Collector
-	faults.Need(err == nil, "ip", in.IP, "this is not an IP address",
-		"write one address without a port, such as 192.0.2.17 or 2001:db8::1, and give the port separately")
-	faults.Need(in.At.Before(now.Add(skew)), "at", in.At.Format(time.RFC3339), "the time is in the future", "check the time zone")
-	if err := faults.Err(); err != nil {
-		return Lookup{}, err
-	}
-	out, err := p.lookup(ctx, ip.Unmap().WithZone(""), in.Port, in.At.Truncate(time.Second).UTC(), c.User.InRegion)
-	if err != nil {
-		return Lookup{}, err
-	}
-	// The result is not handed over unless the audit row commits.
-	record := map[string]any{"at": out.At, "reason": in.Reason, "complete": out.Complete,
-		"subscriptions": db.Column(out.Holders, func(h Holder) string { return h.Subscription })}
-	if in.Port != 0 {
-		record["port"] = in.Port
-	}
-	if len(out.Doubts) > 0 {
-		record["doubts"] = out.Doubts
-	}
-	line, err := json.Marshal(record)
-	if err != nil {
-		return Lookup{}, err
-	}
-	return out, p.env.DB.Do(ctx, "projection.audit", func(ctx context.Context, tx store.Tx) error {
-		return p.env.Core.Access.Record(ctx, tx, access.Audit{Operator: c.User.Login, From: c.From, Action: "GET /v1/ip-lookup",
-			Object: "ip/" + out.IP, Before: []byte("null"), After: line})
-	})
 }

@@ -56,7 +56,7 @@ func (c *tariffs) foldSamples(ctx context.Context, tx store.Tx, b *batch, r *led
 		if r.Late || !t.bursts {
 			continue
 		}
-		key := sampleKey{x.Subscription, x.Account, instant(x.Slot).Truncate(SampleLength)}
+		key := sampleKey{x.Subscription, x.Account, Instant(x.Slot).Truncate(SampleLength)}
 		sum, seen := b.samples[key]
 		if !seen {
 			sum = Sample{At: key.at, Offering: x.Offering, Version: x.Version}
@@ -104,7 +104,7 @@ func Samples(ctx context.Context, tx store.Tx, subscription string, from, until 
 		WHERE subscription = $1 AND at >= $2 AND at < $3 ORDER BY at LIMIT $4`, subscription, from, until, limit)
 }
 
-// ForgetSamples deletes a subscription's samples before an instant, and returns the time of the oldest one left, or nil.
+// ForgetSamples deletes a subscription's samples before an Instant, and returns the time of the oldest one left, or nil.
 func ForgetSamples(ctx context.Context, tx store.Tx, subscription string, before time.Time) (*time.Time, error) {
 	if _, err := db.Exec(ctx, tx, "expire samples", `DELETE FROM rate_samples WHERE subscription = $1 AND at < $2`, subscription, before); err != nil {
 		return nil, err

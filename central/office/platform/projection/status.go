@@ -163,12 +163,12 @@ func (b *batch) noteContract(e *journal.Entry, t *terms) {
 	if e.Subscription == "" || !e.Kind.Fee() && e.Kind != journal.KindOrder && e.Kind != journal.KindBegun && e.Kind != journal.KindClosed {
 		return
 	}
-	n := contractNote{subscription: e.Subscription, at: earliest(time.UnixMicro(max(e.At, 0)), instant(maxUnix)), kind: e.Kind, offering: e.Offering}
+	n := contractNote{subscription: e.Subscription, at: earliest(time.UnixMicro(max(e.At, 0)), Instant(maxUnix)), kind: e.Kind, offering: e.Offering}
 	if start, err := journal.PeriodOf(e.Ref); err == nil && t.advance[e.Component()] {
 		if e.Kind != journal.KindCredit {
 			start += e.Quantity
 		}
-		n.paidUntil = new(instant(start))
+		n.paidUntil = new(Instant(start))
 	}
 	b.contracts = append(b.contracts, n)
 }

@@ -29,11 +29,12 @@ type terms struct {
 
 // day is the date of an instant in the offering's time zone, as midnight UTC.
 func (t *terms) day(unix int64) time.Time {
-	y, m, d := instant(unix).In(t.zone).Date()
+	y, m, d := Instant(unix).In(t.zone).Date()
 	return time.Date(y, m, d, 0, 0, 0, 0, time.UTC)
 }
 
-func instant(unix int64) time.Time { return time.Unix(min(max(unix, 0), maxUnix), 0).UTC() }
+// Instant turns Unix seconds into a time that both databases and JSON can hold.
+func Instant(unix int64) time.Time { return time.Unix(min(max(unix, 0), maxUnix), 0).UTC() }
 
 type versionID struct {
 	offering string

@@ -73,7 +73,7 @@ func (s *Session) raiseTo(live *feed.LiveSession) DayTraffic {
 	more := DayTraffic{Day: live.OpenDay, Seconds: max(live.Seconds-s.Seconds, 0),
 		BytesIn: max(counter(live.In)-s.BytesIn, 0), BytesOut: max(counter(live.Out)-s.BytesOut, 0)}
 	s.BytesIn, s.BytesOut, s.Seconds = s.BytesIn+more.BytesIn, s.BytesOut+more.BytesOut, s.Seconds+more.Seconds
-	s.LastSeen = latest(s.LastSeen, instant(live.Seen))
+	s.LastSeen = latest(s.LastSeen, Instant(live.Seen))
 	return more
 }
 

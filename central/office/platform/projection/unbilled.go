@@ -176,7 +176,7 @@ func resetCharges(ctx context.Context, tx store.Tx) (more bool, err error) {
 	return true, err
 }
 
-// FeesSince lists a subscription's fees that cover time after an instant, and its refunds, oldest first.
+// FeesSince lists a subscription's fees that cover time after an Instant, and its refunds, oldest first.
 //
 // Deprecated: these rows lack versions and carried amounts. The office reads periods from the ledger instead.
 func FeesSince(ctx context.Context, tx store.Tx, account, subscription string, at time.Time) ([]Unbilled, error) {

@@ -32,7 +32,7 @@ func Verify(ctx context.Context, database *cockroach.DB) (v Verified, err error)
 		if err != nil || !migrated {
 			return err
 		}
-		pos, err := readPosition(ctx, tx)
+		pos, err := ReadPosition(ctx, tx)
 		if err != nil || pos.Clearing {
 			return err
 		}
@@ -150,7 +150,7 @@ func scan[T any](ctx context.Context, tx store.Tx, sql string, after func(last *
 	}
 }
 
-func (d *digest) addLedgers(ctx context.Context, tx store.Tx, t *tariffs, pos *position, v *Verified) error {
+func (d *digest) addLedgers(ctx context.Context, tx store.Tx, t *tariffs, pos *Position, v *Verified) error {
 	fold := func(rows []ledgerRow) error {
 		b := newBatch()
 		err := t.foldEntries(ctx, tx, b, rows)

@@ -132,7 +132,7 @@ type chargeRow struct {
 func (b *batch) writeCharges(ctx context.Context, tx store.Tx) error {
 	return addToCharges(ctx, tx, db.Column(sortedKeys(b.details, func(k *Charge) string { return k.Account }), func(key Charge) chargeRow {
 		d := b.details[key]
-		row := chargeRow{Charge: key, Share: d.total(), unit: d.unit, taxCode: d.taxCode, from: instant(d.from), to: instant(d.to)}
+		row := chargeRow{Charge: key, Share: d.total(), unit: d.unit, taxCode: d.taxCode, from: Instant(d.from), to: Instant(d.to)}
 		row.Timeline = d.timeline()
 		return row
 	}))

@@ -11,6 +11,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/core/access"
 	"meridian/central/database/storetest"
+	"meridian/central/office/network/iplookup"
 	"meridian/central/office/platform/projection"
 	"meridian/central/office/testkit"
 	"meridian/internal/pure/feed"
@@ -32,7 +33,7 @@ func TestAnOpenDailyRecordIsShownAndTraced(t *testing.T) {
 	mark.Ref = "43200"
 	c.Settle("north", l.record(midnight, 1000, 0)[0], mark)
 
-	lookUp := func() (found projection.Lookup) {
+	lookUp := func() (found iplookup.Lookup) {
 		c.Get("/v1/ip-lookup?ip=10.0.0.7&at="+midnight.Add(10*time.Hour).Format(time.RFC3339), &found)
 		if len(found.Holders) != 1 {
 			t.Fatalf("the holders are %+v", found.Holders)
@@ -62,7 +63,7 @@ func TestAnOpenDailyRecordIsShownAndTraced(t *testing.T) {
 	})
 	c.Await("the region confirms the holder", func() bool {
 		found := lookUp()
-		return found.Holders[0].Match == projection.Confirmed && found.Regions[0].Complete
+		return found.Holders[0].Match == iplookup.Confirmed && found.Regions[0].Complete
 	})
 	c.Await("today's traffic is shown", func() bool {
 		var traffic projection.DailyTraffic

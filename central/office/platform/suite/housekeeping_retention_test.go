@@ -9,6 +9,7 @@ import (
 	"meridian/central/base/store"
 	centralfeed "meridian/central/core/feed"
 	"meridian/central/database/cockroach"
+	"meridian/central/office/network/iplookup"
 	"meridian/central/office/platform/projection"
 	"meridian/central/office/testkit"
 	"meridian/internal/pure/feed"
@@ -26,7 +27,7 @@ func TestSessionsExpire(t *testing.T) {
 	testkit.Eventually(t, "old sessions are deleted", func() bool { return w.query(sessions) == "(t,16,16)" })
 	w.findings()
 
-	var gone, kept projection.Lookup
+	var gone, kept iplookup.Lookup
 	w.Get("/v1/ip-lookup?ip=10.0.0.7&at=2025-03-02T09:30:00Z", &gone)
 	w.Get("/v1/ip-lookup?ip=10.0.0.7&at=2025-03-03T09:00:30Z", &kept)
 	if gone.Complete || len(gone.Holders) != 0 || gone.Regions[0].KeptSince == nil {

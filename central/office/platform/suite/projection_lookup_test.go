@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"meridian/central/core/access"
-	"meridian/central/office/platform/projection"
+	"meridian/central/office/network/iplookup"
 	"meridian/central/office/testkit"
 )
 
@@ -37,7 +37,7 @@ func addressHistory(t *testing.T) *testkit.World {
 	return c
 }
 
-func lookUp(c *testkit.Client, ip string, when time.Time) (summary string, out projection.Lookup) {
+func lookUp(c *testkit.Client, ip string, when time.Time) (summary string, out iplookup.Lookup) {
 	c.Get("/v1/ip-lookup?"+url.Values{"ip": {ip}, "at": {when.Format(time.RFC3339)}, "reason": {"case 4711"}}.Encode(), &out)
 	var parts []string
 	for _, h := range out.Holders {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"meridian/central/core/access"
-	"meridian/central/office/platform/projection"
+	"meridian/central/office/network/iplookup"
 	"meridian/central/office/testkit"
 	"meridian/internal/pure/journal"
 )
@@ -90,7 +90,7 @@ func lookUpPort(c *testkit.Client, address string, when time.Time) string {
 	if query.Set("ip", ip); port != "" {
 		query.Set("port", port)
 	}
-	var out projection.Lookup
+	var out iplookup.Lookup
 	c.Get("/v1/ip-lookup?"+query.Encode(), &out)
 	var parts []string
 	for _, h := range out.Holders {

@@ -3,7 +3,6 @@ package leads
 import (
 	"context"
 	"encoding/hex"
-	"net/http"
 	"time"
 
 	"meridian/central/base/fault"
@@ -11,7 +10,6 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/kit/throttle"
 	"meridian/central/office/sales/dealers"
-	"meridian/central/office/selfcare/portal"
 	"meridian/internal/web"
 )
 
@@ -19,40 +17,17 @@ const sourceForm = "form"
 
 // Limits of the public form.
 const (
-	maxFormBytes    = 64 << 10
 	formsPerNetwork = 10   // an hour
 	formsInAll      = 1000 // an hour
 )
 
-// ServeForm adds the public form, with the branding of self-care.
-func (s *Service) ServeForm(p *portal.Portal) {
-	p.Pages(textContext).Outside(dealers.FormPath, maxFormBytes, s.formPage)
+// FormSettings returns the settings of the public form.
+func (s *Service) FormSettings(ctx context.Context) (Settings, error) {
+	return store.Read(ctx, s.env.DB, "leads.form", loadSettings)
 }
 
-func (s *Service) formPage(r *portal.Request) error {
-	title := web.T(r, "Get connected")
-	head := web.Header(web.Head{Title: title})
-	settings, err := store.Read(r, s.env.DB, "leads.form", loadSettings)
-	switch {
-	case err != nil:
-		r.Check(err) // the form keeps its input
-	case !settings.FormEnabled:
-		r.Status = http.StatusNotFound
-		return r.Render(title, head, web.Notice(web.Info, "", web.T(r, "We do not take requests here at present. Please call us.")))
-	case r.Submitted():
-		if r.Check(s.submit(r, r.Form, r.From())) {
-			return r.Redirect(dealers.FormPath+"?sent=1", "")
-		}
-	case r.Query("sent") != "":
-		return r.Render(title, head, web.Notice(web.OK, web.T(r, "Thank you."), web.T(r, "We have your request, and will call you.")))
-	default:
-		r.Form.Set("ref", r.Query("ref"))
-	}
-	return r.Render(title, head, publicForm(r.Form, settings))
-}
-
-// submit derives the lead's id from the form, so that sending it twice makes one lead.
-func (s *Service) submit(ctx context.Context, f *web.Form, from string) error {
+// Submit takes the public form. It derives the lead's id from the form, so that sending it twice makes one lead.
+func (s *Service) Submit(ctx context.Context, f *web.Form, from string) error {
 	applicant := Applicant{Contact: web.Bind(ctx, f, Contact{}), Language: web.LocaleOf(ctx).Language}
 	in := NewLead{Applicant: applicant, Source: sourceForm, Comment: f.Get("comment"), Consent: f.Checked("consent")}
 	var problems fault.Collector

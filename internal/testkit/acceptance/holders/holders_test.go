@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"meridian/central/database/storetest"
-	"meridian/central/office/platform/projection"
+	"meridian/central/office/network/iplookup"
 	"meridian/central/office/testkit"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
@@ -117,7 +117,7 @@ func settle(t *testing.T, c *testkit.Centre, region string, until time.Time, ent
 	}
 }
 
-func lookUp(c *testkit.Centre, address string, at time.Time) (out projection.Lookup) {
+func lookUp(c *testkit.Centre, address string, at time.Time) (out iplookup.Lookup) {
 	c.Get("/v1/ip-lookup?"+url.Values{"ip": {address}, "at": {at.Format(time.RFC3339)}, "reason": {"a case"}}.Encode(), &out)
 	return out
 }
@@ -172,7 +172,7 @@ func TestTheLookupAgreesWithTheTrueHolders(t *testing.T) {
 	settle(t, c, "south", end, nil)
 	testkit.Eventually(t, "the ledgers are projected", func() bool { return lookUp(c, "10.2.0.1", end.Add(-time.Hour)).Complete })
 
-	answers := map[projection.Match]int{}
+	answers := map[iplookup.Match]int{}
 	for minute := 0; minute < minutes; minute += 5 {
 		for n := range sharedAddresses {
 			address := fmt.Sprint("10.1.0.", n)
@@ -181,7 +181,7 @@ func TestTheLookupAgreesWithTheTrueHolders(t *testing.T) {
 			listed := truth == ""
 			for _, h := range out.Holders {
 				answers[h.Match]++
-				if listed = listed || h.Login == truth; h.Match == projection.Confirmed && h.Login != truth {
+				if listed = listed || h.Login == truth; h.Match == iplookup.Confirmed && h.Login != truth {
 					t.Errorf("minute %d, %s: %s is confirmed, but the holder was %q", minute, address, h.Login, truth)
 				}
 			}
@@ -190,7 +190,7 @@ func TestTheLookupAgreesWithTheTrueHolders(t *testing.T) {
 			}
 		}
 	}
-	if answers[projection.Probable] < 20 || answers[projection.Confirmed] < answers[projection.Probable] {
+	if answers[iplookup.Probable] < 20 || answers[iplookup.Confirmed] < answers[iplookup.Probable] {
 		t.Errorf("the answers are %v", answers)
 	}
 }

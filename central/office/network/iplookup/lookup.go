@@ -1,4 +1,4 @@
-package projection
+package iplookup
 
 import (
 	"cmp"
@@ -14,8 +14,10 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/kit/loop"
 	"meridian/central/office/network/cgnat"
+	"meridian/central/office/platform/projection"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
+	"meridian/internal/pure/region/pool"
 )
 
 // Match says how a subscriber is tied to an address at a time.
@@ -91,9 +93,18 @@ const (
 	flowSessions = journal.FlowsPrefix + "%"
 )
 
+// searched returns the names of the regions that the lookup covers.
+func (l *Lookup) searched() []string {
+	return db.Column(l.Regions, func(c Coverage) string { return c.Region })
+}
+
+func (p *finder) position(ctx context.Context) (projection.Position, error) {
+	return store.Read(ctx, p.env.DB, "projection.position", projection.ReadPosition)
+}
+
 // lookup searches the projections of the regions for which visible is true. Regions whose watermark
 // has not passed the time are also asked for their open sessions. Port 0 stands for any.
-func (p *Projector) lookup(ctx context.Context, ip netip.Addr, port int, at time.Time, visible func(region string) bool) (Lookup, error) {
+func (p *finder) lookup(ctx context.Context, ip netip.Addr, port int, at time.Time, visible func(region string) bool) (Lookup, error) {
 	pos, err := p.position(ctx)
 	if err != nil {
 		return Lookup{}, err
@@ -105,8 +116,8 @@ func (p *Projector) lookup(ctx context.Context, ip netip.Addr, port int, at time
 		return Lookup{}, err
 	}
 	var ask []string
-	for _, r := range pos.regions() {
-		if visible(r.Region) && !r.covers(at.Add(clockLead)) && !slices.Contains(closed, r.Region) {
+	for _, r := range pos.Regions() {
+		if visible(r.Region) && !r.Covers(at.Add(clockLead)) && !slices.Contains(closed, r.Region) {
 			ask = append(ask, r.Region)
 		}
 	}
@@ -117,32 +128,32 @@ func (p *Projector) lookup(ctx context.Context, ip netip.Addr, port int, at time
 	var translated []cgnat.NATTranslation
 	out, err := store.Read(ctx, p.env.DB, "projection.lookup", func(ctx context.Context, tx store.Tx) (Lookup, error) {
 		out := Lookup{IP: ip.String(), Port: port, At: at, Complete: true, Regions: []Coverage{}}
-		pos, err := readPosition(ctx, tx)
+		pos, err := projection.ReadPosition(ctx, tx)
 		if err != nil {
 			return out, err
 		}
-		keptSince, err := SessionsKeptSince(ctx, tx)
+		keptSince, err := projection.SessionsKeptSince(ctx, tx)
 		if err != nil {
 			return out, err
 		}
-		lost, err := lostRegions(ctx, tx, at)
+		lost, err := projection.LostRegions(ctx, tx, at)
 		if err != nil {
 			return out, err
 		}
-		for _, r := range pos.regions() {
+		for _, r := range pos.Regions() {
 			if !visible(r.Region) {
 				out.NotSearched++
 				out.Complete = false
 				continue
 			}
-			c := Coverage{Region: r.Region, Complete: r.covers(at) || pos.has(r.Region, live[r.Region]) || r.Lag == 0 && slices.Contains(closed, r.Region)}
+			c := Coverage{Region: r.Region, Complete: r.Covers(at) || pos.Has(r.Region, live[r.Region]) || r.Lag == 0 && slices.Contains(closed, r.Region)}
 			if at.Before(keptSince) {
 				c.KeptSince = &keptSince
 			}
 			if c.Lost = slices.Contains(lost, r.Region); c.Lost || c.KeptSince != nil {
 				c.Complete, out.Complete = false, false
 			} else if !c.Complete {
-				c.CompleteUntil, out.Complete = r.recordedUntil(), false
+				c.CompleteUntil, out.Complete = r.RecordedUntil(), false
 			}
 			out.Regions = append(out.Regions, c)
 		}
@@ -170,35 +181,8 @@ func (p *Projector) lookup(ctx context.Context, ip netip.Addr, port int, at time
 	return out, err
 }
 
-// lostRegions returns the regions for which a time lies between an epoch's last watermark and its
-// end. The next epoch's watermark says nothing about what the ended one had not sent.
-func lostRegions(ctx context.Context, tx store.Tx, at time.Time) ([]string, error) {
-	return db.Values[string](ctx, tx, "ended epochs", `SELECT e.region FROM epochs AS e
-		LEFT JOIN epochs AS n ON n.region = e.region AND n.epoch = e.epoch + 1 LEFT JOIN epoch_closings AS c ON c.region = e.region AND c.epoch = e.epoch
-		LEFT JOIN projection_cursors AS p ON p.region = e.region AND p.epoch = e.epoch
-		WHERE e.region > '' AND e.closed_until - coalesce(p.daily_lag, 0) <= $1
-			AND coalesce(n.started_at, c.closed_at, 0) > $2`, at.Unix(), at.UnixMicro())
-}
-
-// recordedUntil is the time before which all sessions are projected, those with daily records too. It may be nil.
-func (r *RegionProgress) recordedUntil() *time.Time {
-	if r.CompleteUntil == nil {
-		return nil
-	}
-	return new(r.CompleteUntil.Add(-r.dailyLag))
-}
-
-func (r *RegionProgress) covers(at time.Time) bool {
-	return r.CompleteUntil != nil && at.Before(*r.recordedUntil())
-}
-
-// has reports whether a region has listed its open sessions, and all its closed ones are projected.
-func (p *position) has(region string, live *feed.AddressHolders) bool {
-	return live != nil && !live.More && p.seq(region, live.Epoch) >= live.Seq
-}
-
 // askHolders asks regions at once. One that is offline or too old has no entry in the result.
-func (p *Projector) askHolders(ctx context.Context, regions []string, ip netip.Addr) map[string]*feed.AddressHolders {
+func (p *finder) askHolders(ctx context.Context, regions []string, ip netip.Addr) map[string]*feed.AddressHolders {
 	out := map[string]*feed.AddressHolders{}
 	var mu sync.Mutex
 	var wg sync.WaitGroup
@@ -217,7 +201,7 @@ func (p *Projector) askHolders(ctx context.Context, regions []string, ip netip.A
 }
 
 // awaitEntries waits briefly until the projections have what the regions had written when they responded.
-func (p *Projector) awaitEntries(ctx context.Context, live map[string]*feed.AddressHolders) error {
+func (p *finder) awaitEntries(ctx context.Context, live map[string]*feed.AddressHolders) error {
 	deadline := time.Now().Add(catchUp) //meridian:wallclock
 	for region, reply := range live {
 		for time.Now().Before(deadline) { //meridian:wallclock
@@ -225,7 +209,7 @@ func (p *Projector) awaitEntries(ctx context.Context, live map[string]*feed.Addr
 			if err != nil {
 				return err
 			}
-			if pos.has(region, reply) {
+			if pos.Has(region, reply) {
 				break
 			}
 			loop.Sleep(ctx, catchUp/20)
@@ -252,11 +236,13 @@ func (l *Lookup) find(ctx context.Context, tx store.Tx, ip netip.Addr, live map[
 		return err
 	}
 	l.mergeFlows()
-	fixed, err := l.fixedHolders(ctx, tx, ip)
+	fixed, err := projection.FixedAt(ctx, tx, l.searched(), ip, l.At)
 	if err != nil {
 		return err
 	}
-	for _, h := range fixed {
+	for _, f := range fixed {
+		h := Holder{Match: Assigned, Region: f.Region, Network: projection.NetworksAround(ip)[0], Account: f.Account,
+			Subscription: f.Subscription, From: f.From, To: f.To}
 		if !slices.ContainsFunc(l.Holders, func(o Holder) bool {
 			return o.Region == h.Region && (o.Subscription == h.Subscription || !everyFixed && o.Match != Assigned)
 		}) {
@@ -299,11 +285,11 @@ func (l *Lookup) recorded(ctx context.Context, tx store.Tx, ip netip.Addr, live 
 	rows, err := db.Rows[row](ctx, tx, "holders of an address", `SELECT a.region, a.network, a.subscription, a.started_at, a.nas, a.session_id,
 			`+trueFirst+` AS "from", `+trueLast+` AS "to", a.clock_most - a.clock_least AS spread, a.clock_unknown,
 			n.account, n.nas_port, n.calling_station, n.cause = 0 AND n.last_seen = a.last_seen AS open
-		FROM session_addresses AS a JOIN network_sessions AS n ON n.subscription = a.subscription AND n.started_at = a.started_at
+		FROM published.session_addresses AS a JOIN published.network_sessions AS n ON n.subscription = a.subscription AND n.started_at = a.started_at
 			AND n.region = a.region AND n.nas = a.nas AND n.session_id = a.session_id
 		WHERE a.network = ANY($1::TEXT[]) AND `+trueFirst+` <= $2 AND a.region = ANY($3::TEXT[])
 			AND (`+trueLast+` >= $2 OR a.region = ANY($4::TEXT[]) AND a.last_seen >= $5)
-		ORDER BY a.last_seen DESC LIMIT $6`, networksAround(ip), l.At, regions, silent, l.At.Add(-openFor), maxHolders)
+		ORDER BY a.last_seen DESC LIMIT $6`, projection.NetworksAround(ip), l.At, regions, silent, l.At.Add(-openFor), maxHolders)
 	out := []Holder{}
 	for i := range rows {
 		h := rows[i].Holder
@@ -333,13 +319,16 @@ func (h Holder) sameSession(o Holder) bool {
 func (l *Lookup) addOpen(ctx context.Context, tx store.Tx, ip netip.Addr, region string, s *feed.AddressHolder) error {
 	h := Holder{Match: Confirmed, Region: region, Account: s.Account, Subscription: s.Subscription, Login: s.Login,
 		Online: true, NAS: s.NAS, NASPort: s.NASPort,
-		SessionID: s.ID, CallingStation: s.CallingStation, StartedAt: instant(s.Start), From: new(instant(s.Start)), To: new(instant(s.Seen))}
+		SessionID: s.ID, CallingStation: s.CallingStation, StartedAt: projection.Instant(s.Start), From: new(projection.Instant(s.Start)), To: new(projection.Instant(s.Seen))}
 	if i := slices.IndexFunc(l.Holders, h.sameSession); i >= 0 {
-		l.Holders[i].Online, l.Holders[i].To = true, new(latest(*l.Holders[i].To, *h.To))
+		l.Holders[i].Online = true
+		if h.To.After(*l.Holders[i].To) {
+			l.Holders[i].To = h.To
+		}
 		return nil
 	}
 	for _, text := range slices.Concat(s.Networks, strings.Fields(s.IPv6Prefixes), []string{s.IPv6Address, s.Address}) {
-		if network, ok := parseNetwork(text); ok && network.Contains(ip) {
+		if network, ok := projection.ParseNetwork(text); ok && network.Contains(ip) {
 			h.Network = network.String()
 		}
 	}
@@ -347,8 +336,8 @@ func (l *Lookup) addOpen(ctx context.Context, tx store.Tx, ip netip.Addr, region
 	if err != nil {
 		return err
 	}
-	clock := clockOf(s.Clock)
-	since = instant(since.Unix() - clock.Most)
+	clock := projection.ClockOf(s.Clock)
+	since = projection.Instant(since.Unix() - clock.Most)
 	behind := slices.ContainsFunc(l.Regions, func(c Coverage) bool { return c.Region == region && !c.Complete })
 	if h.From = &since; h.To.Before(l.At) || behind { // the records that are missing may show another address
 		h.Match = Probable
@@ -363,8 +352,8 @@ func (l *Lookup) addOpen(ctx context.Context, tx store.Tx, ip netip.Addr, region
 // addressSince returns from when an open session has had its address. That is its start, unless its
 // records show another address.
 func addressSince(ctx context.Context, tx store.Tx, h *Holder) (time.Time, error) {
-	since, err := db.Values[time.Time](ctx, tx, "an open session's records", `SELECT coalesce(a.first_seen, n.last_seen) FROM network_sessions AS n
-		LEFT JOIN session_addresses AS a ON a.network = $6 AND a.started_at = n.started_at AND a.subscription = n.subscription
+	since, err := db.Values[time.Time](ctx, tx, "an open session's records", `SELECT coalesce(a.first_seen, n.last_seen) FROM published.network_sessions AS n
+		LEFT JOIN published.session_addresses AS a ON a.network = $6 AND a.started_at = n.started_at AND a.subscription = n.subscription
 			AND a.region = n.region AND a.nas = n.nas AND a.session_id = n.session_id
 		WHERE n.subscription = $1 AND n.started_at = $2 AND n.region = $3 AND n.nas = $4 AND n.session_id = $5`,
 		h.Subscription, h.StartedAt, h.Region, h.NAS, h.SessionID, h.Network)
@@ -400,3 +389,4 @@ func (l *Lookup) identify(ctx context.Context, tx store.Tx) error {
 	}
 	return err
 }
+

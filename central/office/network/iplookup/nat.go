@@ -1,4 +1,4 @@
-package projection
+package iplookup
 
 import (
 	"cmp"
@@ -11,6 +11,8 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/database/db"
 	"meridian/central/office/network/cgnat"
+	"meridian/central/office/platform/projection"
+	"meridian/central/office/platform/projection/natlog"
 	"meridian/internal/pure/feed"
 )
 
@@ -78,7 +80,7 @@ func (l *Lookup) doubt(d cgnat.Doubt) {
 
 // behindNAT adds the holders of the translations' private addresses. responded has the regions that have open sessions
 // of that time and can be asked for them.
-func (p *Projector) behindNAT(ctx context.Context, l Lookup, found []cgnat.NATTranslation, responded map[string]*feed.AddressHolders) (Lookup, error) {
+func (p *finder) behindNAT(ctx context.Context, l Lookup, found []cgnat.NATTranslation, responded map[string]*feed.AddressHolders) (Lookup, error) {
 	live := make([]map[string]*feed.AddressHolders, len(found))
 	var wg sync.WaitGroup
 	for first := range askAtOnce {
@@ -105,7 +107,7 @@ func (p *Projector) behindNAT(ctx context.Context, l Lookup, found []cgnat.NATTr
 	return store.Read(ctx, p.env.DB, "projection.lookup_nat", func(ctx context.Context, tx store.Tx) (Lookup, error) {
 		out := l
 		out.Holders = slices.Clone(l.Holders)
-		pos, err := readPosition(ctx, tx)
+		pos, err := projection.ReadPosition(ctx, tx)
 		if err != nil {
 			return out, err
 		}
@@ -114,7 +116,7 @@ func (p *Projector) behindNAT(ctx context.Context, l Lookup, found []cgnat.NATTr
 			if k := slices.IndexFunc(l.Regions, func(c Coverage) bool { return c.Region == t.Region }); k >= 0 {
 				s.region = l.Regions[k]
 			}
-			s.region.Complete = s.region.Complete && (responded[t.Region] == nil || t.Private == "" || pos.has(t.Region, live[i][t.Region]))
+			s.region.Complete = s.region.Complete && (responded[t.Region] == nil || t.Private == "" || pos.Has(t.Region, live[i][t.Region]))
 			s.DoubtIf(!s.region.Complete, cgnat.RegionBehind)
 			out.Complete = out.Complete && s.region.Complete
 			if err := out.addInside(ctx, tx, &s); err != nil {
@@ -159,14 +161,15 @@ func (l *Lookup) addInside(ctx context.Context, tx store.Tx, s *inside) error {
 		}
 	}
 	near := l.Port != 0 && (len(holders) == 0 || holders[0].NAT.Has(cgnat.NearBoundary))
-	also(near, l.At.Add(-cgnat.Margin), cgnat.NearBoundary)
-	also(near, l.At.Add(cgnat.Margin), cgnat.NearBoundary)
+	also(near, l.At.Add(-natlog.Margin), cgnat.NearBoundary)
+	also(near, l.At.Add(natlog.Margin), cgnat.NearBoundary)
 	if s.From != nil && s.Has(cgnat.ReleaseLost, cgnat.Gap, cgnat.Silent) {
 		stale := l.At.Sub(*s.From) > cgnat.LookBack
 		if stale && len(holders) == 0 {
 			return err
 		}
-		also(!stale, earliest(s.From.Add(cgnat.Margin), l.At), cgnat.EarlierHolder)
+		began := slices.MinFunc([]time.Time{s.From.Add(natlog.Margin), l.At}, time.Time.Compare)
+		also(!stale, began, cgnat.EarlierHolder)
 	}
 	if len(holders) == 0 && (l.Port != 0 || s.Source != cgnat.ByRule) {
 		l.Unmatched = append(l.Unmatched, s.NATTranslation)
@@ -230,7 +233,7 @@ func (s *inside) narrow(ctx context.Context, tx store.Tx, ip netip.Addr, all []H
 	for a, n := netip.PrefixFrom(ip, ip.BitLen()-8).Masked().Addr(), 0; n < 256; a, n = a.Next(), n+1 {
 		neighbours = append(neighbours, netip.PrefixFrom(a, a.BitLen()).String())
 	}
-	gives, err := db.Value[bool](ctx, tx, "an exporter's own addresses", `SELECT EXISTS (SELECT 1 FROM session_addresses
+	gives, err := db.Value[bool](ctx, tx, "an exporter's own addresses", `SELECT EXISTS (SELECT 1 FROM published.session_addresses
 		WHERE network = ANY($1::TEXT[]) AND region = $2 AND nas = $3 AND session_id NOT LIKE $4)`, neighbours, s.Region, s.NAS, flowSessions)
 	return all, !gives, err
 }

@@ -1,4 +1,4 @@
-package projection
+package iplookup
 
 import (
 	"context"
@@ -33,7 +33,7 @@ func (l *Lookup) addFixedNetworks(ctx context.Context, tx store.Tx, ip netip.Add
 		}
 		found, err := db.Rows[Holder](ctx, tx, "the holder of a fixed network", `SELECT id AS subscription, account, home AS region
 			FROM published.subscriptions WHERE id = $1 AND home = ANY($2::TEXT[]) AND (closed_at = 0 OR closed_at > $3)`,
-			own.Key, db.Column(l.Regions, func(c Coverage) string { return c.Region }), l.At.UnixMicro())
+			own.Key, l.searched(), l.At.UnixMicro())
 		if err != nil {
 			return err
 		}

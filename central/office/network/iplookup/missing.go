@@ -1,4 +1,4 @@
-package projection
+package iplookup
 
 import (
 	"context"
@@ -8,6 +8,8 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/database/db"
 	"meridian/central/office/network/cgnat"
+	"meridian/central/office/platform/projection/natlog"
+	"meridian/central/office/platform/projection"
 )
 
 const (
@@ -28,20 +30,20 @@ const (
 func (l *Lookup) noteMissing(
 	ctx context.Context, tx store.Tx, ip netip.Addr, found []cgnat.NATTranslation, known bool,
 ) error {
-	regions := db.Column(l.Regions, func(c Coverage) string { return c.Region })
+	regions := l.searched()
 	public := ip.Is4() && !ip.IsPrivate() && !netip.MustParsePrefix("100.64.0.0/10").Contains(ip)
 	if err := l.noteMarks(ctx, tx, regions, found, public); err != nil || len(l.Holders)+len(found) > 0 {
 		return err
 	}
 	lost, err := db.Row[struct{ Stop, Events bool }](ctx, tx, "lost records of a time", `SELECT
-		EXISTS (SELECT 1 FROM session_addresses AS a JOIN network_sessions AS n ON n.subscription = a.subscription
+		EXISTS (SELECT 1 FROM published.session_addresses AS a JOIN published.network_sessions AS n ON n.subscription = a.subscription
 				AND n.started_at = a.started_at AND n.region = a.region AND n.nas = a.nas AND n.session_id = a.session_id
 			WHERE a.network = ANY($1::TEXT[]) AND a.region = ANY($2::TEXT[])
 				AND `+trueLast+` BETWEEN $4 AND $3 AND n.last_seen = a.last_seen AND n.cause IN ($5, $6)) AS stop,
-		EXISTS (SELECT 1 FROM nat_spans
+		EXISTS (SELECT 1 FROM published.nat_spans
 			WHERE NOT unbroken AND region = ANY($2::TEXT[]) AND to_at >= $7 AND from_at <= $8) AS events`,
-		networksAround(ip), regions, l.At, l.At.Add(-unreportedLife), causeLostService, causeNASReboot,
-		l.At.Add(-translationLife), l.At.Add(cgnat.Margin))
+		projection.NetworksAround(ip), regions, l.At, l.At.Add(-unreportedLife), causeLostService, causeNASReboot,
+		l.At.Add(-translationLife), l.At.Add(natlog.Margin))
 	l.incompleteIf(lost.Stop, cgnat.EndLost)
 	l.incompleteIf(lost.Events && public && !known, cgnat.Gap)
 	return err
@@ -54,13 +56,13 @@ func (l *Lookup) noteMarks(
 	marks, err := db.Rows[struct {
 		Public, NAS string
 		Op          int
-	}](ctx, tx, "unread translations", `SELECT DISTINCT public, nas, op FROM nat_events
+	}](ctx, tx, "unread translations", `SELECT DISTINCT public, nas, op FROM published.nat_events
 		WHERE public IN ($1, '') AND at BETWEEN $2 AND $3 AND op > $4 AND region = ANY($5::TEXT[])`,
-		l.IP, l.At.Add(-translationLife), l.At.Add(translationLife), cgnat.Ended, regions)
+		l.IP, l.At.Add(-translationLife), l.At.Add(translationLife), natlog.Ended, regions)
 	for _, m := range marks {
 		l.incompleteIf(len(l.Holders)+len(found) == 0 && (public || m.Public != ""), cgnat.NotRead)
 		for i := range found {
-			affected := m.Op == cgnat.Unread && (m.Public != "" || m.NAS == found[i].NAS)
+			affected := m.Op == natlog.Unread && (m.Public != "" || m.NAS == found[i].NAS)
 			found[i].DoubtIf(affected, cgnat.NotRead)
 			l.incompleteIf(affected, cgnat.NotRead)
 		}

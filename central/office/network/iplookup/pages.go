@@ -1,4 +1,4 @@
-package projection
+package iplookup
 
 import (
 	"context"
@@ -9,16 +9,8 @@ import (
 
 	"meridian/central/core/access"
 	"meridian/central/office/kit/console"
-	"meridian/central/office/kit/feature"
 	"meridian/internal/web"
 )
-
-const textContext = web.Context("projection")
-
-func registerPages(env *feature.Env) {
-	pages := env.Console.Pages(textContext)
-	pages.Form("/console/ip-lookup", access.SessionsTrace, lookupPage)
-}
 
 // lookupPage looks up only on a POST, because every lookup is audited. A link may fill in ip, port and at.
 func lookupPage(r *console.Request) error {

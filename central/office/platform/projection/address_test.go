@@ -20,24 +20,11 @@ func TestMACOfAStation(t *testing.T) {
 	}
 }
 
-func TestParseTime(t *testing.T) {
-	zone := time.FixedZone("", 3*3600)
-	for text, want := range map[string]string{
-		"2026-03-10 13:30": "10:30:00", "2026-03-10T13:30:05": "10:30:05", "2026-03-10 13:30:05 UTC": "13:30:05", "2026-03-10t13:30:05.25z": "13:30:05",
-		"2026-03-10 13:30 -0500": "18:30:00", "2026-03-10 13:30:05+04": "09:30:05", "2026-03-10 13:30 CST": "", "2026-03-10": "", "13:30": "",
-	} {
-		if got, ok := parseTime(text, zone); ok != (want != "") || ok && got.UTC().Format(time.TimeOnly) != want {
-			t.Errorf("%q gives %v, %v; want %q", text, got, ok, want)
-		}
-	}
-}
-
 func FuzzAddresses(f *testing.F) {
-	for _, seed := range []string{"aabb.cc00.1122", "10.0.0.7", "::ffff:10.0.0.7", "2001:db8::1/56", "fe80::1%eth0", "2026-03-10 13:30 +03"} {
+	for _, seed := range []string{"aabb.cc00.1122", "10.0.0.7", "::ffff:10.0.0.7", "2001:db8::1/56", "fe80::1%eth0"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		parseTime(text, time.UTC)
 		if mac := NormalizeMAC(text); mac != "" {
 			if parsed, err := net.ParseMAC(mac); err != nil || parsed.String() != mac {
 				t.Errorf("%q gives the MAC address %q", text, mac)
@@ -45,7 +32,7 @@ func FuzzAddresses(f *testing.F) {
 		}
 		// Whatever is stored for an address must be found by it.
 		if ip, err := netip.ParseAddr(text); err == nil {
-			if stored, ok := parseNetwork(text); ok && !slices.Contains(networksAround(ip), stored.String()) {
+			if stored, ok := ParseNetwork(text); ok && !slices.Contains(NetworksAround(ip), stored.String()) {
 				t.Errorf("%q is stored as %s, which a lookup misses", text, stored)
 			}
 		}
