@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"meridian/central/api"
+	"meridian/central/core"
 	"meridian/central/core/feed"
 	"meridian/central/core/regions"
 	"meridian/internal/process/expiry"
@@ -30,7 +31,7 @@ func TestLooksFindTheirProblemAndItsEnd(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &Server{log: lc.Logger, link: links, api: &api.API{}, services: &Services{Sequencer: &feed.Sequencer{}, Regions: &regions.Service{}}}
+	s := &Server{log: lc.Logger, link: links, api: &api.API{}, services: &core.Services{Sequencer: &feed.Sequencer{}, Regions: &regions.Service{}}}
 	ends := func(in time.Duration) func() { return func() { s.expires = time.Now().Add(in) } }
 	same := func() {}
 	for name, c := range map[string]struct {

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"meridian/central/core"
 	"meridian/central/office"
 	"meridian/central/office/kit/feature"
 	"meridian/ops/apicert"
@@ -24,7 +25,7 @@ func TestAPICertificateIsTakenAnew(t *testing.T) {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
-	s := &Server{log: slog.New(slog.DiscardHandler), services: &Services{}, failed: make(chan error, 1), office: &office.Office{Env: &feature.Env{}}}
+	s := &Server{log: slog.New(slog.DiscardHandler), services: &core.Services{}, failed: make(chan error, 1), office: &office.Office{Env: &feature.Env{}}}
 	s.cfg = DefaultConfig()
 	s.openAPI()
 	s.cfg.HTTPListen = "127.0.0.1:0"

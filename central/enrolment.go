@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"time"
 
+	"meridian/central/core"
 	"meridian/central/core/accounts"
 	"meridian/central/core/regions/enrolment"
 	"meridian/central/office/network/live"
@@ -49,7 +50,7 @@ func (c EnrolmentConfig) validate(hasCertificate bool) error {
 }
 
 // sealer returns what seals credentials, and every ring that exists now.
-func (s *Server) sealer(configured Rings) (accounts.Sealer, Rings, error) {
+func (s *Server) sealer(configured core.Rings) (accounts.Sealer, core.Rings, error) {
 	if s.cfg.Enrolment.Listen == "" {
 		return configured, configured, nil
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"meridian/central/core"
 	"meridian/central/core/regions/enrolment"
 	"meridian/replication/identity"
 	"meridian/replication/seal"
@@ -21,11 +22,11 @@ type managedRings struct {
 	fetch func(region string) error // writes the files that another server has created
 
 	mu    sync.Mutex
-	rings Rings // replaced, never changed
+	rings core.Rings // replaced, never changed
 }
 
 // with returns the rings, including those of the named regions if they have one.
-func (m *managedRings) with(regions ...string) (Rings, error) {
+func (m *managedRings) with(regions ...string) (core.Rings, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, region := range regions {
@@ -57,7 +58,7 @@ func missing(file string) bool {
 }
 
 // all returns the rings of every region that has a key file.
-func (m *managedRings) all() (Rings, error) {
+func (m *managedRings) all() (core.Rings, error) {
 	files, err := os.ReadDir(m.dir.Path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("enrolment.region_key_dir: %w", err)

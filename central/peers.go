@@ -6,6 +6,7 @@ import (
 	"os"
 	"strings"
 
+	"meridian/central/core"
 	"meridian/central/core/regions/enrolment"
 	"meridian/central/peers"
 	"meridian/internal/setting/fleet"
@@ -17,7 +18,7 @@ func (s *Server) mayHavePeers() bool {
 }
 
 // shareKeys exchanges the regions' keys with the database, and returns all rings that this server then has.
-func (s *Server) shareKeys(ctx context.Context, rings Rings) (Rings, error) {
+func (s *Server) shareKeys(ctx context.Context, rings core.Rings) (core.Rings, error) {
 	if !s.mayHavePeers() || s.dataKey.Err() != nil {
 		return rings, nil //nolint:nilerr // without the data key, each server has only its own files
 	}

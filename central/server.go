@@ -53,7 +53,7 @@ type Server struct {
 	log      *slog.Logger
 	db       *cockroach.DB
 	watcher  *cockroach.Watcher
-	services *Services
+	services *core.Services
 	api      *api.API
 	office   *office.Office
 	purger   *access.Purger
@@ -158,8 +158,9 @@ func (s *Server) Start(ctx context.Context) (err error) {
 		return err
 	}
 	s.undo = append(s.undo, s.reports.Close)
-	s.services = core.NewServicesWithWorkers(s.db, Deps{Now: s.coreClock(), Wall: s.wallClock(), NewID: newID, Sealer: sealer, NewRegion: s.createRegionKeys, Feed: s.cfg.Feed, Catalog: s.cfg.Catalog, Transfers: s.cfg.Transfers, Log: s.log, VerifyHead: verify},
-		s.cfg.Workers)
+	s.services = core.NewServices(s.db, core.Deps{Now: s.coreClock(), Wall: s.wallClock(), NewID: newID, Sealer: sealer,
+		NewRegion: s.createRegionKeys, Feed: s.cfg.Feed, Catalog: s.cfg.Catalog, Transfers: s.cfg.Transfers, Log: s.log, VerifyHead: verify,
+		Workers: s.cfg.Workers})
 	if err := s.checkKeys(ctx, rings); err != nil {
 		return err
 	}
@@ -223,8 +224,8 @@ func (s *Server) startFeed(ctx context.Context) (err error) {
 	return nil
 }
 
-func (s *Server) rings(ctx context.Context) (Rings, error) {
-	rings := make(Rings, len(s.cfg.RegionKeys))
+func (s *Server) rings(ctx context.Context) (core.Rings, error) {
+	rings := make(core.Rings, len(s.cfg.RegionKeys))
 	var faults []error
 	for region, file := range s.cfg.RegionKeys {
 		ring, err := seal.LoadRingBy(ctx, file, s.cfg.Keeper)
@@ -238,7 +239,7 @@ func (s *Server) rings(ctx context.Context) (Rings, error) {
 }
 
 // checkKeys refuses key files that lack a key which the database needs.
-func (s *Server) checkKeys(ctx context.Context, rings Rings) error {
+func (s *Server) checkKeys(ctx context.Context, rings core.Rings) error {
 	var faults []error
 	for _, region := range slices.Sorted(maps.Keys(rings)) {
 		faults = append(faults, s.services.Accounts.CheckKeys(ctx, region, s.ringFile(region), rings[region].IDs()))
@@ -450,7 +451,7 @@ func (s *Server) HTTPAddr() string { return s.httpAddr.String() }
 func (s *Server) LinkAddr() string { return s.linkAddr.String() }
 
 // Services gives the domain services, after Start.
-func (s *Server) Services() *Services { return s.services }
+func (s *Server) Services() *core.Services { return s.services }
 
 // Database gives the database, after Start: for verify's reader and statistics.
 func (s *Server) Database() *cockroach.DB { return s.db }

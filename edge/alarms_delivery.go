@@ -8,8 +8,8 @@ import (
 
 	"meridian/edge/fsm"
 	"meridian/edge/settings"
-	"meridian/edge/watch"
 	"meridian/internal/setting/alerting"
+	"meridian/internal/setting/alerting/notifier"
 	"meridian/ops/alarm"
 )
 
@@ -20,7 +20,7 @@ const messageTicks = 10
 type monitors struct {
 	early    earlyProblems
 	fleet    fleetWatch
-	notifier *watch.Notifier
+	notifier *notifier.Notifier
 }
 
 func (n *Node) startMonitors(ctx context.Context) {
@@ -48,8 +48,8 @@ func (n *Node) ownAlarms() []alarm.Alarm {
 	return slices.DeleteFunc(n.alarms.All(), ofRegion)
 }
 
-func (n *Node) newNotifier() *watch.Notifier {
-	return &watch.Notifier{Region: n.cfg.Region, Node: n.cfg.Node, Ring: n.cfg.Ring, Started: n.started, Gap: messageTicks * n.cfg.TickEach,
+func (n *Node) newNotifier() *notifier.Notifier {
+	return &notifier.Notifier{Region: n.cfg.Region, Node: n.cfg.Node, Ring: n.cfg.Ring, Started: n.started, Gap: messageTicks * n.cfg.TickEach,
 		Lists: []string{"nas_silent", "node_down"}}
 }
 

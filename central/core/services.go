@@ -91,13 +91,12 @@ type Deps struct {
 	Log *slog.Logger
 
 	VerifyHead func(journal.SignedHead) error
+	// Workers is how many regions' batches run at once. Zero means the default.
+	Workers int
 }
 
 // NewServices wires the services: the same for a server, a test and a simulation.
-func NewServices(b Backend, d Deps) *Services { return NewServicesWithWorkers(b, d, 0) }
-
-// NewServicesWithWorkers also sets how many regions' batches run at once. Zero means the default.
-func NewServicesWithWorkers(b Backend, d Deps, workers int) *Services {
+func NewServices(b Backend, d Deps) *Services {
 	if d.Log == nil {
 		d.Log = slog.New(slog.DiscardHandler)
 	}
@@ -151,7 +150,7 @@ func NewServicesWithWorkers(b Backend, d Deps, workers int) *Services {
 	s.Regions = regions.New(regions.Deps{Runner: b, Stores: b.Regions, Accounts: b.Accounts, Buckets: b.Buckets,
 		Ledger: b.Ledger, Books: books, Revenue: s.Revenue, Orders: s.Orders, Changes: appender, Rows: s.Sequencer,
 		Collect: s.Payments.CollectTx,
-		Workers: workers,
+		Workers: d.Workers,
 		FeedLast: func(ctx context.Context, tx store.Tx, region string) (uint64, error) {
 			return b.Feed(tx).Last(ctx, region)
 		},

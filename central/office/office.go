@@ -189,18 +189,18 @@ func (o *wiring) staff(env *feature.Env) {
 func (o *wiring) customers(env *feature.Env) {
 	o.Customers = records.Register(env)
 	customerpages.Register(env.Console)
-	care.RegisterWithCheck(env, o.Customers, func(ctx context.Context, tx store.Tx, subscription, offering string, at time.Time) error {
+	care.Register(env, o.Customers, func(ctx context.Context, tx store.Tx, subscription, offering string, at time.Time) error {
 		return o.Billing.CheckCarriedValue(ctx, tx, subscription, offering, at) // billing is registered later
 	})
 	carepages.Register(env.Console)
 	o.holidays = pauses.Register(env)
 	timelineview.Register(env)
 	warnings.Register(env)
-	offerings.RegisterWithTax(env, runs.DefaultTaxCode)
+	offerings.Register(env, runs.DefaultTaxCode)
 }
 
 func (o *wiring) billing(env *feature.Env) {
-	postpaid.RegisterWithPayers(env, runs.PayerOf)
+	postpaid.Register(env, runs.PayerOf)
 	entities.Register(env)
 	o.Invoices = invoices.Register(env, o.Customers)
 	o.projector.OnMovements(o.Invoices.ObserveMovements)
@@ -217,7 +217,7 @@ func (o *wiring) payments(env *feature.Env) {
 	figures := func(ctx context.Context, day time.Time) ([]monthend.Figures, error) {
 		return o.Reports.MonthEnd(ctx, day) // insight registers the reports later
 	}
-	books.RegisterWithMonthEnd(env, o.Billing.Unbilled, figures)
+	books.Register(env, o.Billing.Unbilled, figures)
 	o.Intake = intake.Register(env)
 	cashdesk.Register(env, o.Intake)
 	vouchers.Register(env, o.Intake, o.guard)
@@ -253,7 +253,7 @@ func (o *wiring) support(env *feature.Env) {
 	partners.Register(env, o.projector)
 	o.Notify = notify.Register(env, o.Customers, o.Invoices, o.forms)
 	notifypages.Register(env.Console)
-	outages.RegisterWithMessages(env, o.Customers, o.Tickets, o.TicketPages, o.Notify, o.Actions)
+	outages.Register(env, o.Customers, o.Tickets, o.TicketPages, o.Notify, o.Actions)
 }
 
 func (o *wiring) sales(env *feature.Env) {
@@ -269,7 +269,7 @@ func (o *wiring) sales(env *feature.Env) {
 	o.Dealers = dealers.Register(env)
 	vouchers.RegisterHotspots(env, o.Actions, o.Dealers.CardsSold) // of payments, but dealers sell the cards
 	o.Leads = leads.Register(env, o.Customers, o.guard)
-	o.flows = changes.RegisterFlows(env, changes.Deps{
+	o.flows = changes.Register(env, changes.Deps{
 		Customers: o.Customers, Screening: o.Screening, Contracts: o.Contracts, Equipment: o.Equipment,
 		Termination: o.Termination, Leads: o.Leads, Dealers: o.Dealers, Notify: o.Notify, Tickets: o.Tickets,
 		Billing: o.Billing,
@@ -284,7 +284,7 @@ func (o *wiring) sales(env *feature.Env) {
 }
 
 func (o *wiring) takeover(env *feature.Env) {
-	branches.RegisterWithFollowUp(env, o.Customers, o.Billing, o.Notify, o.waves)
+	branches.Register(env, o.Customers, o.Billing, o.Notify, o.waves)
 	branches.RegisterRehearsal(env, o.advance)
 	branchpages.Register(env.Console)
 	merging.Register(env, o.Customers, o.Billing)
@@ -295,8 +295,8 @@ func (o *wiring) selfcare(env *feature.Env) {
 	o.Portal = portal.Register(env, o.Customers, o.Notify, o.guard)
 	portalpages.Register(env.Console)
 	signup.Register(o.Portal, o.Leads)
-	wallet.RegisterWithCustomers(env, o.Portal, o.Customers, o.Invoices, o.forms)
-	services.RegisterWithFlows(env, o.Portal, o.holidays, o.flows)
+	wallet.Register(env, o.Portal, o.Customers, o.Invoices, o.forms)
+	services.Register(env, o.Portal, o.holidays, o.flows)
 	profile.Register(env, o.Portal, o.Customers, o.guard)
 	helpDesk := help.Register(env, o.Portal, o.Tickets, o.Invoices)
 	// The mailbox is of support, but its replies link to self-care.
@@ -308,7 +308,7 @@ func (o *wiring) insight(env *feature.Env) {
 	setup.Register(env)
 	sitemap.Register(env.Console)
 	o.Reports = reports.Register(env, o.Notify)
-	analytics.RegisterWithSources(env, o.Customers, o.Reports.RollUp)
+	analytics.Register(env, o.Customers, o.Reports.RollUp)
 	assurance.Register(env)
 	churn.Register(env)
 	campaigns.Register(env, o.Customers, o.Notify)

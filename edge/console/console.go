@@ -114,7 +114,7 @@ func New(cfg Config) http.Handler {
 		return &apiError{status: http.StatusNotFound, Message: web.T(r.ctx, "There is no such page.")}
 	}}))
 	return web.Site{Base: strings.TrimSuffix(home, "/"),
-		Catalogs: []*web.Catalog{web.MustCatalog(textContext)}}.Handler(mux)
+		Context: textContext}.Handler(mux)
 }
 
 // request is one request of a signed-in user.

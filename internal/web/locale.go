@@ -7,6 +7,9 @@ import (
 	"meridian/internal/web/lang"
 )
 
+// Context names a feature in the catalogs of package lang, which may word a text differently for it.
+type Context string
+
 // Language is a language of the pages.
 type Language = lang.Language
 
@@ -21,7 +24,7 @@ type Locale struct {
 	Language string         // "en" if empty
 	Zone     *time.Location // UTC if nil
 	Now      time.Time      // the reference of Ago
-	Catalogs []*Catalog     // the first one's Context applies
+	Context  Context
 }
 
 type localeKey struct{}
@@ -60,20 +63,9 @@ func (l Locale) languageName() string { return lang.Of(l.Language).Name }
 
 // lookup returns the translation of a text, or else the operator's English wording, or else "".
 func (l Locale) lookup(text string, count int64) string {
-	var feature string
-	if len(l.Catalogs) > 0 {
-		if own := l.Catalogs[0].own(l.Language, text, count); own != "" {
-			return own
-		}
-		feature = string(l.Catalogs[0].context)
-	}
+	feature := string(l.Context)
 	if found := lang.Of(l.Language).Find(feature, text, count); found != "" || l.Language == lang.English {
 		return found
-	}
-	for _, c := range l.Catalogs {
-		if own := c.own(l.Language, text, count); own != "" {
-			return own
-		}
 	}
 	return lang.Of(lang.English).Find(feature, text, count)
 }

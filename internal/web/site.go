@@ -54,10 +54,10 @@ const (
 
 // Site is a set of pages under one path.
 type Site struct {
-	Base     string           // such as "/console"; the assets are under Base/assets/
-	Catalogs []*Catalog       // the pages' translations
-	Zone     *time.Location   // UTC if nil
-	Now      func() time.Time // if nil, a Sandbox's time or else time.Now
+	Base    string           // such as "/console"; the assets are under Base/assets/
+	Context Context          // of the pages' translations
+	Zone    *time.Location   // UTC if nil
+	Now     func() time.Time // if nil, a Sandbox's time or else time.Now
 }
 
 // visit is what the components know about the request.
@@ -122,7 +122,7 @@ func assetURL(ctx context.Context, name string) string {
 }
 
 func (s Site) prepare(w http.ResponseWriter, r *http.Request) *http.Request {
-	l := Locale{Language: ChosenLanguage(r), Zone: s.Zone, Catalogs: s.Catalogs, Now: businessNow(r.Context())}
+	l := Locale{Language: ChosenLanguage(r), Zone: s.Zone, Context: s.Context, Now: businessNow(r.Context())}
 	if s.Now != nil {
 		l.Now = s.Now()
 	}

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central"
 	"meridian/central/base/store"
+	"meridian/central/core"
 	"meridian/central/core/accounts"
 	"meridian/central/core/feed"
 	"meridian/central/core/payments"
@@ -36,9 +36,9 @@ func benchIngest(b *testing.B, regions int) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	rings := central.Rings{}
+	rings := core.Rings{}
 	n := 0
-	sv := central.NewServices(db, central.Deps{Now: time.Now, NewID: func() string { n++; return fmt.Sprint("id-", n) }, Sealer: rings, Feed: feed.DefaultConfig()})
+	sv := core.NewServices(db, core.Deps{Now: time.Now, NewID: func() string { n++; return fmt.Sprint("id-", n) }, Sealer: rings, Feed: feed.DefaultConfig()})
 	if _, err := sv.Catalog.Publish(b.Context(), []tariff.Offering{storetest.Offering("prepaid")}); err != nil {
 		b.Fatal(err)
 	}
@@ -73,7 +73,7 @@ func benchIngest(b *testing.B, regions int) {
 	b.ReportMetric(float64(db.Stats().Retries.Load()-retries)/float64(b.N*regions), "retries/batch")
 }
 
-func benchSubscribers(ctx context.Context, db *cockroach.DB, sv *central.Services, region string) error {
+func benchSubscribers(ctx context.Context, db *cockroach.DB, sv *core.Services, region string) error {
 	var customers []accounts.NewCustomer
 	var opened []accounts.NewAccount
 	var subs []accounts.NewSubscription

@@ -11,8 +11,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"meridian/central"
 	"meridian/central/base/store"
+	"meridian/central/core"
 	"meridian/central/database/cockroach"
 	"meridian/central/database/storetest"
 	"meridian/central/database/testdb"
@@ -46,13 +46,13 @@ func migrated(t testing.TB, cfg cockroach.Config) *cockroach.DB {
 }
 
 func opener(cfg cockroach.Config) storetest.Opener {
-	return func(t *testing.T) (central.Backend, func() verify.CentreReader) {
+	return func(t *testing.T) (core.Backend, func() verify.CentreReader) {
 		return opened(t, testdb.Used(t), cfg)
 	}
 }
 
 // opened migrates a database and gives the backend on it, and its reader.
-func opened(t *testing.T, url string, cfg cockroach.Config) (central.Backend, func() verify.CentreReader) {
+func opened(t *testing.T, url string, cfg cockroach.Config) (core.Backend, func() verify.CentreReader) {
 	t.Helper()
 	db := open(t, url, cfg)
 	if err := db.Migrate(context.Background()); err != nil {

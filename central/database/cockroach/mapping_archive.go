@@ -30,7 +30,7 @@ func (db *DB) UseArchive(dir string) { db.archiveDir = dir }
 func (db *DB) UseArchiveKey(key *datakey.Key) { db.archiveKey = key }
 
 func (db *DB) readArchive(f archive.File) (*archive.Content, error) {
-	return archive.ReadWith(db.archiveKey, db.archiveDir, f)
+	return archive.Read(db.archiveKey, db.archiveDir, f)
 }
 
 // NextArchived returns the first file of an epoch that has archived entries after a given one, or the zero File.

@@ -19,7 +19,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"meridian/central"
+	"meridian/central/core"
 	"meridian/central/core/feed"
 	"meridian/central/core/payments"
 	"meridian/central/database/cockroach"
@@ -62,7 +62,7 @@ func next(t testing.TB) fs.FS {
 //meridian:deep
 func TestMigrationsRunWhileServersServe(t *testing.T) {
 	url := testdb.New(t)
-	w := storetest.NewWorld(t, func(t *testing.T) (central.Backend, func() verify.CentreReader) {
+	w := storetest.NewWorld(t, func(t *testing.T) (core.Backend, func() verify.CentreReader) {
 		return opened(t, url, cockroach.DefaultConfig())
 	})
 	const subscribers = 4
@@ -72,8 +72,8 @@ func TestMigrationsRunWhileServersServe(t *testing.T) {
 	var paid atomic.Int64
 	ctx, stop := context.WithCancel(t.Context())
 	var servers sync.WaitGroup
-	serve := func(db *cockroach.DB) *central.Services {
-		sv := central.NewServices(db, central.Deps{Now: time.Now, NewID: rand.Text, Sealer: w.Rings, Feed: feed.DefaultConfig()})
+	serve := func(db *cockroach.DB) *core.Services {
+		sv := core.NewServices(db, core.Deps{Now: time.Now, NewID: rand.Text, Sealer: w.Rings, Feed: feed.DefaultConfig()})
 		for i := range 2 {
 			servers.Go(func() {
 				for n := i; ctx.Err() == nil; n++ {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"meridian/central"
+	"meridian/central/core"
 	"meridian/central/database/cockroach"
 	"meridian/central/database/storetest"
 	"meridian/central/database/testdb"
@@ -77,7 +77,7 @@ func newSQLWorld(t *testing.T) *sqlWorld {
 	if err := s.db.Migrate(context.Background()); err != nil {
 		t.Fatal(err)
 	}
-	s.World = storetest.NewWorld(t, func(*testing.T) (central.Backend, func() verify.CentreReader) { return s.db, nil })
+	s.World = storetest.NewWorld(t, func(*testing.T) (core.Backend, func() verify.CentreReader) { return s.db, nil })
 	s.Subscriber("u1", "north")
 	s.Deposit("u1", "k", 10*money.Micro)
 	s.Drain()

@@ -22,6 +22,7 @@ import (
 	"meridian/central"
 	"meridian/central/api"
 	"meridian/central/base/store"
+	"meridian/central/core"
 	"meridian/central/core/access"
 	"meridian/central/core/rerating"
 	"meridian/central/database/cockroach"
@@ -411,7 +412,7 @@ func TestUnknownOutcomeOfTheLink(t *testing.T) {
 	for at, name := range map[testdb.Break]string{testdb.BeforeCommit: "before the server saw it", testdb.AfterCommit: "after it took effect"} {
 		t.Run(name, func(t *testing.T) {
 			var proxy *testdb.Proxy
-			w := storetest.NewWorld(t, func(t *testing.T) (central.Backend, func() verify.CentreReader) {
+			w := storetest.NewWorld(t, func(t *testing.T) (core.Backend, func() verify.CentreReader) {
 				url := testdb.Used(t)
 				proxy = testdb.NewProxy(t, url)
 				return opened(t, proxy.URL(), failing())

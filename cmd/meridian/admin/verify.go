@@ -233,7 +233,7 @@ func (v *verifyFlags) checkAll(
 		}
 	}
 	if v.auditLog.key != nil {
-		finding, err := books.CheckLogAfter(ctx, v.auditLog.key, v.auditLog.checkpoint, logEnd)
+		finding, err := books.CheckLog(ctx, v.auditLog.key, v.auditLog.checkpoint, logEnd)
 		if err != nil {
 			return nil, exitcode.Missing("%w", err)
 		}

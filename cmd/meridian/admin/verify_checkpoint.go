@@ -72,7 +72,7 @@ func (r *checkpointRun) continued(ctx context.Context, from *verified.Checkpoint
 		if next.LogKey = r.logKey(); !bytes.Equal(next.LogKey, from.LogKey) {
 			next.Log = auditchain.Position{}
 		}
-		f, err := r.books.CheckLogAfter(ctx, r.auditLog.key, r.auditLog.checkpoint, &next.Log)
+		f, err := r.books.CheckLog(ctx, r.auditLog.key, r.auditLog.checkpoint, &next.Log)
 		if err != nil {
 			return nil, err
 		}

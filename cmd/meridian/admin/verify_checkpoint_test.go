@@ -13,8 +13,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"meridian/central"
 	"meridian/central/base/store"
+	"meridian/central/core"
 	"meridian/central/database/cockroach"
 	"meridian/central/database/storetest"
 	"meridian/central/database/testdb"
@@ -48,7 +48,7 @@ func newDailyBooks(t *testing.T) *dailyBooks {
 	if err := b.db.Migrate(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	b.World = storetest.NewWorld(t, func(*testing.T) (central.Backend, func() verify.CentreReader) { return b.db, nil })
+	b.World = storetest.NewWorld(t, func(*testing.T) (core.Backend, func() verify.CentreReader) { return b.db, nil })
 	b.Subscriber("u1", "north")
 	b.edge.Add(storetest.Epoch())
 	b.Ingest(b.edge, b.edge.All())

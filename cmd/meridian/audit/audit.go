@@ -14,7 +14,7 @@ import (
 	"os"
 	"time"
 
-	"meridian/central"
+	"meridian/central/core"
 	"meridian/central/database/cockroach"
 	"meridian/cmd/meridian/client/apiclient"
 	"meridian/edge"
@@ -191,7 +191,7 @@ func OpenBooks(ctx context.Context, storeURL, caFile string) (*Books, error) {
 }
 
 func (b *Books) readOfferings(ctx context.Context) error {
-	catalog := central.NewServices(b.db, central.Deps{Sealer: central.Rings{}, Now: time.Now}).Catalog
+	catalog := core.NewServices(b.db, core.Deps{Sealer: core.Rings{}, Now: time.Now}).Catalog
 	id, version := "", uint32(0)
 	for {
 		page, err := catalog.List(ctx, id, version, offeringPage)

@@ -14,13 +14,8 @@ import (
 // LogCheck is the id of the audit log's finding. It is not V10, which a search for V1 would match.
 const LogCheck = "A1"
 
-// CheckLog checks the audit log against its chain. checkpointFile may be empty.
-func (b *Books) CheckLog(ctx context.Context, key *access.Key, checkpointFile string) (verify.Finding, error) {
-	return b.CheckLogAfter(ctx, key, checkpointFile, &auditchain.Position{})
-}
-
-// CheckLogAfter checks the rows that were sealed after a position, and moves the position to the chain's end.
-func (b *Books) CheckLogAfter(
+// CheckLog checks the rows that were sealed after a position, and moves the position to the chain's end.
+func (b *Books) CheckLog(
 	ctx context.Context, key *access.Key, checkpointFile string, at *auditchain.Position,
 ) (verify.Finding, error) {
 	chain := auditchain.Chain{Runner: b.db, Stores: b.db.AuditChain, Key: key, CheckpointFile: checkpointFile}

@@ -7,8 +7,8 @@ import (
 	"os"
 	"time"
 
-	"meridian/central"
 	"meridian/central/base/store"
+	"meridian/central/core"
 	"meridian/central/core/feed"
 	"meridian/central/core/ledger/archive"
 	"meridian/central/database/cockroach"
@@ -79,7 +79,7 @@ func archiveBench(ctx context.Context, p *plant.Plant, cfg Config) ([]Result, er
 
 // settleDay ingests the day, and waits until it may be archived. It returns the number of the last entry.
 func settleDay(ctx context.Context, db *cockroach.DB, cfg Config) (uint64, error) {
-	in := &intake{sink: central.NewServices(db, central.Deps{Sealer: central.Rings{}, Now: time.Now, Feed: feed.DefaultConfig(), Log: cfg.Logger}).Regions}
+	in := &intake{sink: core.NewServices(db, core.Deps{Sealer: core.Rings{}, Now: time.Now, Feed: feed.DefaultConfig(), Log: cfg.Logger}).Regions}
 	day := time.Now().UTC().Truncate(24*time.Hour).AddDate(0, 0, -2)
 	entries := dayOfUsage(day)
 	var head journal.Hash

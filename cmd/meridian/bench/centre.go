@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"time"
 
-	"meridian/central"
+	"meridian/central/core"
 	"meridian/central/core/feed"
 	"meridian/central/database/cockroach"
 	"meridian/cmd/meridian/local/plant"
@@ -78,7 +78,7 @@ func openIntake(ctx context.Context, p *plant.Plant, cfg Config) (*intake, error
 	var ids int
 	newID := func() string { ids++; return "bench-" + strconv.Itoa(ids) }
 	in := &intake{plant: p, db: db}
-	in.sink = central.NewServices(db, central.Deps{Sealer: central.Rings{}, Now: time.Now, NewID: newID, Feed: feed.DefaultConfig(), Log: cfg.Logger}).Regions
+	in.sink = core.NewServices(db, core.Deps{Sealer: core.Rings{}, Now: time.Now, NewID: newID, Feed: feed.DefaultConfig(), Log: cfg.Logger}).Regions
 	if err = in.take(ctx, in.ledger.epoch()); err == nil {
 		_, _, err = in.run(ctx, cfg.duration())
 	}

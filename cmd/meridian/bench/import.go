@@ -15,8 +15,8 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central"
 	"meridian/central/base/store"
+	"meridian/central/core"
 	"meridian/central/core/accounts/imports"
 	"meridian/central/core/feed"
 	books "meridian/central/core/ledger"
@@ -172,8 +172,8 @@ func (r *importRuns) bare(ctx context.Context, p *plant.Plant, cfg Config) error
 	if err != nil {
 		return err
 	}
-	service := central.NewServices(db, central.Deps{
-		Sealer: central.Rings{plant.Region: ring}, Now: time.Now, NewID: rand.Text, Feed: feed.DefaultConfig(),
+	service := core.NewServices(db, core.Deps{
+		Sealer: core.Rings{plant.Region: ring}, Now: time.Now, NewID: rand.Text, Feed: feed.DefaultConfig(),
 	}).Imports
 	for run := range cfg.Runs {
 		cfg.say("run %d: inserting %d rows with plain SQL", run+1, cfg.Rows)

@@ -9,9 +9,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/central"
 	"meridian/central/base/datakey"
 	"meridian/central/base/store"
+	"meridian/central/core"
 	"meridian/central/core/accounts/imports"
 	"meridian/central/core/feed"
 	books "meridian/central/core/ledger"
@@ -99,8 +99,8 @@ func newOfficeSeeder(ctx context.Context, p *plant.Plant) (*officeSeeder, error)
 	if s.db, err = cockroach.Open(ctx, url, cockroach.DefaultConfig()); err != nil {
 		return nil, err
 	}
-	s.imports = central.NewServices(s.db, central.Deps{
-		Sealer: central.Rings{plant.Region: ring}, Now: time.Now, NewID: rand.Text, Feed: feed.DefaultConfig(),
+	s.imports = core.NewServices(s.db, core.Deps{
+		Sealer: core.Rings{plant.Region: ring}, Now: time.Now, NewID: rand.Text, Feed: feed.DefaultConfig(),
 	}).Imports
 	s.imports.Base = records.ImportBase(&feature.Env{DB: s.db, DataKey: key})
 	return s, nil

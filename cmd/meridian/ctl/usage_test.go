@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central"
 	"meridian/central/api"
+	"meridian/central/core"
 	"meridian/central/core/access"
 	"meridian/central/core/accounts"
 	"meridian/central/core/catalog"
@@ -55,8 +55,8 @@ func TestExportedUsageIsRatedToWhatWasCharged(t *testing.T) {
 		t.Fatal(err)
 	}
 	now, ids := int64(1_790_000_000), 0
-	sv := central.NewServices(db, central.Deps{Now: func() time.Time { return time.Unix(now, 0).UTC() }, NewID: func() string { ids++; return fmt.Sprint("id-", ids) },
-		Sealer: central.Rings{"north": ring}, Feed: centralfeed.DefaultConfig(), Catalog: catalog.Config{}})
+	sv := core.NewServices(db, core.Deps{Now: func() time.Time { return time.Unix(now, 0).UTC() }, NewID: func() string { ids++; return fmt.Sprint("id-", ids) },
+		Sealer: core.Rings{"north": ring}, Feed: centralfeed.DefaultConfig(), Catalog: catalog.Config{}})
 	must := func(_ any, err error) {
 		t.Helper()
 		if err != nil {
@@ -203,7 +203,7 @@ func simulateExported(t *testing.T, file string, total money.Amount) {
 // runRegion lets a region serve the subscribers for a while and takes its ledger
 // in. It returns what each session was charged, overrun too, and how many usage
 // records there are.
-func runRegion(t *testing.T, ctx context.Context, sv *central.Services, now int64) (map[string]money.Amount, int) {
+func runRegion(t *testing.T, ctx context.Context, sv *core.Services, now int64) (map[string]money.Amount, int) {
 	t.Helper()
 	s := fsm.New()
 	do := func(c command.Command) {

@@ -54,7 +54,7 @@ func New(cfg Config) http.Handler {
 		web.Redirect(w, r, "/", web.OK, "")
 	})
 	mux.Handle("/", http.RedirectHandler("/", http.StatusFound))
-	return web.Site{Catalogs: []*web.Catalog{web.MustCatalog(textContext)}}.Handler(mux)
+	return web.Site{Context: textContext}.Handler(mux)
 }
 
 func (s *site) render(w http.ResponseWriter, r *http.Request, status int, content templ.Component) {

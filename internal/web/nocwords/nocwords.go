@@ -5,7 +5,6 @@ package nocwords
 import (
 	"cmp"
 	"context"
-	"sync"
 	"time"
 
 	"meridian/internal/web"
@@ -13,11 +12,9 @@ import (
 
 const textContext = web.Context("nocwords")
 
-var catalog = sync.OnceValue(func() *web.Catalog { return web.MustCatalog(textContext) })
-
 func translating(ctx context.Context) context.Context {
 	l := web.LocaleOf(ctx)
-	l.Catalogs = []*web.Catalog{catalog()}
+	l.Context = textContext
 	return web.WithLocale(ctx, l)
 }
 

@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/url"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/a-h/templ"
@@ -20,13 +19,11 @@ import (
 
 const textContext = web.Context("radiusview")
 
-var catalog = sync.OnceValue(func() *web.Catalog { return web.MustCatalog(textContext) })
-
 // translated renders content with this package's translations.
 func translated(content templ.Component) templ.Component {
 	return templ.ComponentFunc(func(ctx context.Context, w io.Writer) error {
 		l := web.LocaleOf(ctx)
-		l.Catalogs = append([]*web.Catalog{catalog()}, l.Catalogs...)
+		l.Context = textContext
 		return content.Render(web.WithLocale(ctx, l), w)
 	})
 }

@@ -123,9 +123,6 @@ func decode(data []byte) (*Content, error) {
 	return c, err
 }
 
-// Read is ReadWith for a file that is not encrypted.
-func Read(dir string, f File) (*Content, error) { return ReadWith(nil, dir, f) }
-
 // compressed returns a file's content before encryption, which the digest is of.
 func compressed(key *datakey.Key, path string, f File) ([]byte, error) {
 	data, err := os.ReadFile(path) //nolint:gosec // below the configured directory
@@ -150,9 +147,9 @@ func compressed(key *datakey.Key, path string, f File) ([]byte, error) {
 	return data, nil
 }
 
-// ReadWith reads a file, decrypts it with the data key, and checks it against its record. An empty dir means the one
+// Read reads a file, decrypts it with the data key, and checks it against its record. An empty dir means the one
 // that it was written to.
-func ReadWith(key *datakey.Key, dir string, f File) (*Content, error) {
+func Read(key *datakey.Key, dir string, f File) (*Content, error) {
 	path := filepath.Join(cmp.Or(dir, f.Dir), f.Name())
 	data, err := compressed(key, path, f)
 	if err != nil {
@@ -193,7 +190,7 @@ func write(key *datakey.Key, f *File, c *Content) error {
 	if err := errors.Join(z.Close(), publishSealed(key, f.Dir, f, data)); err != nil {
 		return fmt.Errorf("write an archive file: %w", err)
 	}
-	back, err := ReadWith(key, f.Dir, *f)
+	back, err := Read(key, f.Dir, *f)
 	if err == nil && !reflect.DeepEqual(back, c) {
 		err = fmt.Errorf("%w: %s does not read back as it was written", ErrDamaged, f.Name())
 	}

@@ -115,7 +115,7 @@ func TestFilesAreEncryptedAndOldOnesStillOpen(t *testing.T) {
 	f := File{Region: c.Region, Epoch: c.Epoch, FirstSeq: c.FirstSeq, LastSeq: c.FirstSeq + uint64(len(c.Items)) - 1,
 		LastHash: c.Items[len(c.Items)-1].Hash, Dir: t.TempDir()}
 	opens := func(key *datakey.Key) error {
-		got, err := ReadWith(key, "", f)
+		got, err := Read(key, "", f)
 		if err == nil && !reflect.DeepEqual(got, c) {
 			t.Errorf("got %+v", got)
 		}

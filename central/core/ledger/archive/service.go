@@ -98,7 +98,7 @@ func (r *run) epoch(ctx context.Context, e Epoch, restored []File) error {
 		if f.Region != e.Region || f.Epoch != e.Epoch || f.LastSeq >= e.Ready || f.Last >= r.before || f.KeptUntil.After(r.Now()) {
 			continue
 		}
-		c, err := ReadWith(r.Key, r.Dir, f)
+		c, err := Read(r.Key, r.Dir, f)
 		if err == nil {
 			err = r.remove(ctx, f, c, false)
 		}
@@ -276,7 +276,7 @@ func (s *Service) Restore(ctx context.Context, which Filter, until time.Time, co
 		return err
 	}
 	for _, f := range files {
-		c, err := ReadWith(s.Key, s.Dir, f)
+		c, err := Read(s.Key, s.Dir, f)
 		if err != nil {
 			return err
 		}

@@ -3,7 +3,6 @@ package burst
 import (
 	"context"
 	"strings"
-	"sync"
 	"time"
 
 	"meridian/central/office/customers/offerings/naming"
@@ -15,15 +14,13 @@ import (
 
 const textContext = web.Context("burst")
 
-var catalog = sync.OnceValue(func() *web.Catalog { return web.MustCatalog(textContext) })
-
 // maxTitle bounds the characters of a component's name in a charge's text, which has at most 500 bytes.
 const maxTitle = 60
 
 // words returns a context that translates this package's texts, and shows times in a period's zone.
 func (p *BurstPeriod) words(ctx context.Context) context.Context {
 	l := web.LocaleOf(ctx)
-	l.Catalogs = []*web.Catalog{catalog()}
+	l.Context = textContext
 	if zone, err := zones.Load("", p.Zone); err == nil {
 		l.Zone = zone
 	}

@@ -47,13 +47,12 @@ func NewLogo(file entities.Logo) (*Logo, error) {
 
 // Renderer makes the forms. It needs no database, and is safe for concurrent use.
 type Renderer struct {
-	catalogs []*web.Catalog
-	sample   func(context.Context) string // marks the documents of a sandbox
+	sample func(context.Context) string // marks the documents of a sandbox
 }
 
 // NewRenderer returns a Renderer.
 func NewRenderer() *Renderer {
-	return &Renderer{[]*web.Catalog{web.MustCatalog(textContext)}, func(context.Context) string { return "" }}
+	return &Renderer{func(context.Context) string { return "" }}
 }
 
 // locale returns the context for a document's texts. It does not depend on the reader or the clock.
@@ -63,5 +62,5 @@ func (r *Renderer) locale(d Document) context.Context {
 		language = "en"
 	}
 	longAgo := time.Unix(0, 0) // the formats leave out the current year
-	return web.WithLocale(context.Background(), web.Locale{Language: language, Now: longAgo, Catalogs: r.catalogs})
+	return web.WithLocale(context.Background(), web.Locale{Language: language, Now: longAgo, Context: textContext})
 }

@@ -79,11 +79,6 @@ func (s *Service) load(ctx context.Context, c *api.Call, in FormRequest, form st
 	})
 }
 
-// Document returns an invoice in its default form. An open item that is no document is a fault.NotFound.
-func (s *Service) Document(ctx context.Context, tx store.Tx, v *invoices.Invoice, language string) (Document, error) {
-	return s.InForm(ctx, tx, v, language, "")
-}
-
 // withLogo adds the seller's logo to an invoice. A logo that cannot be decoded is logged and left out.
 func (s *Service) withLogo(ctx context.Context, tx store.Tx, v *invoices.Invoice, language string) (Document, error) {
 	if !v.Kind.IsDocument() {

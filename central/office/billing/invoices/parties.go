@@ -21,11 +21,6 @@ import (
 // it and an invoice must stay readable.
 const buyerPurpose = "invoice buyer"
 
-// HomeSQL is one of the regions in which account a has had a service.
-//
-// Deprecated: after a move it may be the former region. Use the region that GET /v1/accounts returns.
-const HomeSQL = `coalesce((SELECT max(s.home || '') FROM subscriptions AS s WHERE s.account = a.id), '')`
-
 type accountRow struct {
 	ID, Customer, Payer, Number, Home string
 	Language                          string // of the customer who pays

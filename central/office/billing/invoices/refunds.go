@@ -221,14 +221,9 @@ func Correctable(ctx context.Context, tx store.Tx, accounts []string) ([]string,
 		UNION SELECT account FROM adjustments WHERE account = ANY($1::TEXT[]) AND kind = 'write_off' ORDER BY account`, accounts)
 }
 
-// RefundEffect returns what a refund of a subscription's current fee would add to the balance, after the tax on a net
-// price, and less what was credited or written off before.
-func (s *Service) RefundEffect(ctx context.Context, tx store.Tx, account, subscription, component string, amount money.Amount) (money.Amount, error) {
-	return s.PartsRefundEffect(ctx, tx, account, subscription, []tariff.Portion{{Name: component, Amount: amount}})
-}
-
-// PartsRefundEffect is RefundEffect for the parts of one fee, which are on one invoice.
-func (s *Service) PartsRefundEffect(ctx context.Context, tx store.Tx, account, subscription string, parts []tariff.Portion) (amount money.Amount, _ error) {
+// RefundEffect returns what a refund of the parts of a subscription's current fee would add to the balance, after the
+// tax on a net price, and less what was credited or written off before. The parts are on one invoice.
+func (s *Service) RefundEffect(ctx context.Context, tx store.Tx, account, subscription string, parts []tariff.Portion) (amount money.Amount, _ error) {
 	for _, p := range parts {
 		amount += p.Amount
 	}

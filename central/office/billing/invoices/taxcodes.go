@@ -4,7 +4,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/a-h/templ"
@@ -18,8 +17,6 @@ import (
 // This file owns the field of the console's forms in which staff choose a tax code.
 
 const textContext = web.Context("taxcodes")
-
-var translations = sync.OnceValue(func() *web.Catalog { return web.MustCatalog(textContext) })
 
 // TaxCodes is the tax codes that a form offers. It is empty for a user who may not read the tax rates.
 type TaxCodes struct {
@@ -44,7 +41,7 @@ func LoadTaxCodes(r *console.Request) (TaxCodes, error) {
 		return TaxCodes{}, err
 	}
 	locale := web.LocaleOf(r)
-	locale.Catalogs = []*web.Catalog{translations()}
+	locale.Context = textContext
 	today := locale.Now.In(locale.Zone).Format(time.DateOnly)
 	options := optionsOf(web.WithLocale(r, locale), taxes.Rates, today)
 	if usual.Code != "" { // an empty code would be the default one

@@ -23,11 +23,9 @@ type service struct {
 	payerOf func(ctx context.Context, tx store.Tx, account string) (string, error) // may be nil
 }
 
-// Register adds the routes, the pages and the job that ends promised payments.
-func Register(env *feature.Env) { RegisterWithPayers(env, nil) }
-
-// RegisterWithPayers is Register with a function that finds the account that takes an account's invoice.
-func RegisterWithPayers(env *feature.Env, payerOf func(context.Context, store.Tx, string) (string, error)) {
+// Register adds the routes, the pages and the job that ends promised payments. payerOf finds the account that takes
+// an account's invoice.
+func Register(env *feature.Env, payerOf func(context.Context, store.Tx, string) (string, error)) {
 	s := service{Env: env, payerOf: payerOf}
 	env.Jobs.Register(jobs.Kind{Name: expiryJob, Run: jobs.Steps(s.expire), Irrevocable: true})
 

@@ -22,7 +22,6 @@ const textContext = web.Context("billing")
 type Service struct {
 	env      *feature.Env
 	invoices *invoices.Service
-	texts    *web.Catalog
 
 	collected func(context.Context, Collected) error // may be nil
 
@@ -38,7 +37,7 @@ type Service struct {
 
 // Register adds the routes, pages, jobs and scheduler of billing.
 func Register(env *feature.Env, documents *invoices.Service) *Service {
-	s := &Service{env: env, invoices: documents, texts: web.MustCatalog(textContext), issuing: make(chan struct{}, 1)}
+	s := &Service{env: env, invoices: documents, issuing: make(chan struct{}, 1)}
 	env.Jobs.Register(jobs.Kind{Name: prepareJob, Run: s.prepareRun})
 	env.Jobs.Register(jobs.Kind{Name: partJob, Here: env.Roster.First, Run: s.billPart})
 	env.Jobs.Register(jobs.Kind{Name: finalJob, Run: s.billFinal})

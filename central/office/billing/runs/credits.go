@@ -221,5 +221,5 @@ func (s *Service) RefundEffect(ctx context.Context, tx store.Tx, account, subscr
 	if err != nil {
 		return 0, err
 	}
-	return s.invoices.PartsRefundEffect(ctx, tx, account, subscription, plan.Split(component, 0, amount))
+	return s.invoices.RefundEffect(ctx, tx, account, subscription, plan.Split(component, 0, amount))
 }

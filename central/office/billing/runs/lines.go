@@ -88,7 +88,7 @@ func (o *offering) anchor(component string) tariff.Anchor {
 func (s *Service) inLanguage(ctx context.Context, language string) context.Context {
 	longAgo := time.Unix(0, 0) // so that dates have their year
 	return web.WithLocale(ctx, web.Locale{Language: language, Zone: time.UTC, Now: longAgo,
-		Catalogs: []*web.Catalog{s.texts}})
+		Context: textContext})
 }
 
 // lineKey says which charges share a line.

@@ -3,7 +3,6 @@ package addons
 import (
 	"context"
 	"strings"
-	"sync"
 
 	"github.com/a-h/templ"
 
@@ -30,11 +29,9 @@ type PausedAddOn struct {
 
 const textContext = web.Context("addons")
 
-var translations = sync.OnceValue(func() *web.Catalog { return web.MustCatalog(textContext) })
-
 func translated(ctx context.Context) context.Context {
 	locale := web.LocaleOf(ctx)
-	locale.Catalogs = append([]*web.Catalog{translations()}, locale.Catalogs...)
+	locale.Context = textContext
 	return web.WithLocale(ctx, locale)
 }
 

@@ -36,11 +36,8 @@ type service struct {
 // changeCheck reports why a plan change would be refused. The zero time means now.
 type changeCheck = func(ctx context.Context, tx store.Tx, subscription, offering string, at time.Time) error
 
-// Register adds the routes.
-func Register(env *feature.Env, base *records.Service) { RegisterWithCheck(env, base, nil) }
-
-// RegisterWithCheck is Register with one more check for the preview of a plan change.
-func RegisterWithCheck(env *feature.Env, base *records.Service, check changeCheck) {
+// Register adds the routes. check is one more check for the preview of a plan change.
+func Register(env *feature.Env, base *records.Service, check changeCheck) {
 	s := &service{Env: env, customers: base, asker: newAsker(env.Core.Regions), check: check}
 	base.Hold(records.Holder{Name: "notes", Export: s.exportNotes, Erase: eraseNotes, Tables: []string{"customer_notes"}})
 	env.Run(s.asker.probe)

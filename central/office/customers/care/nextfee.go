@@ -1,35 +1,12 @@
 package care
 
 import (
-	"context"
 	"time"
 
-	"meridian/central/base/store"
-	"meridian/central/core/accounts"
 	"meridian/central/office/customers/care/status"
 	"meridian/central/office/customers/timeline"
-	"meridian/central/office/kit/feature"
 	"meridian/internal/pure/contract"
-	"meridian/internal/pure/money"
-	"meridian/internal/pure/tariff"
 )
-
-// NextFee estimates a subscription's next fee from its timeline, which also decides the version of its plan. due is in
-// Unix seconds. The amount is 0 if no fee lies ahead, as for a service that waits for a payment.
-func NextFee(
-	ctx context.Context, tx store.Tx, env *feature.Env, sub *accounts.Subscription, _ *tariff.Offering,
-) (amount money.Amount, due int64, err error) {
-	if sub.Terminated {
-		return 0, 0, nil
-	}
-	line, err := timeline.LoadOne(ctx, tx, env, sub)
-	if err != nil {
-		return 0, 0, err
-	}
-	bills, err := line.Walk(line.Horizon(1))
-	next := timeline.NextFee(bills, 0)
-	return next.Total, next.At, err
-}
 
 // readAhead walks the service's timeline if it has more ahead than renewals, which its region's forecast covers.
 func (x *serviceFacts) readAhead(line *timeline.Line, now time.Time) (err error) {

@@ -230,9 +230,6 @@ func (s *service) mayChange(ctx context.Context, tx store.Tx, f *orderFacts, cha
 	if err := s.eligible(f.onSale, *buyer); err != nil {
 		return err
 	}
-	if s.check == nil {
-		return nil
-	}
 	return s.check(ctx, tx, f.sub.ID, f.onSale.ID, unix(f.at))
 }
 

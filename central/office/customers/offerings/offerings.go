@@ -32,15 +32,8 @@ type service struct {
 	limits   kept[fixedlimit.Report] // by offering and the limit that a draft needs
 }
 
-// Register is RegisterWithTax for a centre whose new offerings name no tax code.
-//
-// Deprecated: use [RegisterWithTax].
-func Register(env *feature.Env) {
-	RegisterWithTax(env, func(context.Context, store.Tx) (string, error) { return "", nil })
-}
-
-// RegisterWithTax adds the catalog's routes and pages. taxCode returns the tax code that a new offering starts with.
-func RegisterWithTax(env *feature.Env, taxCode func(context.Context, store.Tx) (string, error)) {
+// Register adds the catalog's routes and pages. taxCode returns the tax code that a new offering starts with.
+func Register(env *feature.Env, taxCode func(context.Context, store.Tx) (string, error)) {
 	s := &service{env: env, taxCode: taxCode, previews: make(chan struct{}, maxPreviews)}
 	s.routes()
 	env.API.VersionEffects = s.effectSentences

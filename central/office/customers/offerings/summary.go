@@ -86,12 +86,7 @@ type Promotion struct {
 	Term minterm.MinimumTerm `doc:"That a sale begins." json:"term,omitzero"`
 }
 
-// Summarize describes a version as of now.
-func Summarize(o *tariff.Offering, now time.Time) Summary {
-	return summarize(context.Background(), o, now)
-}
-
-// summarize is Summarize in the reader's language.
+// summarize describes a version as of now, in the reader's language.
 func summarize(ctx context.Context, o *tariff.Offering, now time.Time) Summary {
 	s := Summary{
 		ID: o.ID, Version: o.Version, Name: naming.Of(ctx, o.Name, o.Names), Currency: string(o.Currency), Service: o.Service, ValidFrom: instant(o.ValidFrom),

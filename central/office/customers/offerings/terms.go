@@ -7,16 +7,9 @@ import (
 	"meridian/internal/web"
 )
 
-// PriceLines words an offering's fees, speed, allowances and usage prices for a document. It leaves out promotions,
-// which not every customer gets, and the shares of a bundle's parts.
-//
-// Deprecated: use [SoldPriceLines].
-func PriceLines(ctx context.Context, o *tariff.Offering) (lines []string) {
-	return SoldPriceLines(ctx, o, "")
-}
-
-// SoldPriceLines is PriceLines with the promotion that a customer was sold, if any.
-func SoldPriceLines(ctx context.Context, o *tariff.Offering, promotion string) (lines []string) {
+// PriceLines words an offering's fees, speed, allowances and usage prices for a document, with the promotion that the
+// customer was sold, if any. It leaves out the shares of a bundle's parts.
+func PriceLines(ctx context.Context, o *tariff.Offering, promotion string) (lines []string) {
 	sold := *o
 	sold.Promotions, sold.Term = nil, tariff.Term{}
 	if p := o.Promotion(promotion); p != nil {
@@ -24,7 +17,7 @@ func SoldPriceLines(ctx context.Context, o *tariff.Offering, promotion string) (
 		sold.Promotions[0].Offer, sold.Promotions[0].Term = nil, tariff.Term{} // it holds although its offer may be over
 	}
 	locale := web.LocaleOf(ctx)
-	locale.Catalogs = []*web.Catalog{web.MustCatalog(textContext)}
+	locale.Context = textContext
 	s := summarize(ctx, &sold, locale.Now)
 	s.Parts = nil
 	all := s.Facts(web.WithLocale(ctx, locale))

@@ -39,14 +39,6 @@ func (s *Service) ByEmail(ctx context.Context, tx store.Tx, text string) ([]stri
 	return s.byHash(ctx, tx, (&hasher{s: s}).email(email))
 }
 
-// ByDocument returns up to two customers who have a document or tax number.
-func (s *Service) ByDocument(ctx context.Context, tx store.Tx, number string) ([]string, error) {
-	if normal.Code(number) == "" {
-		return nil, nil
-	}
-	return s.byHash(ctx, tx, (&hasher{s: s}).code(number))
-}
-
 func (s *Service) byHash(ctx context.Context, tx store.Tx, word string) ([]string, error) {
 	if err := s.env.DataKey.Err(); err != nil {
 		return nil, err

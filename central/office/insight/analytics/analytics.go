@@ -29,15 +29,8 @@ type service struct {
 	rollUp func(context.Context) error
 }
 
-// Register adds the export's jobs and its route.
-//
-// Deprecated: use RegisterWithSources. This export neither waits for the monthly rows nor follows an erasure at once.
-func Register(env *feature.Env) {
-	service{env, func(context.Context) error { return nil }}.register()
-}
-
-// RegisterWithSources prepares the schema, and adds the export's jobs and its route. rollUp updates the monthly rows.
-func RegisterWithSources(env *feature.Env, base *records.Service, rollUp func(context.Context) error) {
+// Register prepares the schema, and adds the export's jobs and its route. rollUp updates the monthly rows.
+func Register(env *feature.Env, base *records.Service, rollUp func(context.Context) error) {
 	s := service{env, rollUp}
 	s.register()
 	if env.Analytics.ExportDir == "" {

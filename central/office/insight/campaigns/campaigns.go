@@ -20,7 +20,6 @@ import (
 	"meridian/central/office/kit/hold"
 	"meridian/central/office/kit/jobs"
 	"meridian/central/office/support/notify"
-	"meridian/internal/web"
 )
 
 // States of a campaign.
@@ -132,12 +131,11 @@ type service struct {
 	*feature.Env
 	customers *records.Service
 	notify    *notify.Service
-	catalog   *web.Catalog // for the texts that customers read
 }
 
 // Register adds the routes, the pages, the unsubscribe link and the job.
 func Register(env *feature.Env, base *records.Service, sender *notify.Service) {
-	s := &service{Env: env, customers: base, notify: sender, catalog: web.MustCatalog(textContext)}
+	s := &service{Env: env, customers: base, notify: sender}
 	env.Jobs.Register(jobs.Kind{Name: sendJob, Run: s.sendBatch, Irrevocable: true})
 	env.Holds.Add(hold.Kind{Name: hold.Campaigns, Jobs: []string{sendJob}, Discard: cancelStarted})
 	env.Jobs.Register(jobs.Kind{Name: measureJob, Run: jobs.Steps(s.measure)})

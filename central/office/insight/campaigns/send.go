@@ -92,7 +92,7 @@ func (s *service) inLanguage(ctx context.Context, language string) context.Conte
 	if !web.IsLanguage(language) {
 		language = "en"
 	}
-	return web.WithLocale(ctx, web.Locale{Language: language, Catalogs: []*web.Catalog{s.catalog}})
+	return web.WithLocale(ctx, web.Locale{Language: language, Context: textContext})
 }
 
 // cancelStarted cancels the campaigns that were started until a restore and have messages left to send.

@@ -137,7 +137,7 @@ func (s *Service) send(ctx context.Context, d SavedReportDraft, user access.Prin
 	if err := file.Write(&data); err != nil {
 		return err
 	}
-	ctx = web.WithLocale(ctx, web.Locale{Language: cmp.Or(user.Language, "en"), Zone: s.zone, Now: s.env.Now(), Catalogs: []*web.Catalog{s.texts}})
+	ctx = web.WithLocale(ctx, web.Locale{Language: cmp.Or(user.Language, "en"), Zone: s.zone, Now: s.env.Now(), Context: textContext})
 	dates := daysText(ctx, result.From, result.Through)
 	lines := []string{web.Join(ctx, web.T(ctx, result.Title), dates), web.T(ctx, result.Definition)}
 	for _, g := range result.Incomplete {

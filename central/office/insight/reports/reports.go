@@ -19,7 +19,6 @@ import (
 	"meridian/central/office/kit/readtx"
 	"meridian/central/office/kit/tz"
 	"meridian/central/office/support/notify"
-	"meridian/internal/web"
 )
 
 // Limits.
@@ -36,7 +35,6 @@ type Service struct {
 	env     *feature.Env
 	zone    *time.Location
 	notify  *notify.Service
-	texts   *web.Catalog
 	running chan struct{}
 	panels  panelCache
 	roller  roller
@@ -45,7 +43,7 @@ type Service struct {
 
 // Register adds the routes, pages, jobs and loops.
 func Register(env *feature.Env, n *notify.Service) *Service {
-	s := &Service{env: env, zone: tz.Of(env.Installation), notify: n, texts: web.MustCatalog(textContext),
+	s := &Service{env: env, zone: tz.Of(env.Installation), notify: n,
 		running: make(chan struct{}, runningMost),
 		panels:  panelCache{entries: map[string]*cachedPanel{}, queue: make(chan *cachedPanel, maxPanels)}}
 

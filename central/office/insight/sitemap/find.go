@@ -76,7 +76,7 @@ func find(r *console.Request, q string, typing bool) []section {
 	for _, s := range daily {
 		groups[0].pages = append(groups[0].pages, s.pages...)
 	}
-	for _, s := range allSettings(r) {
+	for _, s := range settings {
 		groups[2].pages = append(groups[2].pages, s.pages...)
 	}
 	groups[2].pages = slices.DeleteFunc(groups[2].pages, func(setting page) bool { // one match for a page in both places

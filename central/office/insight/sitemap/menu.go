@@ -114,7 +114,7 @@ func locate(sections []section, path string) (inSection, atPage int) {
 
 // navigation returns the user's menu, and the pages of the section that they are in.
 func navigation(r *console.Request) (menu, pages []web.NavLink) {
-	sections, groups := keep(r, daily, page.listed), keep(r, allSettings(r), page.listed)
+	sections, groups := keep(r, daily, page.listed), keep(r, settings, page.listed)
 	all := slices.Concat(sections, groups)
 	current, at := locate(all, strings.TrimPrefix(r.HTTP.URL.Path, console.HomePath))
 	for i, s := range sections {

@@ -1,9 +1,6 @@
 package sitemap
 
 import (
-	"slices"
-	"strings"
-
 	"meridian/central/core/access"
 	"meridian/central/office/kit/console"
 	"meridian/internal/web"
@@ -108,18 +105,9 @@ var settings = []section{
 	}},
 }
 
-// allSettings adds the entries of console.Pages.Nav to settings.
-func allSettings(r *console.Request) []section {
-	other := section{label: web.Mark("Other")}
-	for _, e := range r.Entries() {
-		other.pages = append(other.pages, page{label: e.Label, path: strings.TrimPrefix(e.Path, console.HomePath)})
-	}
-	return append(slices.Clip(settings), other)
-}
-
 // settingsPage lists the user's settings. With a search, it lists all pages and actions that match.
 func settingsPage(r *console.Request) error {
-	q, groups := r.Query("q"), keep(r, allSettings(r), page.listed)
+	q, groups := r.Query("q"), keep(r, settings, page.listed)
 	title, empty := web.T(r, "Settings"), web.T(r, "Your role has no settings.")
 	if q != "" {
 		title = web.T(r, "Search")

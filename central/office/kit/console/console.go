@@ -25,7 +25,6 @@ package console
 
 import (
 	"context"
-	"io/fs"
 	"log/slog"
 	"net/http"
 	"runtime/debug"
@@ -68,15 +67,13 @@ type Console struct {
 	// BeforeExport is called before a list is handed over as a file. An error refuses the export.
 	BeforeExport func(r *Request, e Export) error
 
-	cfg      Config
-	mux      *http.ServeMux
-	handler  http.Handler
-	catalogs []*web.Catalog
-	zones    sync.Map // *time.Location by name
+	cfg     Config
+	mux     *http.ServeMux
+	handler http.Handler
+	zones   sync.Map // *time.Location by name
 
 	pages    []Page
 	readable map[string]Page // the pages that answer GET, by path
-	entries  []Entry
 	menu     func(r *Request) (menu, section []web.NavLink)
 	status   []statusSource
 	userMenu []web.Action
@@ -88,14 +85,14 @@ type Console struct {
 
 // New returns a console without pages, in which nobody is signed in.
 func New(cfg Config) *Console {
-	c := &Console{cfg: cfg, mux: http.NewServeMux(), catalogs: []*web.Catalog{web.MustCatalog(textContext)}}
+	c := &Console{cfg: cfg, mux: http.NewServeMux()}
 	c.readable = map[string]Page{}
 	c.Session = func(*http.Request) (access.Principal, error) {
 		return access.Principal{}, fault.New(fault.Unauthenticated, "", "", "nobody is signed in", "sign in")
 	}
 	c.handler = web.Site{Base: "/console", Now: cfg.Now}.Handler(c.mux)
 	c.mux.HandleFunc(HomePath, func(w http.ResponseWriter, r *http.Request) {
-		c.serve(w, r, Page{Permission: access.SignedIn}, c.catalogs[0], unknownPage)
+		c.serve(w, r, Page{Permission: access.SignedIn}, textContext, unknownPage)
 	})
 	return c
 }
@@ -137,23 +134,18 @@ type Page struct {
 // Registered lists the pages in the order of registration.
 func (c *Console) Registered() []Page { return slices.Clone(c.pages) }
 
-// Catalogs returns the translations of all features.
-func (c *Console) Catalogs() []*web.Catalog { return slices.Clone(c.catalogs) }
-
 // Handler serves a page. An error that it returns becomes an error page.
 type Handler func(r *Request) error
 
 // Pages registers one feature's pages.
 type Pages struct {
 	console *Console
-	catalog *web.Catalog
+	texts   web.Context
 }
 
-// Pages starts a feature's pages. translations is its web.Context, or has a folder locales: see web.MustCatalog.
-func (c *Console) Pages(translations fs.FS) Pages {
-	p := Pages{c, web.MustCatalog(translations)}
-	c.catalogs = append(c.catalogs, p.catalog)
-	return p
+// Pages starts a feature's pages. Its context selects the wording of their texts.
+func (c *Console) Pages(texts web.Context) Pages {
+	return Pages{c, texts}
 }
 
 // Get adds a page. The path is as in http.ServeMux, except that a final slash matches nothing below it.
@@ -189,10 +181,10 @@ func (p Pages) add(page Page, h Handler) {
 	if page.Method == http.MethodGet {
 		c.readable[page.Path] = page
 	}
-	c.mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) { c.serve(w, r, page, p.catalog, h) })
+	c.mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) { c.serve(w, r, page, p.texts, h) })
 }
 
-func (c *Console) serve(w http.ResponseWriter, req *http.Request, page Page, catalog *web.Catalog, h Handler) {
+func (c *Console) serve(w http.ResponseWriter, req *http.Request, page Page, texts web.Context, h Handler) {
 	requests.Route(req.Context(), req.Pattern)
 	ctx, cancel := context.WithTimeout(req.Context(), c.cfg.Timeout)
 	defer cancel()
@@ -204,7 +196,7 @@ func (c *Console) serve(w http.ResponseWriter, req *http.Request, page Page, cat
 		r.User, err = c.user(req)
 		r.signedIn = err == nil
 	}
-	r.Context = web.WithLocale(ctx, c.locale(req, r.User, catalog))
+	r.Context = web.WithLocale(ctx, c.locale(req, r.User, texts))
 	r.HTTP = req.WithContext(r.Context)
 	if err == nil {
 		err = r.run(page, h)
@@ -235,9 +227,9 @@ func (r *Request) run(page Page, h Handler) (err error) {
 }
 
 // locale prefers the language picked in the browser to the profile's, and that to the browser's own.
-func (c *Console) locale(r *http.Request, user access.Principal, first *web.Catalog) web.Locale {
+func (c *Console) locale(r *http.Request, user access.Principal, first web.Context) web.Locale {
 	l := web.LocaleOf(r.Context())
-	l.Catalogs = append([]*web.Catalog{first}, c.catalogs...)
+	l.Context = first
 	if web.ChosenLanguage(r) == "" && web.IsLanguage(user.Language) {
 		l.Language = user.Language
 	}

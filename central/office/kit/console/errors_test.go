@@ -12,7 +12,7 @@ import (
 
 func TestTheRemedyForCarriedValueIsTranslated(t *testing.T) {
 	t.Parallel()
-	locale := web.Locale{Language: "ru", Zone: time.UTC, Catalogs: []*web.Catalog{web.MustCatalog(web.Context("console"))}}
+	locale := web.Locale{Language: "ru", Zone: time.UTC, Context: web.Context("console")}
 	r := console.Request{Context: web.WithLocale(t.Context(), locale)}
 	text := r.Explain(fault.New(fault.Conflict, "amount", "", "the unused days of this fee already count towards another plan",
 		"credit at most 2.40 of line 3, and give any more as goodwill"))

@@ -12,13 +12,13 @@ import (
 // Extension is a part that one feature adds to the page of another, such as a tab of the customer page.
 // The page's package declares the type T, so it never imports the features that extend it.
 type Extension[T any] struct {
-	Part    T
-	catalog *web.Catalog
+	Part  T
+	texts web.Context
 }
 
 // Extend adds a part to the page that asks for the Extensions of its type.
 func Extend[T any](p Pages, part T) {
-	p.console.extensions = append(p.console.extensions, Extension[T]{part, p.catalog})
+	p.console.extensions = append(p.console.extensions, Extension[T]{part, p.texts})
 }
 
 // Extensions returns the parts of a type, in the order in which they were added.
@@ -34,7 +34,7 @@ func Extensions[T any](r *Request) (out []Extension[T]) {
 // Words returns a context for web.T that prefers the translations of the feature that added the part.
 func (e Extension[T]) Words(ctx context.Context) context.Context {
 	l := web.LocaleOf(ctx)
-	l.Catalogs = append([]*web.Catalog{e.catalog}, l.Catalogs...)
+	l.Context = e.texts
 	return web.WithLocale(ctx, l)
 }
 

@@ -3,7 +3,6 @@ package console
 import (
 	"cmp"
 	"context"
-	"slices"
 	"time"
 
 	"github.com/a-h/templ"
@@ -11,49 +10,6 @@ import (
 	"meridian/central/core/access"
 	"meridian/internal/web"
 )
-
-// Group is the subject of an Entry.
-type Group int
-
-// Groups.
-const (
-	Top Group = iota
-	Customers
-	Money
-	Products
-	Network
-	Company
-)
-
-// Entry is a page that a feature outside this module adds to Settings. Users see it if they may open the page at its Path.
-type Entry struct {
-	Group Group
-	Label string // in English, through web.Mark
-	Path  string
-	Order int                  // within the group; entries of equal order stay as registered
-	Count func(r *Request) int // optional badge; it runs for every page, so it must be cheap
-
-	National bool              // hide it from users who are limited to regions
-	Also     access.Permission // if set, hide it from users who lack this one too
-}
-
-// Nav adds entries to Settings. The pages of the office itself are listed in central/office/insight/sitemap.
-func (p Pages) Nav(entries ...Entry) {
-	c := p.console
-	for _, e := range entries {
-		if e.Path != HomePath { // it is always there
-			c.entries = append(c.entries, e)
-		}
-	}
-	slices.SortStableFunc(c.entries, func(a, b Entry) int { return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Order, b.Order)) })
-}
-
-// Entries returns the entries that the user may see.
-func (r *Request) Entries() []Entry {
-	return slices.DeleteFunc(slices.Clone(r.console.entries), func(e Entry) bool {
-		return !r.CanOpen(e.Path) || e.National && r.User.Limited() || e.Also != "" && !r.Can(e.Also)
-	})
-}
 
 // Menu sets the source of the side menu and of the current section's pages. It runs for every page, so it must be cheap.
 func (p Pages) Menu(links func(r *Request) (menu, section []web.NavLink)) { p.console.menu = links }
@@ -71,12 +27,12 @@ func (p Pages) Status(need access.Permission, tags func(r *Request) []web.Cell) 
 type homeSection struct {
 	need    access.Permission
 	content func(r *Request) templ.Component
-	catalog *web.Catalog
+	texts   web.Context
 }
 
 // Home adds a section to the home page of users who hold a permission.
 func (p Pages) Home(need access.Permission, content func(r *Request) templ.Component) {
-	p.console.home = append(p.console.home, homeSection{need, content, p.catalog})
+	p.console.home = append(p.console.home, homeSection{need, content, p.texts})
 }
 
 // HomeSections returns what features have added to the user's home page.
@@ -85,7 +41,7 @@ func (r *Request) HomeSections() templ.Component {
 	for _, s := range r.console.home {
 		if r.Can(s.need) {
 			own := *r
-			own.Context = Extension[homeSection]{catalog: s.catalog}.Words(r.Context)
+			own.Context = Extension[homeSection]{texts: s.texts}.Words(r.Context)
 			parts = append(parts, s.content(&own))
 		}
 	}

@@ -17,7 +17,6 @@ import (
 	"meridian/central/office/platform/projection"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
-	"meridian/internal/pure/region/pool"
 )
 
 // Match says how a subscriber is tied to an address at a time.
@@ -389,4 +388,3 @@ func (l *Lookup) identify(ctx context.Context, tx store.Tx) error {
 	}
 	return err
 }
-

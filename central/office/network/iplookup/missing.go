@@ -8,8 +8,8 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/database/db"
 	"meridian/central/office/network/cgnat"
-	"meridian/central/office/platform/projection/natlog"
 	"meridian/central/office/platform/projection"
+	"meridian/central/office/platform/projection/natlog"
 )
 
 const (

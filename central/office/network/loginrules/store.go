@@ -143,14 +143,8 @@ func rulesRef(region, nas string) regionsettings.Ref {
 	return regionsettings.Ref{Kind: loginrule.KindRules, Region: region, Key: loginrule.RulesKey(nas)}
 }
 
-// PassIdentifiers gives a subscription's identifiers and aliases to the one that continues it. A binding to a device
-// does not pass.
-func PassIdentifiers(ctx context.Context, env *feature.Env, tx store.Tx, from, to string) error {
-	return PassIdentifiersOfTypes(ctx, env, tx, from, to, append(loginrule.Types(), loginrule.Alias))
-}
-
-// PassIdentifiersOfTypes is PassIdentifiers for some types. The others stay with the old subscription.
-func PassIdentifiersOfTypes(ctx context.Context, env *feature.Env, tx store.Tx, from, to string, types []string) error {
+// PassIdentifiers gives a subscription's identifiers of some types to the one that continues it. The others stay.
+func PassIdentifiers(ctx context.Context, env *feature.Env, tx store.Tx, from, to string, types []string) error {
 	_, list, err := identifiersOf(ctx, tx, from)
 	if err != nil {
 		return err

@@ -37,13 +37,8 @@ type service struct {
 	figures  monthend.Source
 }
 
-// Register is RegisterWithMonthEnd without month-end entries and checks.
-//
-// Deprecated: use [RegisterWithMonthEnd].
-func Register(env *feature.Env) { RegisterWithMonthEnd(env, nil, nil) }
-
-// RegisterWithMonthEnd adds the routes, the pages and the loop that keeps the books current.
-func RegisterWithMonthEnd(env *feature.Env, unbilled monthend.Unbilled, figures monthend.Source) {
+// Register adds the routes, the pages and the loop that keeps the books current.
+func Register(env *feature.Env, unbilled monthend.Unbilled, figures monthend.Source) {
 	s := &service{Env: env, zone: tz.Of(env.Installation), ledger: ledger.NewBooks(env.DB.Ledger),
 		posting: make(chan struct{}, 1),
 		dater:   projection.NewDater(env), unbilled: unbilled, figures: figures}

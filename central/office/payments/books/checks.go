@@ -67,7 +67,7 @@ func (s *service) checks(ctx context.Context, _ *api.Call, in checksRequest) (pe
 		return out, fault.New(fault.Conflict, "month", in.Month, "this month has not ended", "close it after its last day")
 	}
 	closed, err := store.Read(ctx, s.Reports, "books.closed", readPeriods)
-	if err != nil || s.figures == nil {
+	if err != nil {
 		return out, err
 	}
 	if p := closed.covering(in.Month); p != nil {

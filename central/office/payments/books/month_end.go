@@ -258,7 +258,7 @@ func (s *service) planEnds(ctx context.Context, dates DateRange) (p endsPlan, _ 
 		first, err = firstMonth(ctx, tx, monthOf(today))
 		return err
 	})
-	if err != nil || s.figures == nil {
+	if err != nil {
 		return p, err
 	}
 	p.closed = closed.ends()

@@ -215,7 +215,7 @@ func (s *service) closePeriod(ctx context.Context, tx store.Tx, c *api.Call, in 
 			return out, err
 		}
 		p.Frozen.End, p.Frozen.Checks, p.Frozen.Opening = ends.of(p.Month), checks[p.Month], nil
-		if p.Frozen.End == nil && s.figures != nil { // nothing was booked yet
+		if p.Frozen.End == nil { // nothing was booked yet
 			p.Frozen.End = &monthEnd{Day: wholeMonth(p.Month).Through}
 		}
 		if ends.opening == ends.of(addMonths(p.Month, -1)) {

@@ -40,7 +40,7 @@ func (s *service) workbook(ctx context.Context, c *api.Call, in workbookRequest)
 		return api.File{}, fault.New(fault.Conflict, "month", in.Month, "this month is not closed", "close it first")
 	}
 	ctx = web.WithLocale(ctx, web.Locale{Language: in.Language, Zone: s.zone, Now: s.Now(),
-		Catalogs: []*web.Catalog{web.MustCatalog(textContext)}})
+		Context: textContext})
 	w := workbookWriter{service: s, closed: closed, period: p, query: entityQuery{DateRange: wholeMonth(in.Month)}}
 	w.addChecks(ctx)
 	for _, add := range []func(context.Context) error{w.addLedger, w.addResults, w.addDeferred, w.addLists} {

@@ -14,7 +14,6 @@ import (
 	"meridian/central/office/kit/readtx"
 	"meridian/central/office/kit/tz"
 	"meridian/central/office/payments/intake"
-	"meridian/internal/web"
 )
 
 // Channel is the channel of the payments that cash desks take.
@@ -22,14 +21,13 @@ const Channel = "cashdesk"
 
 type service struct {
 	*feature.Env
-	intake  *intake.Service
-	zone    *time.Location // of the times on receipts
-	catalog *web.Catalog
+	intake *intake.Service
+	zone   *time.Location // of the times on receipts
 }
 
 // Register adds the routes and pages.
 func Register(env *feature.Env, payments *intake.Service) {
-	s := &service{Env: env, intake: payments, zone: tz.Of(env.Installation), catalog: web.MustCatalog(textContext)}
+	s := &service{Env: env, intake: payments, zone: tz.Of(env.Installation)}
 	env.Core.Changes.Subscribe(guardReversals)
 	s.routes()
 	registerPages(env.Console)

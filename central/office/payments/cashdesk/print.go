@@ -79,7 +79,7 @@ func (s *service) printer(extension string, write func(context.Context, io.Write
 			r.Name = ""
 		}
 		longAgo := time.Unix(0, 0) // the formats leave out the current year
-		ctx = web.WithLocale(ctx, web.Locale{Language: cmp.Or(in.Language, c.User.Language), Zone: s.zone, Now: longAgo, Catalogs: []*web.Catalog{s.catalog}})
+		ctx = web.WithLocale(ctx, web.Locale{Language: cmp.Or(in.Language, c.User.Language), Zone: s.zone, Now: longAgo, Context: textContext})
 		text := slipOf(ctx, &r)
 		text.sample = s.SampleMark(ctx)
 		return api.File{Name: "receipt-" + r.Number + "." + extension, Inline: extension == "html",

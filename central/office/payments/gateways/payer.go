@@ -35,9 +35,6 @@ func (s *service) payerOf(ctx context.Context, tx store.Tx, g gateway, account s
 	if !needsPhone && g.ReceiptVAT == "" {
 		return p, nil
 	}
-	if s.people == nil {
-		return p, errors.New("this gateway needs the payer's contacts: call SelfCare.WithCustomers")
-	}
 	a, err := records.AccountByID(ctx, tx, account)
 	if err != nil {
 		return p, err

@@ -31,14 +31,13 @@ const (
 )
 
 func (s *service) publicRoutes() {
-	catalog := web.MustCatalog(textContext)
 	s.Public("POST "+webhookPath+"{gateway}", maxWebhook, http.HandlerFunc(s.webhook))
-	s.Public("GET "+payPath+"{link}", maxForm, s.payer(catalog, s.showLink))
-	s.Public("POST "+payPath+"{link}", maxForm, s.payer(catalog, s.startCheckout))
-	s.Public("GET "+payPath+"{link}/return", maxForm, s.payer(catalog, showReturn))
+	s.Public("GET "+payPath+"{link}", maxForm, s.payer(s.showLink))
+	s.Public("POST "+payPath+"{link}", maxForm, s.payer(s.startCheckout))
+	s.Public("GET "+payPath+"{link}/return", maxForm, s.payer(showReturn))
 	if s.Outside.TestGateway {
-		s.Public("GET "+testPath+"{link}/{ref}", maxForm, s.payer(catalog, s.testPage))
-		s.Public("POST "+testPath+"{link}/{ref}", maxForm, s.payer(catalog, s.testPage))
+		s.Public("GET "+testPath+"{link}/{ref}", maxForm, s.payer(s.testPage))
+		s.Public("POST "+testPath+"{link}/{ref}", maxForm, s.payer(s.testPage))
 	}
 }
 
@@ -111,11 +110,11 @@ func language(r *http.Request) string {
 	return "en"
 }
 
-func (s *service) payer(catalog *web.Catalog, page func(context.Context, visit) error) http.Handler {
+func (s *service) payer(page func(context.Context, visit) error) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; frame-ancestors 'none'")
 		w.Header().Set("Referrer-Policy", "no-referrer")
-		ctx := web.WithLocale(r.Context(), web.Locale{Language: language(r), Catalogs: []*web.Catalog{catalog}})
+		ctx := web.WithLocale(r.Context(), web.Locale{Language: language(r), Context: textContext})
 		r = r.WithContext(ctx)
 		r.Body = http.MaxBytesReader(w, r.Body, maxForm)
 		v, err := store.Read(ctx, s.DB, "cards.link", func(ctx context.Context, tx store.Tx) (visit, error) {

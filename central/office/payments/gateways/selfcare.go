@@ -22,16 +22,9 @@ const maxUnpaidPerDay = 20
 type SelfCare struct{ s *service }
 
 // NewSelfCare registers nothing: the routes of Register book the payments.
-func NewSelfCare(env *feature.Env) SelfCare {
+func NewSelfCare(env *feature.Env, people *records.Service) SelfCare {
 	guard := outbox.Guard(env)
-	return SelfCare{&service{Env: env, guard: guard, client: guard.Client(callTimeout)}}
-}
-
-// WithCustomers is needed to start payments at gateways that ask for the payer's contacts.
-func (c SelfCare) WithCustomers(people *records.Service) SelfCare {
-	s := *c.s
-	s.people = people
-	return SelfCare{&s}
+	return SelfCare{&service{Env: env, people: people, guard: guard, client: guard.Client(callTimeout)}}
 }
 
 // Overview returns an account's gateways, unpaid invoices, saved card and recent payments.

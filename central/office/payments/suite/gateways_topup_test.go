@@ -11,7 +11,7 @@ import (
 )
 
 func (f cardsWorld) topUps() {
-	account, own := f.Subscriber("Anna", "anna", "north", "").Account, gateways.NewSelfCare(f.Env)
+	account, own := f.Subscriber("Anna", "anna", "north", "").Account, gateways.NewSelfCare(f.Env, f.Server.Office().Customers)
 	l, err := store.Run(f.T.Context(), f.Env.DB, "test", func(ctx context.Context, tx store.Tx) (gateways.PaymentLink, error) {
 		return own.Start(ctx, tx, gateways.OwnPayment{Account: account, Amount: "10", SaveCard: true, TopUpBelow: 100 * money.Micro})
 	})

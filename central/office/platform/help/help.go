@@ -63,7 +63,7 @@ func Handler(files fs.FS, log *slog.Logger) http.Handler {
 	mux.HandleFunc("GET "+imagePath+"{name}", func(w http.ResponseWriter, r *http.Request) {
 		http.ServeFileFS(w, r, files, imageFolder+"/"+r.PathValue("name")) //nolint:gosec // files has only the manual
 	})
-	return web.Site{Base: Base, Catalogs: []*web.Catalog{web.MustCatalog(textContext)}}.Handler(mux)
+	return web.Site{Base: Base, Context: textContext}.Handler(mux)
 }
 
 func (m *manual) showPage(w http.ResponseWriter, r *http.Request) error {

@@ -5,7 +5,6 @@ import (
 	"net/netip"
 	"slices"
 	"testing"
-	"time"
 )
 
 func TestMACOfAStation(t *testing.T) {

@@ -18,14 +18,8 @@ type Discounted struct {
 // DiscountedOf returns the key of a charge.
 func DiscountedOf(c *Charge) Discounted { return Discounted{c.Subscription, c.Offering, c.Day.Unix()} }
 
-// PromotionsOf returns the ids of the promotions that have reduced some charges, in order.
-func PromotionsOf(ctx context.Context, tx store.Tx, charges map[string][]Unbilled) (map[Discounted][]string, error) {
-	promotions, _, err := ReductionsOf(ctx, tx, charges)
-	return promotions, err
-}
-
-// ReductionsOf returns the result of PromotionsOf, and the part of each reduction that no promotion gave. That part
-// is the unused days of another plan.
+// ReductionsOf returns the ids of the promotions that have reduced some charges, in order, and the part of each
+// reduction that no promotion gave. That part is the unused days of another plan.
 func ReductionsOf(ctx context.Context, tx store.Tx, charges map[string][]Unbilled) (
 	map[Discounted][]string, map[Discounted]money.Amount, error,
 ) {

@@ -175,14 +175,3 @@ func resetCharges(ctx context.Context, tx store.Tx) (more bool, err error) {
 	_, err = db.Exec(ctx, tx, "note the cleared account", `UPDATE projection_state SET cleared_account = $1 WHERE id = 1`, *last)
 	return true, err
 }
-
-// FeesSince lists a subscription's fees that cover time after an Instant, and its refunds, oldest first.
-//
-// Deprecated: these rows lack versions and carried amounts. The office reads periods from the ledger instead.
-func FeesSince(ctx context.Context, tx store.Tx, account, subscription string, at time.Time) ([]Unbilled, error) {
-	return db.Rows[Unbilled](ctx, tx, "read recent fees",
-		`SELECT account, day, subscription, kind, offering, component, currency,
-			invoice, amount, tax_code, period_start, period_end FROM daily_charges
-		WHERE account = $1 AND subscription = $2 AND amount <> 0 AND (kind = 'fee' AND period_end > $3 OR kind = 'fee_refund')
-		ORDER BY period_start, kind, component, invoice`, account, subscription, at)
-}

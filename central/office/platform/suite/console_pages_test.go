@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"testing/fstest"
 
 	"meridian/central/api"
 	"meridian/central/core/access"
@@ -23,7 +22,7 @@ type numbersRequest struct {
 
 // withPages adds a form that takes a payment, and a list of numbers.
 func withPages(c *testkit.World) console.Pages {
-	pages := c.Env.Console.Pages(fstest.MapFS{"locales/ru.json": {Data: []byte(`{"Paid": "Оплачено"}`)}, "locales/ar.json": {Data: []byte(`{}`)}})
+	pages := c.Env.Console.Pages("test")
 	pages.Form("/console/test/pay/{account}", access.PaymentsTake, func(r *console.Request) error {
 		if r.Submitted() &&
 			r.Submit("/v1/deposits", map[string]string{

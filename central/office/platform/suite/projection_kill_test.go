@@ -14,6 +14,7 @@ import (
 
 	"meridian/central"
 	"meridian/central/base/store"
+	"meridian/central/core"
 	"meridian/central/database/cockroach"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/jobs"
@@ -70,7 +71,7 @@ func killJob(cfg *central.Config, round int) {
 }
 
 // stoppedCentre returns a centre that has stopped, with its subscribers, and the core alone on its database.
-func stoppedCentre(tb testing.TB, subscribers int) (*testkit.World, []testkit.Subscriber, *cockroach.DB, *central.Services) {
+func stoppedCentre(tb testing.TB, subscribers int) (*testkit.World, []testkit.Subscriber, *cockroach.DB, *core.Services) {
 	tb.Helper()
 	c := testkit.Start(tb)
 	var all []testkit.Subscriber
@@ -93,8 +94,8 @@ func stoppedCentre(tb testing.TB, subscribers int) (*testkit.World, []testkit.Su
 	database, err := cockroach.Open(tb.Context(), c.Config.StoreURL, cockroach.DefaultConfig())
 	testkit.Must(tb, err)
 	tb.Cleanup(database.Close)
-	return c, all, database, central.NewServices(database, central.Deps{
-		Now: time.Now, NewID: rand.Text, Sealer: central.Rings{}, Feed: c.Config.Feed, Catalog: c.Config.Catalog,
+	return c, all, database, core.NewServices(database, core.Deps{
+		Now: time.Now, NewID: rand.Text, Sealer: core.Rings{}, Feed: c.Config.Feed, Catalog: c.Config.Catalog,
 	})
 }
 

@@ -252,7 +252,7 @@ func (s *service) passLine(ctx context.Context, tx store.Tx, h *handover) error 
 			return err
 		}
 	}
-	if err := loginrules.PassIdentifiersOfTypes(ctx, s.Env, tx, from, to, h.passed); err != nil {
+	if err := loginrules.PassIdentifiers(ctx, s.Env, tx, from, to, h.passed); err != nil {
 		return err
 	}
 	if err := loginrules.HandedOver(ctx, s.Env, tx, to, s.Wall()); err != nil {

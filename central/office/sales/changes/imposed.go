@@ -21,17 +21,6 @@ import (
 // heldImposed takes the place of heldSubscription, so that an imposed change keeps no other order out.
 const heldImposed = "imposed"
 
-// Impose is Move for the first renewal from an instant on.
-func (f *Flows) Impose(ctx context.Context, tx store.Tx, subscription, offering string, at time.Time) (Change, error) {
-	in := moves.Request{Move: moves.Move{Subscription: subscription, Target: offering, At: at, AtRenewal: true}}
-	made, err := f.Move(ctx, tx, in)
-	if err != nil {
-		return Change{}, err
-	}
-	sub, err := f.s.Core.Accounts.Subscription(ctx, tx, "subscription", subscription)
-	return Change{Order: made.Order, ScheduledAt: made.ScheduledAt, Subscription: sub.ID, Account: sub.Account}, err
-}
-
 // Move carries out or schedules a plan change that the provider has decided. The customer cannot cancel it, but it gives
 // way to any other plan change or termination. If only its region is offline, it returns the result with the error.
 func (f *Flows) Move(ctx context.Context, tx store.Tx, in moves.Request) (out moves.Result, _ error) {

@@ -190,13 +190,8 @@ type service struct {
 	planner moves.Planner
 }
 
-// Register is RegisterFlows for a program without self-care.
-//
-// Deprecated: use [RegisterFlows].
-func Register(env *feature.Env, deps Deps) { RegisterFlows(env, deps) }
-
-// RegisterFlows adds the routes, and the loops that carry out scheduled orders and follow activations.
-func RegisterFlows(env *feature.Env, deps Deps) *Flows {
+// Register adds the routes, and the loops that carry out scheduled orders and follow activations.
+func Register(env *feature.Env, deps Deps) *Flows {
 	s := &service{Env: env, Deps: deps, wake: loop.NewSignal()}
 	s.planner = moves.Planner{Env: env, Billing: deps.Billing, Discounts: care.NewComingDiscounts(env)}
 	s.routes()

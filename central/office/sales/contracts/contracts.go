@@ -41,13 +41,12 @@ type Contract struct {
 type Service struct {
 	env    *feature.Env
 	people *records.Service
-	texts  *web.Catalog
 	zone   *time.Location
 }
 
 // Register adds the routes and pages.
 func Register(env *feature.Env, people *records.Service) *Service {
-	s := &Service{env: env, people: people, texts: web.MustCatalog(textContext), zone: tz.Of(env.Installation)}
+	s := &Service{env: env, people: people, zone: tz.Of(env.Installation)}
 	people.Hold(records.Holder{Name: "contracts", Export: s.export, Own: s.export, Erase: erase, Tables: []string{"contracts"}})
 
 	op := func(path, id, summary string, need access.Permission, scope api.Scope) api.Op {
@@ -72,5 +71,5 @@ func Register(env *feature.Env, people *records.Service) *Service {
 // in returns a context for the texts and formats of a language.
 func (s *Service) in(ctx context.Context, language string) context.Context {
 	longAgo := time.Unix(0, 0) // the formats leave out the current year
-	return web.WithLocale(ctx, web.Locale{Language: language, Zone: s.zone, Now: longAgo, Catalogs: []*web.Catalog{s.texts}})
+	return web.WithLocale(ctx, web.Locale{Language: language, Zone: s.zone, Now: longAgo, Context: textContext})
 }

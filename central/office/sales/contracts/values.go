@@ -76,7 +76,7 @@ func (s *Service) addPlan(ctx context.Context, tx store.Tx, values map[string]st
 	if err != nil {
 		return err
 	}
-	prices := append(offerings.SoldPriceLines(ctx, o, promotion), bundles.Terms(ctx, parts)...)
+	prices := append(offerings.PriceLines(ctx, o, promotion), bundles.Terms(ctx, parts)...)
 	net, err := runs.HasNetPrices(ctx, tx, id)
 	if net {
 		prices = append(prices, web.T(ctx, "Tax is added to these prices."))

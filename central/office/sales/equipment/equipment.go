@@ -15,7 +15,6 @@ import (
 	"meridian/central/office/kit/events"
 	"meridian/central/office/kit/feature"
 	"meridian/central/office/kit/readtx"
-	"meridian/internal/web"
 )
 
 // States of items and rentals. Only an item is InStock or Retired, and only a rental is Returned.
@@ -44,12 +43,11 @@ const (
 type Service struct {
 	env    *feature.Env
 	people *records.Service
-	texts  *web.Catalog
 }
 
 // Register adds the routes and pages.
 func Register(env *feature.Env, people *records.Service) *Service {
-	s := &Service{env: env, people: people, texts: web.MustCatalog(textContext)}
+	s := &Service{env: env, people: people}
 	export := func(ctx context.Context, tx store.Tx, customer string) (any, error) {
 		return readRentals(ctx, tx, `r.customer = $1 ORDER BY r.started_at, r.id`, customer)
 	}

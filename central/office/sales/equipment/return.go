@@ -93,7 +93,7 @@ func (s *Service) bookCharge(ctx context.Context, tx store.Tx, r *Rental, in *Re
 	if err != nil {
 		return err
 	}
-	theirs := web.WithLocale(ctx, web.Locale{Language: customer.Language, Catalogs: []*web.Catalog{s.texts}})
+	theirs := web.WithLocale(ctx, web.Locale{Language: customer.Language, Context: textContext})
 	text := web.T(theirs, "Damaged equipment {serial}", r.Serial)
 	if in.Condition == Lost {
 		text = web.T(theirs, "Lost equipment {serial}", r.Serial)

@@ -48,12 +48,6 @@ type CreditCheck struct {
 	DecidedBy string    `json:"decided_by,omitempty"`
 }
 
-// OnDecided has fn called when the outside service or a person has decided a check, or the rules in the service's
-// place. Call it while the features register.
-func (s *Service) OnDecided(fn func(context.Context, store.Tx, CreditCheck) error) {
-	s.decided = append(s.decided, fn)
-}
-
 // stands reports whether checking again must not replace the check.
 func (k *CreditCheck) stands() bool {
 	return k.State == Pending || k.Source == byPerson || k.Source == byOutside && k.State == Declined
@@ -136,17 +130,6 @@ func (s *Service) decide(ctx context.Context, tx store.Tx, k *CreditCheck, d Dec
 	})
 }
 
-// decideLater is decide for a check whose caller has returned.
-func (s *Service) decideLater(ctx context.Context, tx store.Tx, k *CreditCheck, d Decision) error {
-	err := s.decide(ctx, tx, k, d)
-	for _, fn := range s.decided {
-		if err == nil {
-			err = fn(ctx, tx, *k)
-		}
-	}
-	return err
-}
-
 // ApplyClass gives an account the class that an order's check decided. A class that staff gave the account stays.
 func (s *Service) ApplyClass(ctx context.Context, tx store.Tx, order, account string) error {
 	k, err := s.CreditCheckOf(ctx, tx, order)
@@ -202,6 +185,6 @@ func (s *Service) decideRoute(ctx context.Context, tx store.Tx, c *api.Call, in 
 	}
 	c.Object, c.Before = "customer/"+k.Customer, k
 	k.Source, k.Rule, k.DecidedBy = byPerson, "", c.User.Login
-	err = s.decideLater(ctx, tx, &k, in.Decision)
+	err = s.decide(ctx, tx, &k, in.Decision)
 	return k, err
 }

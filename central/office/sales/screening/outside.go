@@ -75,13 +75,13 @@ func (s *Service) ask(ctx context.Context, job *jobs.Run) error {
 			return err
 		case failure == nil:
 			k.Source = byOutside
-			return s.decideLater(ctx, tx, &k, decision)
+			return s.decide(ctx, tx, &k, decision)
 		case q.policy.Wait:
 			k.State, k.Problem = Manual, failure.Error()
 			return saveCheck(ctx, tx, &k)
 		}
 		k.Source, k.Rule, k.Problem = byRules, rule, failure.Error()
-		return s.decideLater(ctx, tx, &k, fallback)
+		return s.decide(ctx, tx, &k, fallback)
 	})
 }
 

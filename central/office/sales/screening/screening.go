@@ -3,11 +3,9 @@
 package screening
 
 import (
-	"context"
 	"net/http"
 
 	"meridian/central/api"
-	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/database/corerows"
 	"meridian/central/office/customers/records"
@@ -28,11 +26,10 @@ const (
 
 // Service screens applicants.
 type Service struct {
-	env     *feature.Env
-	people  *records.Service
-	guard   webhook.Guard
-	client  *http.Client
-	decided []func(context.Context, store.Tx, CreditCheck) error
+	env    *feature.Env
+	people *records.Service
+	guard  webhook.Guard
+	client *http.Client
 }
 
 // Register adds the routes, the pages and the job that asks the outside service.

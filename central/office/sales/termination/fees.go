@@ -136,7 +136,7 @@ func (s *Service) chargeFee(ctx context.Context, tx store.Tx, subscription strin
 	if len(plan.Recurring) > 0 {
 		code = plan.Recurring[0].Tax
 	}
-	words := web.WithLocale(ctx, web.Locale{Language: fee.Language, Zone: time.UTC, Catalogs: []*web.Catalog{s.texts}})
+	words := web.WithLocale(ctx, web.Locale{Language: fee.Language, Zone: time.UTC, Context: textContext})
 	return postpaid.BookCharge(ctx, tx, s.env, sub.Account, fee.Amount, web.T(words, "Fee for leaving early"), code)
 }
 

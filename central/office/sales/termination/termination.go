@@ -20,7 +20,6 @@ import (
 	"meridian/central/office/kit/loop"
 	"meridian/central/office/kit/readtx"
 	"meridian/central/office/sales/equipment"
-	"meridian/internal/web"
 )
 
 // States, in their order. A termination skips those that do not apply.
@@ -88,13 +87,12 @@ type Service struct {
 	env      *feature.Env
 	people   *records.Service
 	billing  *runs.Service
-	texts    *web.Catalog
 	invoiced []func(context.Context, store.Tx, Termination) error
 }
 
 // Register adds the routes, the pages and the loop that advances terminations.
 func Register(env *feature.Env, people *records.Service, bills *runs.Service) *Service {
-	s := &Service{env: env, people: people, billing: bills, texts: web.MustCatalog(textContext)}
+	s := &Service{env: env, people: people, billing: bills}
 	people.Hold(records.Holder{Name: "terminations", Export: s.export, Own: exportOwn, Erase: erase,
 		Tables: []string{"terminations", "terminated_services"}})
 	env.Jobs.Register(jobs.Kind{Name: addOnDebtJob, Run: s.waiveAddOnDebt})

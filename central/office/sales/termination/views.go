@@ -71,17 +71,6 @@ func notFinal(ctx context.Context) templ.Component {
 		web.T(ctx, "Other services stay on the same invoice. The last charges go on the next regular one, and the balance stays on the account."))
 }
 
-// PreviewView shows what ending the services would do.
-//
-// Deprecated: use [View].
-func PreviewView(r *console.Request, subscriptions ...string) (templ.Component, error) {
-	var p Preview
-	if err := r.Post(route+"/preview", previewRequest{subscriptions}, &p); err != nil {
-		return nil, err
-	}
-	return View(r, &p), nil
-}
-
 // View shows a preview.
 func View(r *console.Request, p *Preview) templ.Component {
 	facts := []web.Fact{p.fact(r, web.T(r, "Balance"), p.Balance)}

@@ -11,13 +11,8 @@ import (
 	"meridian/central/office/customers/warnings"
 )
 
-// WaiveAfterRise frees a service of its present contracts' fees, because staff move it to a higher price at an instant.
-// It returns when the fees apply again, or the zero time if a rise waives nothing.
-func WaiveAfterRise(ctx context.Context, tx store.Tx, subscription string, rise time.Time) (time.Time, error) {
-	return WaiveForOrder(ctx, tx, "rise at "+rise.Format(time.RFC3339), []string{subscription}, rise)
-}
-
-// WaiveForOrder is WaiveAfterRise for a rise that an order brings. A repeat for the order moves the waiver's end.
+// WaiveForOrder frees a service of its present contracts' fees, because an order brings a higher price. It returns when
+// the fees apply again, or the zero time if the rise waives nothing. A repeat for the order moves the waiver's end.
 func WaiveForOrder(ctx context.Context, tx store.Tx, order string, subscriptions []string, rise time.Time) (time.Time, error) {
 	until, err := warnings.ExitDeadline(ctx, tx, rise)
 	if err != nil {

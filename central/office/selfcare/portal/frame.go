@@ -12,9 +12,9 @@ import (
 )
 
 // preferring makes one feature's translations come first.
-func preferring(ctx context.Context, catalog *web.Catalog) context.Context {
+func preferring(ctx context.Context, texts web.Context) context.Context {
 	l := web.LocaleOf(ctx)
-	l.Catalogs = append([]*web.Catalog{catalog}, l.Catalogs...)
+	l.Context = texts
 	return web.WithLocale(ctx, l)
 }
 
@@ -26,11 +26,11 @@ func (r *Request) sections(all []section) templ.Component {
 			continue
 		}
 		own := *r
-		own.Context = preferring(r.Context, s.catalog)
+		own.Context = preferring(r.Context, s.texts)
 		if part, err := s.part(&own); err != nil {
 			parts = append(parts, web.Notice(web.Bad, "", r.Explain(err)))
 		} else if part != nil {
-			parts = append(parts, templ.ComponentFunc(func(ctx context.Context, w io.Writer) error { return part.Render(preferring(ctx, s.catalog), w) }))
+			parts = append(parts, templ.ComponentFunc(func(ctx context.Context, w io.Writer) error { return part.Render(preferring(ctx, s.texts), w) }))
 		}
 	}
 	return web.Group(parts...)
@@ -40,7 +40,7 @@ func (r *Request) sections(all []section) templ.Component {
 func (r *Request) entries(inBar bool) (out []Entry) {
 	for _, e := range r.portal.entries {
 		if r.On(e.Capability) && (e.Icon != "") == inBar {
-			e.Label = web.T(preferring(r, e.catalog), e.Label)
+			e.Label = web.T(preferring(r, e.texts), e.Label)
 			out = append(out, e)
 		}
 	}

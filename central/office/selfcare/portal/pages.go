@@ -3,7 +3,6 @@ package portal
 import (
 	"cmp"
 	"fmt"
-	"io/fs"
 	"net/http"
 	"runtime/debug"
 	"slices"
@@ -32,15 +31,13 @@ type Handler func(r *Request) error
 
 // Pages registers one feature's pages.
 type Pages struct {
-	portal  *Portal
-	catalog *web.Catalog
+	portal *Portal
+	texts  web.Context
 }
 
-// Pages starts a feature's pages. translations is its web.Context, or has a folder locales: see web.MustCatalog.
-func (p *Portal) Pages(translations fs.FS) Pages {
-	pages := Pages{p, web.MustCatalog(translations)}
-	p.catalogs = append(p.catalogs, pages.catalog)
-	return pages
+// Pages starts a feature's pages. Its context selects the wording of their texts.
+func (p *Portal) Pages(texts web.Context) Pages {
+	return Pages{p, texts}
 }
 
 // Get adds a page.
@@ -80,7 +77,7 @@ func (p Pages) handler(page Page, h Handler) http.HandlerFunc {
 		r := &Request{W: w, Form: web.NewForm(), Viewing: v.viewing(), portal: p.portal, visit: v, member: v.session != nil && !page.Public}
 		l := web.LocaleOf(req.Context())
 		// The console's translations have the refusals of the staff routes behind the customers' ones.
-		l.Catalogs = slices.Concat([]*web.Catalog{p.catalog}, p.portal.catalogs, p.portal.env.Console.Catalogs())
+		l.Context = p.texts
 		if s := v.session; s != nil {
 			r.Customer, r.Name = s.Customer, s.record.Name
 			if web.ChosenLanguage(req) == "" && web.IsLanguage(s.record.Language) && !r.Viewing {
@@ -137,13 +134,13 @@ type Entry struct {
 	Order      int // on the page More, each hundred is a group
 	Icon       Icon
 
-	catalog *web.Catalog
+	texts web.Context
 }
 
 // Nav adds entries to the navigation.
 func (p Pages) Nav(entries ...Entry) {
 	for _, e := range entries {
-		e.catalog = p.catalog
+		e.texts = p.texts
 		p.portal.entries = append(p.portal.entries, e)
 	}
 	slices.SortStableFunc(p.portal.entries, func(a, b Entry) int { return cmp.Compare(a.Order, b.Order) })
@@ -155,17 +152,17 @@ type Part func(r *Request) (templ.Component, error)
 type section struct {
 	order      int
 	capability Capability
-	catalog    *web.Catalog
+	texts      web.Context
 	part       Part
 }
 
 // Home adds a card to the home page.
 func (p Pages) Home(order int, c Capability, part Part) {
-	p.portal.home = append(p.portal.home, section{order, c, p.catalog, part})
+	p.portal.home = append(p.portal.home, section{order, c, p.texts, part})
 	slices.SortStableFunc(p.portal.home, func(a, b section) int { return cmp.Compare(a.order, b.order) })
 }
 
 // Banner adds a notice above every page of a signed-in customer, so it must be cheap.
 func (p Pages) Banner(c Capability, part Part) {
-	p.portal.banners = append(p.portal.banners, section{0, c, p.catalog, part})
+	p.portal.banners = append(p.portal.banners, section{0, c, p.texts, part})
 }

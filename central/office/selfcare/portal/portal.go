@@ -72,7 +72,6 @@ type Portal struct {
 	overBudget          atomic.Uint64   // refused codes
 
 	mux           *http.ServeMux
-	catalogs      []*web.Catalog
 	pages         []Page
 	entries       []Entry
 	home, banners []section

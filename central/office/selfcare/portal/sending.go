@@ -167,7 +167,7 @@ func (p *Portal) sendCode(ctx context.Context, w wantedCode) (to contact, err er
 	if err != nil {
 		return to, err
 	}
-	ctx = web.WithLocale(ctx, web.Locale{Language: w.language, Catalogs: p.catalogs})
+	ctx = web.WithLocale(ctx, web.Locale{Language: w.language, Context: textContext})
 	from := w.settings.name(ctx) + ": "
 	if err := p.notify.SendSecret(ctx, to.channel, to.address, from+web.T(ctx, "Your code"), from+web.Plain(codeText(ctx, w.purpose, code)), code); err != nil {
 		p.env.Log.Warn("a self-care code was not sent", slog.String("channel", string(to.channel)), slog.Any("error", err))

@@ -43,15 +43,8 @@ type service struct {
 	flows  *changes.Flows
 }
 
-// Register is RegisterWithFlows for a program without orders, in which plans cannot be changed.
-//
-// Deprecated: use [RegisterWithFlows].
-func Register(env *feature.Env, p *portal.Portal, holidays *pauses.Service) {
-	RegisterWithFlows(env, p, holidays, nil)
-}
-
-// RegisterWithFlows adds the routes and pages.
-func RegisterWithFlows(env *feature.Env, p *portal.Portal, holidays *pauses.Service, flows *changes.Flows) {
+// Register adds the routes and pages.
+func Register(env *feature.Env, p *portal.Portal, holidays *pauses.Service, flows *changes.Flows) {
 	s := &service{env, holidays, flows}
 	op := func(path, id, summary string, need portal.Capability) portal.Op {
 		return portal.Op{Path: path, ID: id, Summary: summary, Tag: "Services", Capability: need}

@@ -43,20 +43,12 @@ type service struct {
 	forms    *invoiceforms.Service
 	cards    gateways.SelfCare
 	zone     *time.Location
-	catalog  *web.Catalog
 }
 
-// Register is RegisterWithCustomers for gateways that need none of the payer's contacts.
-//
-// Deprecated: use [RegisterWithCustomers].
-func Register(env *feature.Env, p *portal.Portal, documents *invoices.Service, forms *invoiceforms.Service) {
-	RegisterWithCustomers(env, p, nil, documents, forms)
-}
-
-// RegisterWithCustomers adds the routes and pages.
-func RegisterWithCustomers(env *feature.Env, p *portal.Portal, people *records.Service, documents *invoices.Service, forms *invoiceforms.Service) {
-	s := &service{Env: env, invoices: documents, forms: forms, cards: gateways.NewSelfCare(env).WithCustomers(people),
-		zone: tz.Of(env.Installation), catalog: web.MustCatalog(textContext)}
+// Register adds the routes and pages.
+func Register(env *feature.Env, p *portal.Portal, people *records.Service, documents *invoices.Service, forms *invoiceforms.Service) {
+	s := &service{Env: env, invoices: documents, forms: forms, cards: gateways.NewSelfCare(env, people),
+		zone: tz.Of(env.Installation)}
 	p.KindSQL("card_payment", `SELECT a.customer FROM card_links AS l JOIN published.accounts AS a ON a.id = l.account WHERE l.id = $1`)
 	s.routes(p)
 	registerPages(p)
@@ -124,7 +116,7 @@ func agentNeeds(c *portal.Call, need access.Permission) error {
 
 // inLanguage is for texts in responses and files. Their dates always have the year.
 func (s *service) inLanguage(ctx context.Context, language string) context.Context {
-	return web.WithLocale(ctx, web.Locale{Language: language, Zone: s.zone, Now: time.Unix(0, 0), Catalogs: []*web.Catalog{s.catalog}})
+	return web.WithLocale(ctx, web.Locale{Language: language, Zone: s.zone, Now: time.Unix(0, 0), Context: textContext})
 }
 
 // parseAmount reads an amount that a customer has typed.

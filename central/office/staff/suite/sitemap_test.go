@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/fstest"
 
 	"meridian/central/core/access"
 	"meridian/central/office/insight/sitemap"
@@ -55,15 +54,6 @@ func TestSitemap(t *testing.T) {
 		}
 	})
 	t.Run("the search finds pages, settings and actions", func(t *testing.T) { testFinding(t, c, users, ann.Customer) })
-
-	t.Run("an entry from outside goes into Settings", func(t *testing.T) {
-		pages := c.Env.Console.Pages(fstest.MapFS{"locales/ru.json": {Data: []byte(`{}`)}, "locales/ar.json": {Data: []byte(`{}`)}})
-		pages.Get("/console/extra", access.StaffManage, func(r *console.Request) error { return r.Render("Extra") })
-		pages.Nav(console.Entry{Group: console.Money, Label: "An extra page", Path: "/console/extra"})
-		testkit.Contains(t, c.Page(admin, "/console/settings").Text(), "An extra page")
-		testkit.Lacks(t, c.Page(admin, "/console/").Text(), "An extra page")
-		testkit.Lacks(t, c.Page(users[access.Finance], "/console/settings").Text(), "An extra page")
-	})
 
 	t.Run("the home page lists the role's work", func(t *testing.T) {
 		finance, cashier := users[access.Finance], users[access.Cashier]

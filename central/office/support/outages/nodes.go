@@ -28,13 +28,11 @@ const tellJob = "outages.tell"
 // backlogWait is the time in which the rest of an offline region's ledger is expected.
 const backlogWait = 5 * time.Minute
 
-// followNodes books what staff declare on the nodes' consoles. actions may be nil.
+// followNodes books what staff declare on the nodes' consoles.
 func (s *service) followNodes(actions *regionactions.Service) {
 	s.Jobs.Register(jobs.Kind{Name: tellJob, Run: jobs.Steps(s.tellIfOngoing)})
-	if actions != nil {
-		actions.Book(uptime.Declared, s.book)
-		actions.Book(uptime.Ended, s.book)
-	}
+	actions.Book(uptime.Declared, s.book)
+	actions.Book(uptime.Ended, s.book)
 }
 
 // sendToRegion lets the nodes of an outage's only region end it.
@@ -57,9 +55,8 @@ func (s *service) sendToRegion(ctx context.Context, tx store.Tx, o *Outage, was 
 
 // standardNotice translates a text for customers into every language.
 func standardNotice(ctx context.Context, text string) Notice {
-	catalogs := []*web.Catalog{web.MustCatalog(textContext)}
 	in := func(language string) string {
-		return web.T(web.WithLocale(ctx, web.Locale{Language: language, Catalogs: catalogs}), text)
+		return web.T(web.WithLocale(ctx, web.Locale{Language: language, Context: textContext}), text)
 	}
 	return Notice{Text: text, TextRU: in("ru"), TextAR: in("ar")}
 }

@@ -88,15 +88,8 @@ type service struct {
 	surveys  *impact.Surveyor
 }
 
-// Register is RegisterWithMessages without messages to customers, and without the outages that nodes declare.
-//
-// Deprecated: use [RegisterWithMessages].
-func Register(env *feature.Env, people *records.Service, desk *tickets.Service, deskPages *ticketpages.Pages) {
-	RegisterWithMessages(env, people, desk, deskPages, nil, nil)
-}
-
-// RegisterWithMessages adds the routes, the pages and the jobs.
-func RegisterWithMessages(
+// Register adds the routes, the pages and the jobs.
+func Register(
 	env *feature.Env, people *records.Service, desk *tickets.Service, deskPages *ticketpages.Pages,
 	messages *notify.Service, actions *regionactions.Service,
 ) {

@@ -67,7 +67,7 @@ func (s *service) tell(ctx context.Context, tx store.Tx, id string, people []str
 		Outage
 		Message int
 	}](ctx, tx, "read an outage's message", `SELECT `+columns+`, message FROM outages WHERE id = $1`, id)
-	if err != nil || s.messages == nil {
+	if err != nil {
 		return err
 	}
 	n := notify.Notice{Key: messageKey(id, o.Message), Topic: "outage.started"}

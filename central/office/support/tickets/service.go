@@ -18,7 +18,6 @@ import (
 	"meridian/central/office/kit/agenda"
 	"meridian/central/office/kit/feature"
 	"meridian/central/office/kit/loop"
-	"meridian/internal/web"
 )
 
 // Service keeps tickets. Its methods run in the caller's transaction. The Ticket that a change returns has no
@@ -28,13 +27,12 @@ type Service struct {
 	customers   *records.Service
 	invoices    *invoices.Service
 	collections *collections.Service
-	catalog     *web.Catalog
 	observers   []func(context.Context, store.Tx, Change) error
 }
 
 // Register builds the service, and adds its routes and the loop that watches the clocks.
 func Register(env *feature.Env, c *records.Service, inv *invoices.Service, col *collections.Service) *Service {
-	s := &Service{env: env, customers: c, invoices: inv, collections: col, catalog: web.MustCatalog(textContext)}
+	s := &Service{env: env, customers: c, invoices: inv, collections: col}
 	s.routes()
 	s.settingRoutes()
 	c.Hold(records.Holder{Name: "tickets", Export: s.exporter(System()), Own: s.exporter(Sender()), Erase: s.eraseCustomer,

@@ -14,7 +14,7 @@ func (s *Service) speaking(ctx context.Context, language string) context.Context
 	if !web.IsLanguage(language) {
 		language = "en"
 	}
-	return web.WithLocale(ctx, web.Locale{Language: language, Catalogs: []*web.Catalog{s.catalog}})
+	return web.WithLocale(ctx, web.Locale{Language: language, Context: textContext})
 }
 
 // StepPriority is the kind of an entry whose value is the new priority.

@@ -22,8 +22,8 @@ import (
 // pauseBecameBar is the warning that waves up to release 0.4.0 stored for each paused subscription.
 const pauseBecameBar = "the paused subscription becomes a blocked one, which pays no fees"
 
-// RegisterWithFollowUp is Register with what follows a cut-over: letters, and the mass changes of moved accounts.
-func RegisterWithFollowUp(env *feature.Env, base *records.Service, bills *runs.Service, messages *notify.Service, waves mass.Waves) {
+// Register adds the routes and jobs, also those of what follows a cut-over: letters, and mass changes of moved accounts.
+func Register(env *feature.Env, base *records.Service, bills *runs.Service, messages *notify.Service, waves mass.Waves) {
 	s := &service{Env: env, customers: base, billing: bills}
 	s.letters = &letter.Sender{Env: env, Customers: base, Notify: messages, Billing: bills}
 	s.register()

@@ -40,11 +40,6 @@ func writeOp(path, id, summary string, and ...access.Permission) api.Op {
 	return api.Op{Path: Path + path, ID: id, Summary: summary, Tag: tag, Permission: access.BranchesMigrate, And: and, Scope: api.National}
 }
 
-// Register adds the routes and jobs.
-func Register(env *feature.Env, base *records.Service) {
-	(&service{Env: env, customers: base}).register()
-}
-
 func (s *service) register() {
 	env, base, a := s.Env, s.customers, s.API
 	env.Jobs.Register(jobs.Kind{Name: runJob, Run: s.work})

@@ -54,13 +54,8 @@ func (b *builder) addGateways(all []gateway) {
 	}
 }
 
-// StartTraffic keeps the showcase's customers online until stop.
-func StartTraffic(ctx context.Context, s plant.State, log *slog.Logger) (stop func() error, err error) {
-	return startTraffic(ctx, s, log, nil, func(string) bool { return true })
-}
-
-// StartTrafficIn is StartTraffic for the scenario's region, or for the others. It includes a history's crowd,
-// and first adds the last members of that to the scenario's region.
+// StartTrafficIn keeps the customers of the scenario's region, or of the others, online until stop. It includes a
+// history's crowd, and first adds the last members of that to the scenario's region.
 func StartTrafficIn(ctx context.Context, p *plant.Plant, scenario bool, log *slog.Logger) (stop func() error, err error) {
 	if scenario && p.History.Steps > fullWeeks { // an earlier release's history has fewer steps, and other plans
 		b := newBuilder(ctx, p)

@@ -32,7 +32,11 @@ func NotesOf(accounts string) string {
 	return `v.id IN (SELECT invoice FROM invoice_shares WHERE kind <> 'invoice' AND ` + accounts + `)`
 }
 
-// RunningFees is the subquery of invoices.DayEnd.RunningFees. It reads only the credit notes that meet a condition.
+// RunningFees is a subquery with the rows of daily_charges for the fees that cover later days. credited is what credit
+// notes had given back of one, without tax. It reads only the credit notes that meet a condition.
+//
+// A refund ends its fee. One at the very start of a fee belongs to the fee before, if that covers the instant. A row with
+// several fees of one day loses the refunds between them.
 func RunningFees(day, instant, notes string) string {
 	return RunningAmong(`daily_charges`, day, instant, notes)
 }

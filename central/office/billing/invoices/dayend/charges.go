@@ -49,5 +49,5 @@ func (e At) Fees() string {
 		FROM (` + strings.Join(days, ` UNION `) + `) AS k` + c.join(ofDay, `l`) + `)`
 }
 
-// RunningFees is the subquery of invoices.DayEnd.RunningFees.
+// RunningFees is charged.RunningFees at the day's end.
 func (e At) RunningFees() string { return charged.RunningAmong(e.Fees(), e.Day, e.Instant, `TRUE`) }

@@ -6,7 +6,6 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"sync"
 
 	"meridian/central/base/store"
 	"meridian/central/office/customers/care/status"
@@ -18,11 +17,9 @@ import (
 
 const textContext = web.Context("bundles")
 
-var translations = sync.OnceValue(func() *web.Catalog { return web.MustCatalog(textContext) })
-
 func translated(ctx context.Context) context.Context {
 	locale := web.LocaleOf(ctx)
-	locale.Catalogs = append([]*web.Catalog{translations()}, locale.Catalogs...)
+	locale.Context = textContext
 	return web.WithLocale(ctx, locale)
 }
 

@@ -10,7 +10,6 @@ import (
 	"meridian/central/office/customers/offerings/naming"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/feed"
-	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
 
@@ -125,15 +124,6 @@ func AllowanceLeft(ctx context.Context, a status.Allowance) string {
 		return format(a.Left)
 	}
 	return web.T(ctx, "{left} of {size}", format(a.Left), format(a.Size))
-}
-
-// Rounded writes a decimal as [money.Currency.Show] does. Pages need no call of it, because web.Money rounds.
-func Rounded(amount, currency string) string {
-	exact, err := money.Parse(amount)
-	if err != nil {
-		return amount
-	}
-	return money.Currency(currency).Show(exact)
 }
 
 // Promotions names running promotions, each with its end, its price and the price after it.

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"meridian/central/office/customers/offerings/minterm"
-	"meridian/internal/pure/money"
 )
 
 // Overview is the response of GET /v1/customers/{id}/overview.
@@ -223,9 +222,6 @@ func (a Account) Label() string {
 func (s Service) Troubled() bool {
 	return s.State == Blocked || s.State == Failing || s.State == Limited || s.State == Pending
 }
-
-// MinorUnit is the smallest amount that can be paid in a currency.
-func MinorUnit(c money.Currency) money.Amount { return c.MinorUnit() }
 
 // TermOf returns the minimum term of a plan that is sold with promotions.
 func TermOf(plan minterm.MinimumTerm, promotions []Promotion) minterm.MinimumTerm {

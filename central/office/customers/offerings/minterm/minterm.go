@@ -3,15 +3,12 @@ package minterm
 
 import (
 	"context"
-	"sync"
 
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 
 const textContext = web.Context("minterm")
-
-var words = sync.OnceValue(func() *web.Catalog { return web.MustCatalog(textContext) })
 
 // MinimumTerm is the term that a sale begins.
 type MinimumTerm struct {
@@ -34,7 +31,7 @@ func (t MinimumTerm) Text(ctx context.Context, currency string) string {
 		return ""
 	}
 	locale := web.LocaleOf(ctx)
-	locale.Catalogs = []*web.Catalog{words()}
+	locale.Context = textContext
 	ctx = web.WithLocale(ctx, locale)
 	text := web.T(ctx, "Minimum term: {months}.", web.N(ctx, t.Months, "{n} month", "{n} months"))
 	switch fee := web.Money(ctx, t.ExitFee, currency); {

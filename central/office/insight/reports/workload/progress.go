@@ -34,11 +34,3 @@ func (p Probe) Reached(ctx context.Context, database store.Runner, count int) (b
 		return db.Value[bool](ctx, tx, "see how far the centre is", string(p), count)
 	})
 }
-
-// Tables lists the centre's tables.
-func Tables(ctx context.Context, database store.Runner) ([]string, error) {
-	return store.Read(ctx, database, "bench.tables", func(ctx context.Context, tx store.Tx) ([]string, error) {
-		return db.Values[string](ctx, tx, "list tables", `SELECT table_name::TEXT FROM information_schema.tables
-			WHERE table_schema = current_schema() AND table_type = 'BASE TABLE'`)
-	})
-}

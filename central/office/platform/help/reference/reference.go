@@ -39,7 +39,7 @@ func Handler(openAPI func() ([]byte, error), log *slog.Logger) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+Base+"/{$}", page)
 	mux.HandleFunc("GET "+Base+"/{id}", page)
-	return web.Site{Base: Base, Catalogs: []*web.Catalog{web.MustCatalog(textContext)}}.Handler(mux)
+	return web.Site{Base: Base, Context: textContext}.Handler(mux)
 }
 
 func render(w http.ResponseWriter, r *http.Request, doc *document) error {

@@ -19,13 +19,12 @@ import (
 
 // VisitsCard returns the card of a ticket's page that lists its repair visits and orders another.
 func VisitsCard() func(*console.Request, *tickets.Detail) templ.Component {
-	words := web.MustCatalog(textContext)
 	return func(r *console.Request, t *tickets.Detail) templ.Component {
 		if t.Customer == "" || t.Dispute != nil || !r.Can(access.SalesRead) {
 			return nil
 		}
 		locale := web.LocaleOf(r)
-		locale.Catalogs = []*web.Catalog{words}
+		locale.Context = textContext
 		return visitsCard(web.WithLocale(r, locale), r, t)
 	}
 }

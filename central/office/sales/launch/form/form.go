@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	"meridian/central/office/customers/offerings/naming"
 	"meridian/internal/format/sheet"
@@ -15,8 +14,6 @@ import (
 )
 
 const textContext = web.Context("launch/form")
-
-var translations = sync.OnceValue(func() *web.Catalog { return web.MustCatalog(textContext) })
 
 // BoxesField is a field that a page with checkboxes must submit. A browser sends nothing for a box that is not ticked.
 const BoxesField = "boxes"
@@ -83,7 +80,7 @@ type Form struct {
 // New returns the form of a document, in the context's language.
 func New(ctx context.Context, d *Document, options Options) *Form {
 	locale := web.LocaleOf(ctx)
-	locale.Catalogs = append([]*web.Catalog{translations()}, locale.Catalogs...)
+	locale.Context = textContext
 	f := &Form{Document: d, ctx: web.WithLocale(ctx, locale), options: options}
 	for _, section := range []func(){
 		f.plan, f.fees, f.bundle, f.speeds, f.allowances, f.usage, f.windows, f.addOns, f.sharing, f.partners, f.discounts, f.sale, f.network,

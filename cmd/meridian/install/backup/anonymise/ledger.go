@@ -155,7 +155,7 @@ func saveEntries(ctx context.Context, tx store.Tx, table string, e epoch, rows [
 func (l ledgers) rewriteFile(
 	ctx context.Context, e epoch, f *archive.File, previous [sha256.Size]byte, hash journal.Hash,
 ) error {
-	c, err := archive.ReadWith(l.Key, l.ArchiveDir, *f)
+	c, err := archive.Read(l.Key, l.ArchiveDir, *f)
 	if errors.Is(err, archive.ErrDamaged) {
 		return l.withoutFile(ctx, e, f)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"meridian/central"
 	"meridian/central/base/store"
+	"meridian/central/core"
 	"meridian/central/core/access"
 	"meridian/central/core/feed"
 	"meridian/central/core/regions"
@@ -29,13 +30,13 @@ const (
 // Copy is a copy of production's database.
 type Copy struct {
 	db       *cockroach.DB
-	services *central.Services
+	services *core.Services
 }
 
 // New returns the copy in db. now is the sandbox's clock.
 func New(db *cockroach.DB, now func() time.Time) *Copy {
-	deps := central.Deps{Now: now, Wall: time.Now, NewID: rand.Text, Sealer: central.Rings{}, Feed: central.DefaultConfig().Feed}
-	return &Copy{db, central.NewServices(db, deps)}
+	deps := core.Deps{Now: now, Wall: time.Now, NewID: rand.Text, Sealer: core.Rings{}, Feed: central.DefaultConfig().Feed}
+	return &Copy{db, core.NewServices(db, deps)}
 }
 
 // ReplaceToken gives the first admin a token that production does not know, and returns their login. If that user is

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"sync"
 	"time"
 
 	"meridian/central/base/fault"
@@ -29,8 +28,6 @@ const (
 	textContext = web.Context("branches/letter")
 	maxCycles   = 72 // in which the next bill is looked for: three years of half months
 )
-
-var words = sync.OnceValue(func() *web.Catalog { return web.MustCatalog(textContext) })
 
 // Sender queues the letters.
 type Sender struct {
@@ -179,7 +176,7 @@ func stepsOf(line *timeline.Line) (steps []contract.Step, _ error) {
 }
 
 func (l *Letter) values(language string) map[string]string {
-	locale := web.Locale{Language: language, Catalogs: []*web.Catalog{words()}, Now: time.Unix(0, 0)} // dates get their year
+	locale := web.Locale{Language: language, Context: textContext, Now: time.Unix(0, 0)} // dates get their year
 	ctx := web.WithLocale(context.Background(), locale)
 	number := cmp.Or(l.Account.Number, l.Account.ID)
 	pay := web.T(ctx, "Quote the number {account} with every payment.", number)
