@@ -52,7 +52,7 @@ func TestIdempotencyKeyOutlivesTheToken(t *testing.T) {
 		r.Header.Set("Idempotency-Key", key)
 		return do(t, r, want)["id"]
 	}
-	clerk, _ := post(t, keyed, "/v1/operators", `{"login":"clerk","role":"operator","token":"`+first+`"}`)["id"].(string)
+	clerk, _ := post(t, keyed, "/v1/users", `{"login":"clerk","role":"operator","token":"`+first+`"}`)["id"].(string)
 
 	// A record with the hash that the released version computes.
 	mac := hmac.New(sha256.New, []byte(first))
@@ -74,8 +74,9 @@ func TestIdempotencyKeyOutlivesTheToken(t *testing.T) {
 		t.Errorf("a server without the key replays %v as %v", id, again)
 	}
 
-	post(t, keyed, "/v1/operators/revoke", `{"login":"clerk"}`)
-	post(t, keyed, "/v1/operators?again", `{"login":"clerk","role":"operator","token":"`+second+`"}`) // post takes the path as its key
+	post(t, keyed, "/v1/users/clerk/disable", `{}`)
+	post(t, keyed, "/v1/users?again", // post takes the path as its key
+		`{"login":"clerk","role":"operator","reuse_login":true,"token":"`+second+`"}`)
 	if again := create(other, second, "k", ann, 201); again != id {
 		t.Errorf("the new token replays %v as %v", id, again)
 	}

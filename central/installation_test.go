@@ -122,7 +122,7 @@ func TestFirstVersionNeedsNoLeadTimeBeforeTheFirstSubscription(t *testing.T) {
 func TestSingleAdminWaiverCoversProposals(t *testing.T) {
 	const waived = `"outcome":"approved","waived":"single_admin`
 	o := newOffice(t, api.Installation{Currency: "EUR", SingleAdmin: true})
-	o.post("/v1/operators", `{"login":"clerk","role":"operator","token":"the-token-of-the-only-clerk"}`, 201)
+	o.post("/v1/users", `{"login":"clerk","role":"operator","token":"the-token-of-the-only-clerk"}`, 201)
 	o.post("/v1/offerings", plan("free", "0"), 201, `"id":"free","version":1`, waived)
 	o.subscribe("ann", "Ann", "free")
 	o.post("/v1/offerings", plan("free", "1.00"), 400, "?urgent=REASON to publish it now")
@@ -135,7 +135,7 @@ func TestSingleAdminWaiverCoversProposals(t *testing.T) {
 	o.post("/v1/regions/release-suspense", lost, 201, waived, `"more":true`)
 	o.post("/v1/regions/release-suspense", lost, 201, `"more":false`)
 	o.post("/v1/regions/new-epoch", `{"region":"north","reason":"rebuilt","heir":"new"}`, 201, waived, `"epoch":2`)
-	o.get("/v1/proposals", `"proposals":[]`)
+	o.get("/v1/approvals", `"items":[]`)
 	if n := strings.Count(o.get("/v1/audit"), `"action":"dual approval waived"`); n != 6 {
 		t.Errorf("the audit log has %d waivers, want 6", n)
 	}
@@ -144,11 +144,11 @@ func TestSingleAdminWaiverCoversProposals(t *testing.T) {
 func TestWaiverEndsForGoodWithASecondAdmin(t *testing.T) {
 	o := newOffice(t, api.Installation{SingleAdmin: true})
 	for _, step := range [][2]string{
-		{"/v1/operators", `{"login":"bob","role":"admin","token":"the-first-token-of-bob-here"}`},
-		{"/v1/operators/revoke", `{"login":"bob"}`},
-		{"/v1/operators", `{"login":"bob","role":"auditor","token":"the-second-token-of-bob-here"}`},
-		{"/v1/operators/revoke", `{"login":"bob"}`},
-		{"/v1/operators", `{"login":"bob","role":"operator","token":"the-third-token-of-bob-here"}`},
+		{"/v1/users", `{"login":"bob","role":"admin","token":"the-first-token-of-bob-here"}`},
+		{"/v1/users/bob/disable", `{}`},
+		{"/v1/users", `{"login":"bob","role":"auditor","token":"the-second-token-of-bob-here","reuse_login":true}`},
+		{"/v1/users/bob/disable", `{}`},
+		{"/v1/users", `{"login":"bob","role":"operator","token":"the-third-token-of-bob-here","reuse_login":true}`},
 	} {
 		o.post(step[0], step[1], 201)
 		id := o.proposalID(o.post("/v1/offerings", plan("free", "0"), 201, `"offerings":[]`))
@@ -179,7 +179,8 @@ func TestInstallationDefaults(t *testing.T) {
 	}
 	o.subscribe("ann", "Ann", "local")
 	o.post("/v1/deposits", `{"account":"ann","amount":"5.00","method":"desk"}`, 201, `"currency":"EUR"`)
-	o.post("/v1/subscribers", `{"subscribers":[{"name":"Bob","home":"north","login":"bob","password":"secret","offering":"local","deposit":"1.00"}]}`, 201)
+	o.post("/v1/imports/subscribers", `{"rows":[{"name":"Bob","region":"north","login":"bob","password":"secret","offering":"local","balance":"1.00"}]}`,
+		201, `"currency":"EUR","credit":"1.00"`)
 }
 
 // ids follows a list to its end and returns the ids, with a bar between pages.

@@ -210,7 +210,8 @@ func testServer(t *testing.T, beforeCommit func(op string, attempt int) error) {
 	post(t, s, "/v1/regions", `{"name":"north"}`)
 	post(t, s, "/v1/offerings", `{"id":"prepaid","name":"P","currency":"EUR","service":"internet","usage":[{"name":"usage","unit":"bytes","rates":[{"price":"1.00 per GB"}]}],
 		"profile":{"session_limit":1,"interim":"60s"},"reservation":{"quota":"10MB","ttl":"180s"},"overrun":"owed"}`)
-	post(t, s, "/v1/subscribers", `{"subscribers":[{"customer_id":"c-u","account_id":"a-u","subscription_id":"s-u","name":"U","currency":"EUR","home":"north","login":"u","password":"pw","offering":"prepaid","deposit":"9.00"}]}`)
+	post(t, s, "/v1/imports/subscribers", `{"rows":[{"customer_id":"c-u","account_id":"a-u","subscription_id":"s-u","name":"U",
+		"region":"north","login":"u","password":"pw","offering":"prepaid","balance":"9.00"}]}`)
 
 	e := &edge{Edge: storetest.NewEdge("north"), news: make(chan struct{}, 1)}
 	e.Add(storetest.Epoch())

@@ -98,9 +98,21 @@ func newClientWith(t *testing.T, s *memstore.Store, policy catalog.Config) *clie
 	if _, err := sv.Access.Bootstrap(t.Context(), "root", access.HashToken(adminToken)); err != nil {
 		t.Fatal(err)
 	}
-	c.post(201, "/v1/operators", adminToken, `{"login":"clerk","role":"operator","token":"`+clerkToken+`"}`)
-	c.post(201, "/v1/operators", adminToken, `{"login":"eve","role":"auditor","token":"`+auditorToken+`"}`)
+	c.user("clerk", access.Writer, clerkToken)
+	c.user("eve", access.ReadOnly, auditorToken)
 	return c
+}
+
+// user creates a staff user. The office has the routes for that.
+func (c *client) user(login string, role access.Role, token string) {
+	c.t.Helper()
+	err := c.api.Runner.Do(c.t.Context(), "create a user", func(ctx context.Context, tx store.Tx) error {
+		_, _, err := c.sv.Access.CreateTx(ctx, tx, login, role, access.HashToken(token))
+		return err
+	})
+	if err != nil {
+		c.t.Fatal(err)
+	}
 }
 
 func (c *client) call(method, path, token, key, body string) (int, map[string]any, http.Header) {
@@ -262,7 +274,6 @@ func testWhoMayCall(t *testing.T, c *client) {
 		{"auditor writes", "POST", "/v1/deposits", auditorToken, "k", deposit, 403, "forbidden"},
 		{"clerk makes a region", "POST", "/v1/regions", clerkToken, "k", `{"name":"west"}`, 403, "forbidden"},
 		{"clerk publishes", "POST", "/v1/offerings", clerkToken, "k", offering, 403, "forbidden"},
-		{"clerk makes an operator", "POST", "/v1/operators", clerkToken, "k", `{}`, 403, "forbidden"},
 		{"no key", "POST", "/v1/deposits", clerkToken, "", deposit, 400, "invalid"},
 		{"key with a space", "POST", "/v1/deposits", clerkToken, "a b", deposit, 400, "invalid"},
 		{"not JSON", "POST", "/v1/deposits", clerkToken, "k", "{", 400, "invalid"},
@@ -291,49 +302,6 @@ func testWhoMayCall(t *testing.T, c *client) {
 	}
 	if b := c.get(200, "/v1/accounts/a1")["buckets"].([]any)[0].(map[string]any); b["credited"] != 0.0 {
 		t.Errorf("a refused call credited the account: %v", b)
-	}
-}
-
-func TestRevokedOperator(t *testing.T) { each(t, testRevokedOperator) }
-
-func testRevokedOperator(t *testing.T, c *client) {
-	c.world()
-	read := func(token string) int {
-		status, _, _ := c.call("GET", "/v1/accounts/a1", token, "", "")
-		return status
-	}
-	if read(clerkToken) != 200 {
-		t.Fatal("the clerk cannot read")
-	}
-	c.post(201, "/v1/operators/revoke", adminToken, `{"login":"clerk"}`)
-	c.post(201, "/v1/operators/revoke", adminToken, `{"login":"clerk"}`) // nothing is left to do
-	if clerk, auditor := read(clerkToken), read(auditorToken); clerk != 401 || auditor != 200 {
-		t.Errorf("the revoked clerk gets %d, the auditor %d", clerk, auditor)
-	}
-	before := c.get(200, "/v1/operators")["operators"].([]any)[0].(map[string]any)
-	if before["login"] != "clerk" || before["revoked"] != true {
-		t.Errorf("the revoked clerk is listed as %v", before)
-	}
-	const anew = "another-token-of-the-clerk"
-	if f := c.post(409, "/v1/operators", adminToken, `{"login":"clerk","role":"operator","token":"`+clerkToken+`"}`); f["field"] != "token" { // which others may know
-		t.Errorf("the revoked clerk's old token: %v", f)
-	}
-	if o := c.post(201, "/v1/operators", adminToken, `{"login":"clerk","role":"auditor","token":"`+anew+`"}`); o["id"] != before["id"] || o["role"] != "auditor" || o["revoked"] != false {
-		t.Errorf("the clerk comes back as %v, was %v", o, before)
-	}
-	if old, now := read(clerkToken), read(anew); old != 401 || now != 200 {
-		t.Errorf("the clerk gets %d by the old token and %d by the new one", old, now)
-	}
-	if f := c.post(409, "/v1/operators", adminToken, `{"login":"clerk","role":"auditor","token":"yet-another-token-of-the-clerk"}`); f["field"] != "login" || !strings.Contains(fmt.Sprint(f["remedy"]), "revoke") {
-		t.Errorf("a login that is taken: %v", f)
-	}
-	c.post(404, "/v1/operators/revoke", adminToken, `{"login":"nobody"}`)
-	c.post(409, "/v1/operators/revoke", adminToken, `{"login":"root"}`) // nobody else is an admin
-	const second = "the-token-of-a-second-admin"
-	c.post(201, "/v1/operators", adminToken, `{"login":"second","role":"admin","token":"`+second+`"}`)
-	c.post(201, "/v1/operators/revoke", second, `{"login":"root"}`)
-	if status := read(adminToken); status != 401 {
-		t.Errorf("the revoked admin gets %d", status)
 	}
 }
 
@@ -372,50 +340,6 @@ func testIdempotencyKey(t *testing.T, c *client) {
 	}
 	if n := c.api.Stats().Replayed.Load(); n != 7 {
 		t.Errorf("%d answers were replayed, want 7", n)
-	}
-}
-
-func TestImport(t *testing.T) { each(t, testImport) }
-
-func testImport(t *testing.T, c *client) {
-	c.world()
-	line := func(n int) string {
-		return fmt.Sprintf(`{"name":"User %d","currency":"EUR","home":"north","login":"u%d","password":"pw","offering":"prepaid","deposit":"5.00"}`, n, n)
-	}
-	got := c.post(201, "/v1/subscribers", clerkToken, `{"subscribers":[`+line(1)+","+line(2)+`]}`)
-	list := got["subscribers"].([]any)
-	if len(list) != 2 || list[1].(map[string]any)["payment"] == "" {
-		t.Fatalf("import answered %v", got)
-	}
-	id := list[1].(map[string]any)["account"].(string)
-	if b := c.get(200, "/v1/accounts/"+id)["buckets"].([]any)[0].(map[string]any); b["credited"] != 5e6 {
-		t.Errorf("account of the second is %v", b)
-	}
-	// All or none, and every fault is told.
-	status, out, _ := c.call("POST", "/v1/subscribers", clerkToken, "bad", `{"subscribers":[`+line(3)+","+line(1)+","+line(2)+`]}`)
-	if status != 409 || len(out["faults"].([]any)) != 2 || out["field"] != "[1].login" {
-		t.Errorf("two taken logins: %d %v", status, out)
-	}
-	// A deposit's key has nothing to do with those of an import.
-	if status, out, _ := c.call("POST", "/v1/deposits", clerkToken, "third/0", `{"account":"a1","amount":"1.00","currency":"EUR","method":"bank"}`); status != 201 {
-		t.Errorf("a deposit: %d %v", status, out)
-	}
-	if status, out, _ := c.call("POST", "/v1/subscribers", clerkToken, "third", `{"subscribers":[`+line(3)+`]}`); status != 201 {
-		t.Errorf("the import after it: %d %v", status, out)
-	}
-	lines := make([]string, api.MaxImport+1)
-	for i := range lines {
-		lines[i] = line(100 + i)
-	}
-	c.post(413, "/v1/subscribers", clerkToken, `{"subscribers":[`+strings.Join(lines, ",")+`]}`)
-
-	// Who has an offering keeps it, though it is not sold any more.
-	c.post(201, "/v1/offerings", adminToken, strings.Replace(offering, "id: prepaid", "id: legacy\neligibility: {until: 2020-01-01T00:00:00Z}", 1))
-	legacy := func(n int) string { return strings.Replace(line(n), "prepaid", "legacy", 1) }
-	c.post(201, "/v1/subscribers", clerkToken, `{"subscribers":[`+legacy(4)+`]}`)
-	status, out, _ = c.call("POST", "/v1/subscriptions", clerkToken, "new", `{"account":"a1","home":"north","login":"new","password":"pw","offering":"legacy"}`)
-	if text := fmt.Sprint(out["message"]); status < 400 || !strings.Contains(text, "the sale of the offering ended") {
-		t.Errorf("a new sale: %d %v", status, out)
 	}
 }
 

@@ -106,23 +106,3 @@ func (a *API) mayDecide(ctx context.Context, tx store.Tx, user access.Principal,
 	}
 	return p, s.Reject
 }
-
-// visibleProposals lists the waiting proposals that the request's user may see, oldest first.
-func (a *API) visibleProposals(ctx context.Context, limit int) ([]approvals.Proposal, error) {
-	open, err := a.Approvals.Open(ctx, approvals.MaxOpen)
-	if err != nil {
-		return nil, err
-	}
-	return store.Read(ctx, a.Runner, "filter proposals", func(ctx context.Context, tx store.Tx) (out []approvals.Proposal, _ error) {
-		for i := 0; i < len(open) && len(out) < limit; i++ {
-			s, err := a.StandingOf(ctx, tx, userOf(ctx), open[i])
-			if err != nil {
-				return nil, err
-			}
-			if s.See {
-				out = append(out, open[i])
-			}
-		}
-		return out, nil
-	})
-}

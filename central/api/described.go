@@ -60,8 +60,6 @@ func customerDescriptions() map[string]map[string]description {
 			"GET /v1/customers/{id}":    fetched[customerView]("get-customer", "Get a customer", ""),
 			"POST /v1/customers":        posted[customerBody, customerBody]("create-customer", "Create a customer", "kind name"),
 			"POST /v1/customers/change": posted[changeCustomerRequest, customerBody]("rename-customer", "Change a customer's name or segment", "customer"),
-			"POST /v1/subscribers": posted[importSubscribersRequest, subscribersResponse]("create-subscribers",
-				"Create subscribers. Each gets a customer, an account and a subscription. Up to 500 are stored, all or none.", "subscribers"),
 			"POST /v1/imports/subscribers": posted[importRequest, imports.Result]("import-subscribers",
 				"Import a batch of subscribers. Bad rows are reported, and the rest are stored.", "rows"),
 			"POST /v1/imports/subscribers/check": posted[importRequest, imports.Result]("check-import",
@@ -127,14 +125,10 @@ func companyDescriptions() map[string]map[string]description {
 				"Re-rate usage. It is a dry run unless propose is true, or run names an approved proposal.", ""),
 		},
 		"Approvals": {
-			"GET /v1/proposals": fetched[proposalsResponse]("list-proposals", "List proposals that wait for a second person", "limit"),
 			"POST /v1/proposals/decide": posted[decideRequest, decidedBody]("decide-proposal",
 				"Approve or reject a proposal. The outcome is approved or rejected.", "id outcome"),
 		},
 		"Staff": {
-			"GET /v1/operators":         fetched[operatorsResponse]("list-operators", "List the users of API tokens", ""),
-			"POST /v1/operators":        posted[createOperatorRequest, operatorBody]("create-operator", "Create a user with an API token", "login role token"),
-			"POST /v1/operators/revoke": posted[revokeOperatorRequest, operatorBody]("revoke-operator", "Revoke a user", "login"),
 			"GET /v1/audit": fetched[auditResponse]("list-audit",
 				"Read the audit log, oldest first. Pass the last line's at and id as after and after_id, or tail=true for the last lines.",
 				"limit after after_id tail"),

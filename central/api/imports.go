@@ -5,10 +5,8 @@ import (
 	"fmt"
 	"net/http"
 
-	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/core/accounts"
 	"meridian/central/core/accounts/imports"
 	"meridian/internal/pure/money"
 )
@@ -59,22 +57,6 @@ func (a *API) checkBatch(r *http.Request, req request) (any, error) {
 	return store.Read(r.Context(), a.Runner, "check import", func(ctx context.Context, tx store.Tx) (imports.Result, error) {
 		return a.Imports.CheckTx(ctx, tx, in.Rows)
 	})
-}
-
-// importContacts stores the phone numbers and e-mail addresses of POST /v1/subscribers.
-func (a *API) importContacts(ctx context.Context, tx store.Tx, in []subscriber, people []accounts.Customer) error {
-	var faults fault.Collector
-	var contacts []imports.Contact
-	for i := range in {
-		if contact := (imports.Contact{Customer: people[i].ID, Phone: in[i].Phone, Email: in[i].Email, New: true}); !contact.Empty() {
-			a.Imports.CheckContact(&faults, accounts.Path(len(in), i, ""), contact)
-			contacts = append(contacts, contact)
-		}
-	}
-	if err := faults.Err(); err != nil {
-		return err
-	}
-	return a.Imports.AddContactsTx(ctx, tx, contacts)
 }
 
 // importedBalanceBody is the part of the account view that only imported accounts have.

@@ -69,7 +69,6 @@ func operationOf(schemas huma.Registry, r *Route) *huma.Operation {
 	op := &huma.Operation{
 		OperationID: r.ID, Method: r.Method, Path: r.Path, Summary: r.Summary, Description: r.Description, Tags: []string{r.Tag},
 		Parameters: parametersOf(schemas, r), RequestBody: requestBodyOf(schemas, r),
-		Deprecated: successors[r.Pattern()] != "",
 		Extensions: map[string]any{"x-permission": r.Permission, "x-scope": r.Scope},
 	}
 	response := func(description string, t reflect.Type) *huma.Response {

@@ -232,22 +232,6 @@ func (a *API) carryOut(ctx context.Context, tx store.Tx, r request, p approvals.
 	return outcome{}, fault.New(fault.Conflict, "id", p.ID, "this server does not know the action "+p.Action, "approve it on a server that runs the version that proposed it")
 }
 
-func (a *API) getProposals(r *http.Request) (any, error) {
-	limit, err := limitOf(r.URL.Query().Get("limit"))
-	if err != nil {
-		return nil, err
-	}
-	list, err := a.visibleProposals(r.Context(), limit)
-	if err != nil {
-		return nil, err
-	}
-	out := make([]*proposalBody, len(list))
-	for i, p := range list {
-		out[i] = proposalOf(p)
-	}
-	return map[string]any{"proposals": out}, nil
-}
-
 // Where a version stands in a region.
 const (
 	stateApplied = "applied" // the region has said so

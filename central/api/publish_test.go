@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"meridian/central/core/access"
 	"meridian/central/core/catalog"
 	"meridian/internal/testkit/sim/memstore"
 	"meridian/replication/link"
@@ -19,7 +20,15 @@ profile: {session_limit: 1, interim: 60s}, overrun: owed}`
 )
 
 func (c *client) secondAdmin() {
-	c.post(201, "/v1/operators", adminToken, `{"login":"second","role":"admin","token":"`+secondToken+`"}`)
+	c.user("second", access.Admin, secondToken)
+}
+
+func openProposals(c *client) int {
+	open, err := c.sv.Approvals.Open(c.t.Context(), 10)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	return len(open)
 }
 
 func versions(c *client) int { return len(c.get(200, "/v1/offerings")["offerings"].([]any)) }
@@ -37,7 +46,7 @@ func testZeroPrice(t *testing.T, c *client) {
 	if says := fmt.Sprint(p["says"]); !strings.Contains(says, "costs nothing: gift: recurring[0] fee") {
 		t.Errorf("it says %s", says)
 	}
-	if open := c.get(200, "/v1/proposals")["proposals"].([]any); len(open) != 1 {
+	if open := openProposals(c); open != 1 {
 		t.Errorf("open %v", open)
 	}
 	body := `{"id":"` + p["id"].(string) + `","outcome":"approved"}`
@@ -58,7 +67,7 @@ func testZeroPrice(t *testing.T, c *client) {
 	out = c.post(201, "/v1/offerings", adminToken, strings.Replace(offering, "1.00 per GB", "0 per GB", 1))
 	p = out["proposal"].(map[string]any)
 	c.post(201, "/v1/proposals/decide", adminToken, `{"id":"`+p["id"].(string)+`","outcome":"rejected"}`)
-	if n := versions(c); n != 2 || len(c.get(200, "/v1/proposals")["proposals"].([]any)) != 0 {
+	if n := versions(c); n != 2 || openProposals(c) != 0 {
 		t.Errorf("after a proposal was taken back: %d versions", n)
 	}
 	c.post(400, "/v1/offerings", adminToken, strings.Replace(free, "EUR", "USD", 1))

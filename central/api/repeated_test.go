@@ -14,7 +14,7 @@ func TestRepeatedKeyIsRefused(t *testing.T) {
 	for _, x := range []struct{ path, body, field string }{
 		{"/v1/deposits", `{"account":"a1","amount":"1.00","AMOUNT":"800.00","currency":"EUR","method":"bank"}`, "amount"},
 		{"/v1/deposits", `{"account":"a1","amount":"1.00","\u0061mount":"800.00","currency":"EUR","method":"bank"}`, "amount"},
-		{"/v1/subscribers", `{"subscribers":[{"login":"a"},{"deposit":"1.00","depoſit":"800.00"}]}`, "subscribers[1].deposit"},
+		{"/v1/deposits", `{"rows":[{"login":"a"},{"deposit":"1.00","depoſit":"800.00"}]}`, "rows[1].deposit"},
 	} {
 		if got := c.post(400, x.path, clerkToken, x.body); got["field"] != x.field || !strings.Contains(fmt.Sprint(got["message"]), "is repeated") {
 			t.Errorf("%s: %v", x.body, got)

@@ -1,7 +1,6 @@
 package api
 
 import (
-	"meridian/central/core/access"
 	"meridian/central/core/access/approvals"
 	"meridian/internal/pure/money"
 )
@@ -86,21 +85,6 @@ type releaseRegionRequest struct {
 	Region       string `json:"region"`
 	Reason       string `json:"reason"`
 	DiscardHeads bool   `json:"discard_heads"`
-}
-
-type createOperatorRequest struct {
-	Login   string      `json:"login"`
-	Role    access.Role `json:"role"`
-	Token   string      `json:"token"`
-	Regions []string    `doc:"The only regions that the user may see. Leave it out for all." json:"regions,omitempty"`
-}
-
-type revokeOperatorRequest struct {
-	Login string `json:"login"`
-}
-
-type importSubscribersRequest struct {
-	Subscribers []subscriber `json:"subscribers"`
 }
 
 type registerNASRequest struct {

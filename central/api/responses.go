@@ -3,7 +3,6 @@ package api
 import (
 	"encoding/json"
 
-	"meridian/central/core/access"
 	"meridian/central/core/regions/enrolment"
 	"meridian/central/core/statements/usage"
 )
@@ -91,29 +90,9 @@ type auditLine struct {
 	After    json.RawMessage `json:"after" needs:"personal:read,money:read"`
 }
 
-type proposalsResponse struct {
-	Proposals []*proposalBody `json:"proposals"`
-}
-
 type decidedBody struct {
 	Proposal *proposalBody `json:"proposal"`
 	Did      any           `doc:"The result of an approved proposal." json:"did,omitempty"`
-}
-
-type operatorBody struct {
-	ID      string      `json:"id"`
-	Login   string      `json:"login"`
-	Role    access.Role `json:"role"`
-	Revoked bool        `json:"revoked"`
-	Regions []string    `doc:"Absent for a user of all regions." json:"regions,omitempty"`
-}
-
-type operatorsResponse struct {
-	Operators []operatorBody `json:"operators"`
-}
-
-type subscribersResponse struct {
-	Subscribers []importedBody `json:"subscribers"`
 }
 
 // The next two routes first return a proposal, and then one page of the approved work per request.

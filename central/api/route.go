@@ -119,6 +119,5 @@ func (r *Route) prepare() {
 	if r.MaxBody == 0 {
 		r.MaxBody = MaxBody
 	}
-	r.markDeprecated()
 	r.needs = neededBy(r.Out, map[reflect.Type]bool{})
 }

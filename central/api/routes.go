@@ -71,9 +71,6 @@ func (a *API) customerRoutes() {
 		Scope: ByRef, Refs: subscription, Amount: "amount",
 	}, a.placeOrder)
 	a.table[len(a.table)-1].refine = refineOrder
-	a.post(Op{Path: "/v1/subscribers", Permission: access.CustomersImport, Scope: ByRef, MaxBody: MaxSubscribers, Refs: Refs{
-		"subscribers.home": RegionRef, "subscribers.referred_by": AccountRef,
-	}}, permitOpenings("subscribers.deposit", a.importSubscribers))
 
 	account, subscription = Refs{"id": AccountRef}, Refs{"id": SubscriptionRef}
 	a.get(Op{Path: "/v1/accounts/{id}", Permission: access.MoneyRead, Scope: ByRef, Refs: account}, a.getAccount)
@@ -129,14 +126,10 @@ func (a *API) companyRoutes() {
 	region, money := Refs{"region": RegionRef}, []access.Permission{access.MoneyRead}
 	a.post(Op{Path: "/v1/proposals/decide", Permission: access.ApprovalsDecide, Scope: Filtered}, a.decide)
 	a.post(Op{Path: "/v1/rerate", Permission: access.BooksCorrect, Scope: National}, a.rerate)
-	a.post(Op{Path: "/v1/operators", Permission: access.StaffManage, Scope: National}, a.createOperator)
-	a.post(Op{Path: "/v1/operators/revoke", Permission: access.StaffManage, Scope: National}, a.revokeOperator)
 	a.get(Op{Path: "/v1/installation", Permission: access.SignedIn, Scope: Shared}, a.getInstallation)
-	a.get(Op{Path: "/v1/proposals", Permission: access.ApprovalsRead, Scope: Filtered}, a.getProposals)
 	a.get(Op{Path: "/v1/regions/late", Permission: access.BooksRead, And: money, Scope: ByRef, Refs: region}, a.getLate)
 	a.get(Op{Path: "/v1/reviews", Permission: access.BooksRead, And: money, Scope: National}, a.getReviews)
 	a.get(Op{Path: "/v1/usage", Permission: access.BooksRead, And: money, Scope: ByRef, Refs: region}, a.getUsage)
 	a.get(Op{Path: "/v1/partners", Permission: access.BooksRead, And: money, Scope: National}, a.getPartners)
-	a.get(Op{Path: "/v1/operators", Permission: access.StaffRead, Scope: National}, a.getOperators)
 	a.get(Op{Path: "/v1/audit", Permission: access.AuditRead, Scope: National}, a.getAudit)
 }

@@ -4,21 +4,14 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
-	"fmt"
-	"net/http"
 
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
-	"meridian/central/core/access"
 	"meridian/central/core/accounts"
 	"meridian/central/core/orders"
 	"meridian/central/core/payments"
 	"meridian/internal/pure/feed"
-	"meridian/internal/pure/money"
 )
-
-// MaxImport is the most subscribers of one import.
-const MaxImport = 500
 
 func (a *API) createCustomer(ctx context.Context, tx store.Tx, r request) (outcome, error) {
 	var in customerBody
@@ -236,182 +229,6 @@ func (a *API) releaseRegion(ctx context.Context, tx store.Tx, r request) (outcom
 		after.Discarded = append(after.Discarded, hex.EncodeToString(h.Raw))
 	}
 	return outcome{object: "region/" + released.Region, before: before, after: after}, nil
-}
-
-func (a *API) createOperator(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in createOperatorRequest
-	if err := decode(r.body, &in); err != nil {
-		return outcome{}, err
-	}
-	if len(in.Token) < access.MinToken {
-		return outcome{}, fault.Bad("token", "", "the token is too short", fmt.Sprintf("give at least %d random characters", access.MinToken))
-	}
-	if err := a.CheckRegions(ctx, tx, "regions", in.Regions); err != nil {
-		return outcome{}, err
-	}
-	before, o, err := a.Access.CreateUserTx(ctx, tx, access.NewUser{Login: in.Login, Role: in.Role, Regions: in.Regions, TokenHash: access.HashToken(in.Token)})
-	if err != nil {
-		return outcome{}, err
-	}
-	did := outcome{object: "operator/" + o.ID, after: operatorOf(o)}
-	if before.ID != "" {
-		did.before = operatorOf(before)
-	}
-	return did, nil
-}
-
-// revokeOperator ends an operator's token.
-func (a *API) revokeOperator(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in revokeOperatorRequest
-	if err := decode(r.body, &in); err != nil {
-		return outcome{}, err
-	}
-	o, changed, err := a.Access.RevokeTx(ctx, tx, in.Login)
-	if err != nil {
-		return outcome{}, err
-	}
-	before := o
-	before.Revoked = !changed
-	return outcome{object: "operator/" + o.ID, before: operatorOf(before), after: operatorOf(o)}, nil
-}
-
-// getOperators lists who may call, and who was revoked.
-func (a *API) getOperators(r *http.Request) (any, error) {
-	list, err := a.Access.Operators(r.Context())
-	if err != nil {
-		return nil, err
-	}
-	out := make([]map[string]any, len(list))
-	for i, o := range list {
-		out[i] = operatorOf(o)
-	}
-	return map[string]any{"operators": out}, nil
-}
-
-func operatorOf(o access.Operator) map[string]any {
-	out := map[string]any{"id": o.ID, "login": o.Login, "role": o.Role, "revoked": o.Revoked}
-	if o.Scope != "" {
-		out["regions"] = o.Scope.Names()
-	}
-	return out
-}
-
-// subscriber is one line of an import: a person with an account, a subscription
-// and perhaps a first deposit. IDs may be left out.
-type subscriber struct {
-	CustomerID     string                `json:"customer_id"`
-	AccountID      string                `json:"account_id"`
-	SubscriptionID string                `json:"subscription_id"`
-	Kind           accounts.CustomerKind `json:"kind"`
-	Name           string                `json:"name"`
-	Currency       money.Currency        `json:"currency"`
-	Home           string                `json:"home"`
-	Login          string                `json:"login"`
-	Password       string                `json:"password"`
-	Offering       string                `json:"offering"`
-	Deposit        string                `json:"deposit"`
-	Method         string                `json:"method"`
-	Segment        string                `json:"segment"`
-	Channel        string                `json:"channel"`
-	Address        string                `json:"address"`
-	Since          string                `json:"since"`
-	Birthday       string                `json:"birthday"`
-	ReferredBy     string                `json:"referred_by"`
-	Phone          string                `json:"phone"`
-	Email          string                `json:"email"`
-}
-
-type importedBody struct {
-	Customer     string `json:"customer"`
-	Account      string `json:"account"`
-	Subscription string `json:"subscription"`
-	Payment      string `json:"payment,omitempty"`
-}
-
-// importSubscribers takes over up to MaxImport subscribers with their contracts, all or none:
-// of an offering whose sale is over, too.
-func (a *API) importSubscribers(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in importSubscribersRequest
-	if err := decode(r.body, &in); err != nil {
-		return outcome{}, err
-	}
-	n := len(in.Subscribers)
-	if n == 0 || n > MaxImport {
-		return outcome{}, fault.New(fault.TooLarge, "subscribers", fmt.Sprint(n), "an import takes 1 to 500 subscribers", "split it into smaller requests")
-	}
-	customers := make([]accounts.NewCustomer, n)
-	for i, s := range in.Subscribers {
-		kind := s.Kind
-		if kind == "" {
-			kind = accounts.Individual
-		}
-		customers[i] = accounts.NewCustomer{ID: s.CustomerID, Kind: kind, Name: s.Name, Segment: s.Segment}
-	}
-	people, err := a.Accounts.CreateCustomersTx(ctx, tx, customers)
-	if err != nil {
-		return outcome{}, err
-	}
-	if err := a.importContacts(ctx, tx, in.Subscribers, people); err != nil {
-		return outcome{}, err
-	}
-	fresh := make([]accounts.NewAccount, n)
-	for i, s := range in.Subscribers {
-		fresh[i] = accounts.NewAccount{ID: s.AccountID, Customer: people[i].ID, Currency: cmp.Or(s.Currency, a.Installation.Currency)}
-	}
-	opened, err := a.Accounts.OpenAccountsTx(ctx, tx, fresh)
-	if err != nil {
-		return outcome{}, err
-	}
-	subs := make([]accounts.NewSubscription, n)
-	for i, s := range in.Subscribers {
-		subs[i] = accounts.NewSubscription{ID: s.SubscriptionID, Account: opened[i].ID, Home: s.Home, Login: s.Login, Password: s.Password, Offering: s.Offering, Channel: s.Channel, TakenOver: true, Address: s.Address, Since: s.Since, Birthday: s.Birthday,
-			ReferredBy: s.ReferredBy}
-	}
-	made, err := a.Accounts.SubscribeTx(ctx, tx, subs)
-	if err != nil {
-		return outcome{}, err
-	}
-	list := make([]importedBody, n)
-	for i := range list {
-		list[i] = importedBody{Customer: people[i].ID, Account: opened[i].ID, Subscription: made[i].ID}
-	}
-	if err := a.importDeposits(ctx, tx, r, in.Subscribers, list); err != nil {
-		return outcome{}, err
-	}
-	return outcome{object: fmt.Sprintf("subscribers/%d", n), after: map[string]any{"subscribers": list}}, nil
-}
-
-func (a *API) importDeposits(ctx context.Context, tx store.Tx, r request, in []subscriber, list []importedBody) error {
-	var deposits []payments.Deposit
-	var at []int
-	for i, s := range in {
-		if s.Deposit == "" {
-			continue
-		}
-		sum, err := amount(fmt.Sprintf("[%d].deposit", i), s.Deposit)
-		if err != nil {
-			return err
-		}
-		method := s.Method
-		if method == "" {
-			method = "import"
-		}
-		// No caller's key has a space, so none is that of a deposit by itself.
-		deposits = append(deposits, payments.Deposit{Key: fmt.Sprintf("%s %d", paymentKey(r), i), Account: list[i].Account, Amount: sum,
-			Currency: cmp.Or(s.Currency, a.Installation.Currency), Method: method, Opening: true})
-		at = append(at, i)
-	}
-	if len(deposits) == 0 {
-		return nil
-	}
-	paid, err := a.Payments.DepositsTx(ctx, tx, deposits)
-	if err != nil {
-		return err
-	}
-	for k, i := range at {
-		list[i].Payment = paid[k].ID
-	}
-	return nil
 }
 
 // orderByID reads one order.

@@ -126,13 +126,6 @@ func (s *Service) Operators(ctx context.Context) ([]Operator, error) {
 	return all, err
 }
 
-// RevokeTx ends an operator's token, here at once and in a region as soon as it hears of it.
-// An admin is always left. Changed is false when the token had ended before.
-func (s *Service) RevokeTx(ctx context.Context, tx store.Tx, login string) (o Operator, changed bool, err error) {
-	before, o, err := s.ChangeUserTx(ctx, tx, login, UserChange{Disabled: new(true)})
-	return o, err == nil && !before.Revoked, err
-}
-
 func (o *Operator) row() *feedrow.Operator {
 	return &feedrow.Operator{ID: o.ID, Login: o.Login, Role: string(o.Role), TokenHash: o.TokenHash[:], Revoked: o.Revoked}
 }

@@ -278,7 +278,7 @@ func (c *chooser) consider(ctx context.Context, p *tariff.Promotion) (x Promotio
 
 // promote returns the promotion of a new subscription. A contract that was taken over has none.
 func (s *Service) promote(ctx context.Context, tx store.Tx, k *references, n NewSubscription) (string, error) {
-	if _, known := k.accounts[n.Account]; !known || n.TakenOver || n.Continues {
+	if _, known := k.accounts[n.Account]; !known || n.Continues {
 		return "", nil
 	}
 	o := k.offerings[n.Offering]

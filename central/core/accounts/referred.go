@@ -60,7 +60,7 @@ func (s *Service) referred(ctx context.Context, tx store.Tx, c *fault.Collector,
 		}
 		c.Need(a.Customer != own.Customer, field, n.ReferredBy, "a customer cannot be their own referrer", "give another customer's account, or omit it")
 		c.Need(a.Currency == own.Currency, field, n.ReferredBy, fmt.Sprintf("the referrer's account is in %s, but the new customer's is in %s", a.Currency, own.Currency), "omit the referrer: the bonus is a share of the new customer's payment, so the currencies must match")
-		c.Need(n.TakenOver || subscribed[a.ID], field, n.ReferredBy, "the referrer has never had a subscription", "give the account of someone who subscribed earlier, or omit it")
+		c.Need(subscribed[a.ID], field, n.ReferredBy, "the referrer has never had a subscription", "give the account of someone who subscribed earlier, or omit it")
 		c.Need(isNewCustomer(had[own.Customer], "", s.Now()), field, n.ReferredBy, "customer "+own.Customer+" has had a subscription before, and only new customers can be referred", "omit the referrer")
 	}
 	return nil

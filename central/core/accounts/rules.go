@@ -50,10 +50,9 @@ type NewSubscription struct {
 	Offering string
 	Channel  string // of the sale, "" = not said
 
-	TakenOver bool   // it was sold before, and comes with an import
-	Address   string // fixed IPv4 address, "" = of a pool
-	Since     string // from when the customer's tenure counts, RFC 3339; "" = from the activation
-	Birthday  string // of the customer, month and day: 12-31; "" = not known
+	Address  string // fixed IPv4 address, "" = of a pool
+	Since    string // from when the customer's tenure counts, RFC 3339; "" = from the activation
+	Birthday string // of the customer, month and day: 12-31; "" = not known
 
 	ReferredBy string // account of who brought the customer, who is new then; "" = nobody
 

@@ -3,7 +3,6 @@ package accounts
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
@@ -65,9 +64,6 @@ func (s *Service) SubscribeTx(ctx context.Context, tx store.Tx, in []NewSubscrip
 			Offering: n.Offering, Version: 1, CreatedAt: s.Now().UnixMicro(), Address: n.Address, Birthday: n.Birthday, ReferredBy: n.ReferredBy, OverdueSince: known.accounts[n.Account].OverdueSince}
 		out[i].Since, _ = sinceOf(n.Since) // the rules have read it
 		out[i].FirstDay = n.FirstDay
-		if n.TakenOver && len(known.offerings[n.Offering].OneTime) > 0 { // an import charges no set-up
-			out[i].CutOver = s.Now().Unix()
-		}
 		if n.Continues {
 			out[i].CutOver, out[i].Since, out[i].PaidUntil = s.Now().Unix(), s.Now().Unix(), n.PaidUntil
 			out[i].Barred = n.Barred
@@ -98,9 +94,6 @@ func (s *Service) SubscribeTx(ctx context.Context, tx store.Tx, in []NewSubscrip
 		return nil, err
 	}
 	rows = append(rows, leaseRows...)
-	if !slices.ContainsFunc(in, func(n NewSubscription) bool { return !n.TakenOver }) {
-		rows = feed.As(feed.Bulk, rows)
-	}
 	if err := s.Feed.Append(ctx, tx, rows...); err != nil {
 		return nil, err
 	}
@@ -243,7 +236,7 @@ func (s *Service) eligible(ctx context.Context, tx store.Tx, k *references, c *f
 		b = read
 	}
 	k.buyers[in.Account] = b
-	b.Home, b.TakenOver = in.Home, in.TakenOver || in.Continues
+	b.Home, b.TakenOver = in.Home, in.Continues
 	if err := b.SetChannel(ctx, tx, s.Catalog, in.Channel); err != nil {
 		return err
 	}

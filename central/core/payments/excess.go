@@ -37,7 +37,7 @@ func (s *Service) WriteOffExcessTx(ctx context.Context, tx store.Tx, account, re
 	}
 	b := &states[0]
 	made, err := s.DepositsTx(ctx, tx, []Deposit{{Key: "write-off/" + s.NewID(), Account: account, Amount: money.Amount(b.OpenExcess()),
-		Currency: money.Currency(b.Unit), Method: "restore write-off", Reference: reason, Opening: true, awaited: true, from: journal.RestoreLoss}})
+		Currency: money.Currency(b.Unit), Method: "restore write-off", Reference: reason, Opening: true, from: journal.RestoreLoss}})
 	if err != nil {
 		return Payment{}, err
 	}

@@ -46,7 +46,7 @@ func (s *Service) RepayTx(ctx context.Context, tx store.Tx, o *orders.Order, bef
 	}
 	const why = "lent while the region was cut off, from which the account moves"
 	paid, err := s.DepositsTx(ctx, tx, []Deposit{{Key: moving + o.ID, Account: o.Account, Amount: money.Amount(l.Totals.B - repaid), Currency: money.Currency(states[0].Unit),
-		Method: "loan", Reference: lender, Opening: true, awaited: true, lent: l.Totals.B}})
+		Method: "loan", Reference: lender, Opening: true, lent: l.Totals.B}})
 	if err != nil {
 		return fmt.Errorf("repay what region %s lent account %s: %w", o.Region, o.Account, err)
 	}

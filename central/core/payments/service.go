@@ -69,9 +69,8 @@ type Deposit struct {
 	Reference string // the payer's or bank's reference, may be empty
 	Opening   bool   // a balance that is brought along: promotions give nothing for it
 
-	from    string // account of the books, "" = journal.Cash
-	awaited bool   // an Opening that no import brings: it passes the bulk
-	lent    int64  // in all by the home, which it repays: it is owed as soon as it is paid, and goes to the home, whatever else is owed
+	from string // account of the books, "" = journal.Cash
+	lent int64  // in all by the home, which it repays: it is owed as soon as it is paid, and goes to the home, whatever else is owed
 }
 
 const (
@@ -207,9 +206,6 @@ func (s *Service) take(ctx context.Context, tx store.Tx, fresh []Deposit, made m
 	rows, err := s.save(ctx, tx, "payment/"+list[0].ID, states, epochs, journals, now)
 	if err != nil {
 		return err
-	}
-	if !slices.ContainsFunc(fresh, func(d Deposit) bool { return !d.Opening || d.awaited }) { // they go with the subscriptions
-		rows = feed.As(feed.Bulk, rows)
 	}
 	if err := s.Feed.Append(ctx, tx, rows...); err != nil {
 		return err

@@ -27,7 +27,7 @@ func (s *Service) ReceiveTx(ctx context.Context, tx store.Tx, o *orders.Order) e
 		return fmt.Errorf("read account %s: %d found: %w", o.To, len(a), err)
 	}
 	_, err = s.DepositsTx(ctx, tx, []Deposit{{Key: transferred + o.ID, Account: o.To, Amount: o.Amount, Currency: a[0].Currency,
-		Method: "transfer", Reference: o.Account, Opening: true, from: journal.Transfers, awaited: true}})
+		Method: "transfer", Reference: o.Account, Opening: true, from: journal.Transfers}})
 	return err
 }
 

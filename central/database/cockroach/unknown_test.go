@@ -131,8 +131,8 @@ func writes() []struct{ path, body string } {
 	return []struct{ path, body string }{
 		{"/v1/regions", `{"name":"north"}`},
 		{"/v1/regions/invite", `{"region":"invited","secret_sha256":"` + strings.Repeat("ab", 32) + `"}`},
-		{"/v1/operators", `{"login":"clerk","role":"operator","token":"a-token-of-enough-letters"}`},
-		{"/v1/operators/revoke", `{"login":"clerk"}`},
+		{"/v1/users", `{"login":"clerk","role":"operator","token":"a-token-of-enough-letters"}`},
+		{"/v1/users/clerk/disable", `{}`},
 		{"/v1/offerings", `{"id":"prepaid","name":"P","currency":"EUR","service":"internet","usage":[{"name":"usage","unit":"bytes","rates":[{"price":"1.00 per GB"}]}],
 			"profile":{"session_limit":1,"interim":"60s"},"reservation":{"quota":"10MB","ttl":"180s"},"overrun":"owed"}`},
 		{"/v1/customers", `{"id":"c1","kind":"individual","name":"Ann"}`},
@@ -164,7 +164,8 @@ func writes() []struct{ path, body string } {
 		{"/v1/regions/late/settle", `{"region":"late3","epoch":1,"reason":"a disk was found"}`},
 		{"/v1/regions/release-suspense", `{"region":"gone","epoch":1,"reason":"no disk of it was found"}`},
 		{"/v1/regions/take-release", `{"region":"gone","epoch":1,"seq":7,"reason":"its closing was lost"}`}, // the entry: see prepare
-		{"/v1/subscribers", `{"subscribers":[{"customer_id":"c2","account_id":"a2","subscription_id":"s2","name":"U","currency":"EUR","home":"north","login":"u","password":"pw","offering":"prepaid","deposit":"9.00"}]}`},
+		{"/v1/imports/subscribers", `{"rows":[{"customer_id":"c2","account_id":"a2","subscription_id":"s2","name":"U",
+		"region":"north","login":"u","password":"pw","offering":"prepaid","balance":"9.00"}]}`},
 	}
 }
 
@@ -282,7 +283,7 @@ var unsteadyTables = regexp.MustCompile(`^(account_number_slots|jobs|legal_entit
 
 // changes are the writes that change what is there; others add something, or go on with what two
 // persons decided.
-var changes = []string{"/v1/customers/change", "/v1/accounts/overdue", "/v1/subscriptions/password", "/v1/subscriptions/address", "/v1/subscriptions/birthday", "/v1/nas/services", "/v1/nas/change", "/v1/nas/remove", "/v1/operators/revoke", "/v1/orders", "/v1/regions/release"}
+var changes = []string{"/v1/customers/change", "/v1/accounts/overdue", "/v1/subscriptions/password", "/v1/subscriptions/address", "/v1/subscriptions/birthday", "/v1/nas/services", "/v1/nas/change", "/v1/nas/remove", "/v1/users/clerk/disable", "/v1/orders", "/v1/regions/release"}
 
 // audited holds the audit log against writes (V10): each is there once, with who did it, when,
 // from where, what it made, and the value before where there was one.

@@ -13,6 +13,19 @@ import (
 	"meridian/internal/pure/money"
 )
 
+// InBulk returns a copy of the service whose feed rows are bulk, like those of an import.
+func InBulk(s *accounts.Service) *accounts.Service {
+	bulk := *s
+	bulk.Feed = bulkFeed{s.Feed}
+	return &bulk
+}
+
+type bulkFeed struct{ accounts.Feed }
+
+func (f bulkFeed) Append(ctx context.Context, tx store.Tx, changes ...centralfeed.Change) error {
+	return f.Feed.Append(ctx, tx, centralfeed.As(centralfeed.Bulk, changes)...)
+}
+
 // takeOver imports subscribers "<prefix><i>".
 func (w *World) takeOver(prefix string, n int) {
 	w.T.Helper()
@@ -21,7 +34,7 @@ func (w *World) takeOver(prefix string, n int) {
 		id := fmt.Sprintf("%s%03d", prefix, i)
 		customers[i] = accounts.NewCustomer{ID: "c-" + id, Kind: accounts.Individual, Name: id}
 		opened[i] = accounts.NewAccount{ID: "a-" + id, Customer: "c-" + id, Currency: "EUR"}
-		subs[i] = accounts.NewSubscription{ID: "s-" + id, Account: "a-" + id, Home: "north", Login: id, Password: "pw", Offering: "prepaid", TakenOver: true}
+		subs[i] = accounts.NewSubscription{ID: "s-" + id, Account: "a-" + id, Home: "north", Login: id, Password: "pw", Offering: "prepaid"}
 	}
 	w.must(w.Backend.Do(w.Ctx, "import", func(ctx context.Context, tx store.Tx) error {
 		if _, err := w.Accounts.CreateCustomersTx(ctx, tx, customers); err != nil {
@@ -30,7 +43,7 @@ func (w *World) takeOver(prefix string, n int) {
 		if _, err := w.Accounts.OpenAccountsTx(ctx, tx, opened); err != nil {
 			return err
 		}
-		_, err := w.Accounts.SubscribeTx(ctx, tx, subs)
+		_, err := InBulk(w.Accounts).SubscribeTx(ctx, tx, subs)
 		return err
 	}))
 }

@@ -265,8 +265,9 @@ func testAccess(t *testing.T, open Opener) {
 		_, _, err := a.CreateTx(ctx, tx, "clerk", access.Writer, access.HashToken(token+"2"))
 		return errors.Join(err, a.Record(ctx, tx, access.Audit{Operator: "root", From: "127.0.0.1", Action: "create", Object: "operator/clerk", Before: []byte("null"), After: []byte(`{}`)}))
 	}))
+	disable := access.UserChange{Disabled: new(true)}
 	w.must(w.Backend.Do(w.Ctx, "test", func(ctx context.Context, tx store.Tx) error { // who was revoked gets another token
-		_, _, err := a.RevokeTx(ctx, tx, "clerk")
+		_, _, err := a.ChangeUserTx(ctx, tx, "clerk", disable)
 		w.must(err)
 		before, o, err := a.CreateTx(ctx, tx, "clerk", access.ReadOnly, access.HashToken(token+"3"))
 		if before.ID != o.ID || o.Version != before.Version+1 {
@@ -287,12 +288,12 @@ func testAccess(t *testing.T, open Opener) {
 			_, _, err := a.CreateTx(w.Ctx, tx, "second", access.Admin, access.HashToken(token+"4"))
 			return err
 		},
-		func(tx store.Tx) error { _, _, err := a.RevokeTx(w.Ctx, tx, "root"); return err },
+		func(tx store.Tx) error { _, _, err := a.ChangeUserTx(w.Ctx, tx, "root", disable); return err },
 		func(tx store.Tx) error {
 			_, _, err := a.CreateTx(w.Ctx, tx, "root", access.Admin, access.HashToken(token+"5"))
 			return err
 		},
-		func(tx store.Tx) error { _, _, err := a.RevokeTx(w.Ctx, tx, "root"); return err },
+		func(tx store.Tx) error { _, _, err := a.ChangeUserTx(w.Ctx, tx, "root", disable); return err },
 	} {
 		w.must(w.Backend.Do(w.Ctx, "test", func(_ context.Context, tx store.Tx) error { return step(tx) }))
 		w.must(second(a.Bootstrap(w.Ctx, "root", access.HashToken(token))))

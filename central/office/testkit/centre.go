@@ -112,26 +112,6 @@ func config(t testing.TB, ca *identity.CA) central.Config {
 	return cfg
 }
 
-// Subscriber is a customer with one account and one subscription.
-type Subscriber struct {
-	Customer     string `json:"customer"`
-	Account      string `json:"account"`
-	Subscription string `json:"subscription"`
-	Payment      string `json:"payment"`
-}
-
-// Subscriber creates one on the plan home, with the password "secret". deposit may be empty.
-func (c *Centre) Subscriber(name, login, region, deposit string) Subscriber {
-	c.t.Helper()
-	var out struct {
-		Subscribers []Subscriber `json:"subscribers"`
-	}
-	c.Post("/v1/subscribers", map[string]any{"subscribers": []map[string]string{
-		{"name": name, "login": login, "password": "secret", "home": region, "offering": "home", "deposit": deposit},
-	}}, &out)
-	return out.Subscribers[0]
-}
-
 // Eventually waits until done returns true, and fails the test if it does not within a minute.
 func Eventually(t testing.TB, what string, done func() bool) {
 	t.Helper()

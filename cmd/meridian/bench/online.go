@@ -91,7 +91,7 @@ func (d *onlineDay) subscribe(ctx context.Context, offering string) error {
 			Password: "pw-" + login,
 			Offering: offering, Deposit: "100.00"}
 	}
-	if err := d.Centre.Subscribe(ctx, "lines", list); err != nil {
+	if err := d.Centre.ImportAll(ctx, "lines", list); err != nil {
 		return err
 	}
 	d.Subscribers = d.size

@@ -22,9 +22,8 @@ import (
 const SandboxAccounts = 1000
 
 const (
-	monthsPerYear      = 12
-	subscribersPerPost = 500
-	postpaidOffering   = "postpaid"
+	monthsPerYear    = 12
+	postpaidOffering = "postpaid"
 )
 
 //go:embed sandbox.yaml
@@ -87,14 +86,11 @@ func fillSandbox(ctx context.Context, p *plant.Plant, cfg Config, accounts int) 
 		{"days": 1, "action": "remind"}, {"days": 7, "action": "late_fee", "fee": "5.00"},
 		{"days": 10, "action": "slow_down", "speed_kbps": 1000}, {"days": 20, "action": "suspend"},
 	}})
-	for batch := range slices.Chunk(mixedSubscribers(accounts), subscribersPerPost) {
-		if key := rand.Text(); err == nil {
-			err = plant.Resend(ctx, func(ctx context.Context) error { return p.Centre.Subscribe(ctx, key, batch) })
-		}
-		for i := range batch {
-			if batch[i].Offering == postpaidOffering {
-				post("/v1/accounts/"+batch[i].AccountID+"/credit-limit", object{"amount": "200.00", "kind": "fixed"})
-			}
+	list := mixedSubscribers(accounts)
+	for i := 0; i < len(list) && err == nil; i++ {
+		err = p.Subscribe(ctx, list[i])
+		if list[i].Offering == postpaidOffering {
+			post("/v1/accounts/"+list[i].AccountID+"/credit-limit", object{"amount": "200.00", "kind": "fixed"})
 		}
 	}
 	post("/v1/billing/tax/net-prices", object{"offering": postpaidOffering, "net": true})

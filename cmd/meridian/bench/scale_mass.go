@@ -61,7 +61,7 @@ func (g *growth) runMassChange(ctx context.Context) (int, error) {
 func (g *growth) approve(ctx context.Context, proposal string) error {
 	token := rand.Text() + rand.Text()
 	admin := map[string]string{"login": "approver", "role": "admin", "token": token}
-	if _, err := g.Centre.Send(ctx, "/v1/operators", rand.Text(), admin); err != nil {
+	if _, err := g.Centre.Send(ctx, "/v1/users", rand.Text(), admin); err != nil {
 		return err
 	}
 	decision := map[string]string{"id": proposal, "outcome": "approved"}

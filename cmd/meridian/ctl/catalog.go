@@ -293,8 +293,10 @@ func (c *ctl) proposals() *cobra.Command {
 		c.write(cmd, "/v1/proposals/decide", func() any { return d })
 		return cmd
 	}
+	list := c.show("list", "List the proposals that wait for approval", "proposal list --dir .demo", 0, "")
+	c.list(list, "/v1/approvals", queryFlags(list, nil))
 	return cli.Group("proposal", "Approve or reject changes that need a second admin",
-		c.show("list", "List the proposals that wait for approval", "proposal list --dir .demo", 0, "/v1/proposals"),
+		withColumns(list, "id kind says reason proposed_by proposed_at"),
 		decide("approve", "approved", "Approve another admin's proposal and carry it out"),
 		decide("reject", "rejected", "Reject a proposal, or withdraw your own"))
 }

@@ -64,7 +64,7 @@ func Command() *cobra.Command {
 	cmd.AddCommand(region, node, c.nas(), c.operator(), c.catalog(), c.proposals(), c.audit())
 	cmd.AddCommand(c.customer(), c.account(), c.deposit(), c.chargeback(), c.overdue(), c.imports())
 	cmd.AddCommand(c.credit(), c.adjust(), c.burst())
-	cmd.AddCommand(c.subscription(), c.oldSubscribe(), c.live(), c.order(), c.password(), c.address(), c.birthday())
+	cmd.AddCommand(c.subscription(), c.live(), c.order(), c.password(), c.address(), c.birthday())
 	cmd.AddCommand(c.pause(), c.ipLookup(), c.natRules(), c.jobs(), c.recovery(), c.discount(), c.massChange())
 	cmd.AddCommand(c.serviceChange())
 	cmd.AddCommand(c.bank(), c.branch())
@@ -101,6 +101,11 @@ const keyUsage = "idempotency `key`: a command repeated with the same key takes 
 
 // write makes cmd post a body under an idempotency key.
 func (c *ctl) write(cmd *cobra.Command, path string, body func() any) {
+	c.writeTo(cmd, func() string { return path }, body)
+}
+
+// writeTo is write for a path that depends on the command line.
+func (c *ctl) writeTo(cmd *cobra.Command, path func() string, body func() any) {
 	var key string
 	cmd.Flags().StringVar(&key, "key", "", keyUsage)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -108,7 +113,7 @@ func (c *ctl) write(cmd *cobra.Command, path string, body func() any) {
 		if err != nil {
 			return err
 		}
-		answer, err := client.Send(cmd.Context(), path, newKey(key), body())
+		answer, err := client.Send(cmd.Context(), path(), newKey(key), body())
 		return c.print(cmd, answer, err)
 	}
 }

@@ -1,6 +1,8 @@
 package ctl
 
 import (
+	"net/url"
+
 	"github.com/spf13/cobra"
 
 	"meridian/cmd/meridian/cli"
@@ -13,7 +15,9 @@ func (c *ctl) operator() *cobra.Command {
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 		Example: "  meridian ctl operator list --dir .demo",
 	}
-	cmd.AddCommand(withColumns(c.show("list", "List the staff users, including revoked ones", "operator list --dir .demo", 0, "/v1/operators"), "login role revoked regions"), c.addOperator(), c.revokeOperator(),
+	list := c.show("list", "List the staff users, including revoked ones", "operator list --dir .demo", 0, "")
+	c.list(list, "/v1/users", queryFlags(list, nil))
+	cmd.AddCommand(withColumns(list, "login role disabled regions"), c.addOperator(), c.revokeOperator(),
 		c.signInLink(), c.setStaffPassword(), c.resetSignIn())
 	return cmd
 }
@@ -25,7 +29,9 @@ func (c *ctl) addOperator() *cobra.Command {
 		Token string `json:"token"`
 
 		Regions []string `json:"regions,omitempty"`
+		Reuse   bool     `json:"reuse_login"`
 	}
+	o.Reuse = true
 	cmd := &cobra.Command{
 		Use: "create", Aliases: []string{"add"}, Short: "Create a staff user with an API token", Args: cobra.NoArgs,
 		Long: "Creates a staff user. Their token is generated (--new-token-file) or read from standard input, where it must be at\n" +
@@ -37,7 +43,7 @@ func (c *ctl) addOperator() *cobra.Command {
 	cmd.Flags().StringVar(&o.Login, "login", "", "the user's `name`, as the audit log will show it")
 	cmd.Flags().StringVar(&o.Role, "role", "", "`role`: admin, agent, cashier, finance, marketer, noc, analyst, security, operator, auditor, or one of your own")
 	cmd.Flags().StringSliceVar(&o.Regions, "regions", nil, "the only `regions` that the user may see, separated by commas (default: all)")
-	c.write(cmd, "/v1/operators", func() any { return o })
+	c.write(cmd, "/v1/users", func() any { return o })
 	newTokenFlag(cmd, &o.Token)
 	cli.MustMark(cmd, "login")
 	cli.MustMark(cmd, "role")
@@ -45,17 +51,14 @@ func (c *ctl) addOperator() *cobra.Command {
 }
 
 func (c *ctl) revokeOperator() *cobra.Command {
-	var o struct {
-		Login string `json:"login"`
-	}
 	cmd := &cobra.Command{
 		Use: "revoke", Short: "Revoke a staff user's token", Args: cobra.NoArgs,
 		Long: "Revokes a token. The centre refuses it at once. A region that is offline accepts it until its link is back.\n" +
 			"The last admin cannot be revoked.",
 		Example: "  meridian ctl operator revoke --dir .demo --login LOGIN",
 	}
-	cmd.Flags().StringVar(&o.Login, "login", "", "the user's `name`")
-	c.write(cmd, "/v1/operators/revoke", func() any { return o })
+	login := cmd.Flags().String("login", "", "the user's `name`")
+	c.writeTo(cmd, func() string { return "/v1/users/" + url.PathEscape(*login) + "/disable" }, func() any { return struct{}{} })
 	cli.MustMark(cmd, "login")
 	return cmd
 }

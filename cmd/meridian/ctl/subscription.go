@@ -9,10 +9,8 @@ import (
 )
 
 func (c *ctl) subscription() *cobra.Command {
-	create := c.subscribe("subscription create", "user-two")
-	create.Use, create.Short, create.Aliases = "create", "Subscribe an account to an offering", []string{"add"}
 	show := c.show("show [ID]", "Show a subscription", "subscription show --dir .demo --login user000001", 1, "/v1/subscriptions/%s")
-	return cli.Group("subscription", "Create, list and find subscriptions", create, c.listSubscriptions(), c.orLogin(show, ownerSubscription),
+	return cli.Group("subscription", "Create, list and find subscriptions", c.createSubscription(), c.listSubscriptions(), c.orLogin(show, ownerSubscription),
 		c.subscriptionTimeline())
 }
 
@@ -28,15 +26,7 @@ func (c *ctl) subscriptionTimeline() *cobra.Command {
 	return c.orLogin(cmd, ownerSubscription)
 }
 
-// oldSubscribe does not set cobra's Deprecated, which would print a line that scripts do not expect.
-func (c *ctl) oldSubscribe() *cobra.Command {
-	cmd := c.subscribe("subscribe", "second-line")
-	cmd.Long = "Deprecated: use meridian ctl subscription create, which takes the same flags."
-	return cmd
-}
-
-// subscribe builds the command that has two names. path and login go into its example.
-func (c *ctl) subscribe(path, login string) *cobra.Command {
+func (c *ctl) createSubscription() *cobra.Command {
 	var s struct {
 		ID         string `json:"id,omitempty"`
 		Account    string `json:"account"`
@@ -49,11 +39,10 @@ func (c *ctl) subscribe(path, login string) *cobra.Command {
 		PromoCode  string `json:"promo_code,omitempty"`
 	}
 	cmd := &cobra.Command{
-		Use: "subscribe", Short: "Subscribe an account to an offering (deprecated: use subscription create)",
-		Args: cobra.NoArgs,
+		Use: "create", Aliases: []string{"add"}, Short: "Subscribe an account to an offering", Args: cobra.NoArgs,
 		Long: "Creates a subscription: a login and password that get the service of an offering, paid from an account.\n" +
 			"The password is read from standard input, so that it does not show in the process list.",
-		Example: "  echo 'a-good-password' | meridian ctl " + path + " --dir .demo --account acc000002 --login " + login + " --offering prepaid-volume",
+		Example: "  echo 'a-good-password' | meridian ctl subscription create --dir .demo --account acc000002 --login user-two --offering prepaid-volume",
 		PreRunE: secretTo(&s.Password, "subscriber's password"),
 	}
 	f := cmd.Flags()

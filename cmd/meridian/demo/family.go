@@ -63,7 +63,7 @@ func (d *demo) familyJoins(ctx context.Context) error {
 				return d.plant.Centre.AddSubscription(ctx, "demo-"+l.subscription, s)
 			}
 			s.Deposit = familyDeposit
-			return d.plant.Centre.Subscribe(ctx, "demo-"+f.account, []apiclient.Subscriber{s})
+			return d.plant.Centre.Subscribe(ctx, "demo-"+f.account, s)
 		})
 		if err != nil {
 			return err

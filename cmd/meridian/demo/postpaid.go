@@ -51,10 +51,10 @@ func (d *demo) postpaidJoins(ctx context.Context) error {
 		return err
 	}
 	err := plant.Resend(ctx, func(ctx context.Context) error {
-		err := centre.Subscribe(ctx, "demo-"+id, []apiclient.Subscriber{{
+		err := centre.Subscribe(ctx, "demo-"+id, apiclient.Subscriber{
 			CustomerID: id, Name: "Mountain Weather Station", AccountID: id, Currency: plant.Currency, SubscriptionID: id,
 			Home: plant.Region, Login: id, Password: "pw-" + id, Offering: "satellite",
-		}})
+		})
 		if err != nil {
 			return err
 		}

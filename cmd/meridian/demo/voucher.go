@@ -49,10 +49,10 @@ func (d *demo) studentJoins(ctx context.Context) error {
 		return err
 	}
 	err := plant.Resend(ctx, func(ctx context.Context) error {
-		err := centre.Subscribe(ctx, "demo-"+id, []apiclient.Subscriber{{
+		err := centre.Subscribe(ctx, "demo-"+id, apiclient.Subscriber{
 			CustomerID: id, Name: "Samir Haddad", AccountID: id, Currency: plant.Currency, SubscriptionID: id,
 			Home: plant.Region, Login: id, Password: "pw-" + id, Offering: "campus",
-		}})
+		})
 		if err != nil {
 			return err
 		}

@@ -164,7 +164,7 @@ func TestDefaultBackupsSurviveTheMachine(t *testing.T) {
 	api.Post("/v1/backups/elsewhere", map[string]any{"elsewhere": true}, nil)
 	h.printsSoon(metrics, `alarm="backup_at_risk",severity="warning"} 0`)
 	const clerk = "the-token-of-a-clerk-who-is-dismissed-later"
-	api.Post("/v1/operators", map[string]any{"login": "clerk", "role": "admin", "token": clerk}, nil)
+	api.Post("/v1/users", map[string]any{"login": "clerk", "role": "admin", "token": clerk}, nil)
 	api.Post("/v1/backups", "{}", nil)
 	h.printsSoon("ls billing/backups/*.backup | wc -l", "2")
 	wrong := h.run("grep -L age-encryption.org billing/backups/* || true; find " + oldBackup + " -mmin -50")

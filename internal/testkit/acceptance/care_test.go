@@ -93,10 +93,10 @@ func TestCustomerCare(t *testing.T) {
 	base := d.expose("8080")
 	d.api, d.b = testkit.NewClient(t, base, readFile(t, d.dir, "billing", "keys", "admin.token")), webtest.New(t, base)
 
-	var made struct{ Subscribers []testkit.Subscriber }
-	d.api.Post("/v1/subscribers",
-		`{"subscribers":[{"name":"Anna Petrova","login":"anna","password":"first","home":"main","offering":"home","deposit":"4.00"}]}`, &made)
-	d.customer, d.account, d.subscription = made.Subscribers[0].Customer, made.Subscribers[0].Account, made.Subscribers[0].Subscription
+	anna := d.api.Sell(testkit.Sale{
+		Name: "Anna Petrova", Login: "anna", Password: "first", Region: "main", Offering: "home", Deposit: "4.00", PayFirst: true,
+	})
+	d.customer, d.account, d.subscription = anna.Customer, anna.Account, anna.Subscription
 	d.awaitService(status.Blocked, "unpaid")
 
 	d.cashierTakesPayment()

@@ -212,9 +212,9 @@ func TestRestoredCentreResynchronisesItsFeed(t *testing.T) {
 			"token-revoked-after-the-restore", "token-created-after-the-backup"
 	)
 	d := startRestoreDrill(t, 12)
-	d.post("/v1/operators", `{"login":"lost","role":"admin","token":%q}`, lost)
-	d.post("/v1/operators", `{"login":"scoped","role":"operator","token":%q,"regions":["north"]}`, scoped)
-	d.post("/v1/operators", `{"login":"later","role":"admin","token":%q}`, later)
+	d.post("/v1/users", `{"login":"lost","role":"admin","token":%q}`, lost)
+	d.post("/v1/users", `{"login":"scoped","role":"operator","token":%q,"regions":["north"]}`, scoped)
+	d.post("/v1/users", `{"login":"later","role":"admin","token":%q}`, later)
 	for _, token := range []string{lost, scoped, later} {
 		d.awaitToken(token, http.StatusOK)
 	}
@@ -225,12 +225,14 @@ func TestRestoredCentreResynchronisesItsFeed(t *testing.T) {
 		d.deposit(a, 10)
 	}
 	d.deposit(c, 4)
-	d.post("/v1/operators/revoke", `{"login":"lost"}`)
-	d.post("/v1/operators/revoke", `{"login":"scoped"}`)
-	d.post("/v1/operators", `{"login":"newcomer","role":"admin","token":%q}`, newcomer)
+	d.post("/v1/users/lost/disable", `{}`)
+	d.post("/v1/users/scoped/disable", `{}`)
+	d.post("/v1/users", `{"login":"newcomer","role":"admin","token":%q}`, newcomer)
 	d.post("/v1/nas", `{"id":"nas-new","region":"north","address":"127.9.9.9","vendor":"generic","secret":"a-secret-of-the-new-nas"}`)
-	d.post("/v1/subscribers", `{"subscribers":[{"customer_id":"cus-new","account_id":%q,"subscription_id":"sub-new","name":"Nora New","currency":"EUR",
-		"home":"north","login":"nora","password":"pw-nora","offering":"flat-home","deposit":"90.00"}]}`, added)
+	d.post("/v1/customers", `{"id":"cus-new","kind":"individual","name":"Nora New"}`)
+	d.post("/v1/accounts", `{"id":%q,"customer":"cus-new","currency":"EUR"}`, added)
+	d.deposit(added, 90)
+	d.post("/v1/subscriptions", `{"id":"sub-new","account":%q,"home":"north","login":"nora","password":"pw-nora","offering":"flat-home"}`, added)
 	d.post("/v1/subscriptions/password", `{"subscription":"sub000003","password":"a-newer-password"}`)
 	d.post("/v1/orders", `{"id":"bar","subscription":"sub000039","action":"bar"}`)
 	d.post("/v1/orders", `{"id":"waits","subscription":"sub000038","action":"bar","not_before":"2099-01-01T00:00:00Z"}`)
@@ -246,7 +248,7 @@ func TestRestoredCentreResynchronisesItsFeed(t *testing.T) {
 		d.deposit(b, 1)
 	}
 	d.deposit(a, 10) // entered again before the region is back
-	d.post("/v1/operators/revoke", `{"login":"later"}`)
+	d.post("/v1/users/later/disable", `{}`)
 	d.post("/v1/orders", `{"id":"after","subscription":"sub000002","action":"debit","amount":"1.00"}`)
 	d.begin()
 	d.drained()

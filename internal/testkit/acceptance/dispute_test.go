@@ -20,10 +20,9 @@ func TestDeepARefundedFeeIsNotCreditedAgain(t *testing.T) {
 	d.write("plans.yaml", strings.Replace(leaverPlan, "cancel: none", "cancel: full", 1))
 	d.run("meridian ctl catalog publish --dir billing plans.yaml")
 	d.api = testkit.NewClient(t, d.expose("8080"), readFile(t, d.dir, "billing", "keys", "admin.token"))
-	var made struct{ Subscribers []testkit.Subscriber }
-	d.api.Post("/v1/subscribers",
-		`{"subscribers":[{"name":"Anna","login":"anna","password":"first","home":"main","offering":"fixed","deposit":"25.00"}]}`, &made)
-	anna := made.Subscribers[0]
+	anna := d.api.Sell(testkit.Sale{
+		Name: "Anna", Login: "anna", Password: "first", Region: "main", Offering: "fixed", Deposit: "25.00", PayFirst: true,
+	})
 	d.customer, d.account = anna.Customer, anna.Account
 	d.awaitService(status.Ready, "")
 

@@ -141,7 +141,7 @@ func (c *calamity) secondAdmin() {
 	if err := os.WriteFile(c.second, []byte(token+"\n"), 0o600); err != nil {
 		c.t.Fatal(err)
 	}
-	if status, err := ask(c.t, http.MethodPost, c.url("/v1/operators"), c.token, `{"login":"second","role":"admin","token":"`+token+`"}`, nil); err != nil || status != http.StatusCreated {
+	if status, err := ask(c.t, http.MethodPost, c.url("/v1/users"), c.token, `{"login":"second","role":"admin","token":"`+token+`"}`, nil); err != nil || status != http.StatusCreated {
 		c.t.Fatalf("second admin: %d, %v", status, err)
 	}
 }

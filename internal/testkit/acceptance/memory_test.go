@@ -83,10 +83,9 @@ func (c *capped) signIn() {
 	c.run("meridian ctl catalog publish plans.yaml")
 	c.base = c.expose("8080")
 	c.staff = testkit.NewClient(c.t, c.base, readFile(c.t, c.dir, "billing", "keys", "admin.token"))
-	var made struct{ Subscribers []testkit.Subscriber }
-	c.staff.Post("/v1/subscribers", `{"subscribers":[{"name":"Anna","login":"anna","password":"first","home":"main","offering":"home"}]}`, &made)
+	anna := c.staff.Sell(testkit.Sale{Name: "Anna", Login: "anna", Password: "first", Region: "main"})
 	var entry struct{ Login, Code, Token string }
-	c.staff.Post("/v1/customers/"+made.Subscribers[0].Customer+"/portal/access-code", "{}", &entry)
+	c.staff.Post("/v1/customers/"+anna.Customer+"/portal/access-code", "{}", &entry)
 	testkit.NewClient(c.t, c.base, "").Post("/my/api/sign-in", map[string]string{"login": entry.Login, "code": entry.Code}, &entry)
 	c.customer = testkit.NewClient(c.t, c.base, entry.Token)
 }

@@ -55,7 +55,7 @@ func (s *stopped) fed() {
 	s.t.Helper()
 	token := rand.Text()
 	admin := testkit.NewClient(s.t, s.url(""), s.token)
-	admin.Post("/v1/operators", map[string]string{"login": "last-" + token[:6], "role": "auditor", "token": token}, nil)
+	admin.Post("/v1/users", map[string]string{"login": "last-" + token[:6], "role": "auditor", "token": token}, nil)
 	eventually(s.t, time.Minute, func() error {
 		var regions struct {
 			Regions []struct {

@@ -176,7 +176,7 @@ func money(t *testing.T, net, token string, acct func(int) string) {
 func refusals(t *testing.T, net, token string) {
 	centre, edge := "http://"+net+".0.1:8080", "http://"+net+".1.1:8090"
 	for _, url := range []string{centre + "/v1/customers", centre + "/v1/deposits", centre + "/v1/orders", centre + "/v1/nas", centre + "/v1/offerings",
-		centre + "/v1/subscribers", centre + "/v1/regions", edge + "/v1/audit", edge + "/v1/cut"} {
+		centre + "/v1/imports/subscribers", centre + "/v1/regions", edge + "/v1/audit", edge + "/v1/cut"} {
 		for _, wrong := range []string{"", "0123456789012345678901234567890123456789"} {
 			if status, err := ask(t, http.MethodPost, url, wrong, "{}", nil); err != nil || status != http.StatusUnauthorized {
 				t.Errorf("POST %s with token %q: status %d, %v; want 401", url, wrong, status, err)

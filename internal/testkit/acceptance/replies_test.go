@@ -30,7 +30,9 @@ func TestBrowserRepliesAndWalledGarden(t *testing.T) {
 	d.api, d.b = testkit.NewClient(t, base, readFile(t, d.dir, "billing", "keys", "admin.token")), webtest.New(t, base)
 	var access struct{ Credential, Login string }
 	d.api.Post(nocaccess.Path, nocaccess.CredentialRequest{Region: "main"}, &access)
-	d.api.Post("/v1/subscribers", `{"subscribers":[{"name":"Anna","login":"anna","password":"first","home":"main","offering":"home","deposit":"4.00"}]}`, nil)
+	d.api.Sell(testkit.Sale{
+		Name: "Anna", Login: "anna", Password: "first", Region: "main", Offering: "home", Deposit: "4.00", PayFirst: true,
+	})
 	has := func(out string, texts ...string) {
 		t.Helper()
 		for _, text := range texts {

@@ -100,8 +100,9 @@ func TestRestoreAsSandbox(t *testing.T) {
 			echo my-radius-secret | meridian ctl nas create --id $region --region $region --address 127.0.0.1 --vendor generic
 		done`)
 	production := h.client("billing", "8080")
-	production.Post("/v1/subscribers", `{"subscribers":[{"name":"Ivo Krumholtz","login":"u2","password":"u2-password",
-		"home":"north","offering":"home","deposit":"70.00"}]}`, nil)
+	production.Sell(testkit.Sale{
+		Name: "Ivo Krumholtz", Login: "u2", Password: "u2-password", Region: "north", Offering: "home", Deposit: "70.00", PayFirst: true,
+	})
 	addPostpaid(t, production)
 	var ticket struct{ ID string }
 	production.Post("/v1/customers/c1/notes", `{"text":"keeps an axolotl"}`, nil)

@@ -21,16 +21,16 @@ func TestDeepSelfCareServices(t *testing.T) {
 	d.run("meridian ctl catalog publish plans.yaml; echo my-radius-secret | meridian ctl nas create --id bng-1 --address 127.0.0.1 --vendor generic")
 	base := d.expose("8080")
 	d.api = testkit.NewClient(t, base, readFile(t, d.dir, "billing", "keys", "admin.token"))
-	var made struct{ Subscribers []testkit.Subscriber }
-	d.api.Post("/v1/subscribers",
-		`{"subscribers":[{"name":"Anna","login":"anna","password":"first","home":"main","offering":"wireless-200","deposit":"25.00"}]}`, &made)
-	d.customer = made.Subscribers[0].Customer
+	anna := d.api.Sell(testkit.Sale{
+		Name: "Anna", Login: "anna", Password: "first", Region: "main", Offering: "wireless-200", Deposit: "25.00", PayFirst: true,
+	})
+	d.customer = anna.Customer
 	d.awaitService(status.Ready, "")
 
 	var entry struct{ Login, Code, Token string }
 	d.api.Post("/v1/customers/"+d.customer+"/portal/access-code", body{}, &entry)
 	testkit.NewClient(t, base, "").Post("/my/api/sign-in", body{"login": entry.Login, "code": entry.Code}, &entry)
-	me, route := testkit.NewClient(t, base, entry.Token), "/my/api/services/"+made.Subscribers[0].Subscription
+	me, route := testkit.NewClient(t, base, entry.Token), "/my/api/services/"+anna.Subscription
 	order := func(path string, in body, want string) {
 		t.Helper()
 		var o services.ServiceOrder

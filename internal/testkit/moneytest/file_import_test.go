@@ -58,9 +58,6 @@ func TestAnImportContinuesTheOldSystemsServices(t *testing.T) {
 	if len(result.Errors) > 0 || result.Blocked != 2 || result.AssumedPaid != 3 {
 		t.Fatalf("the import says %+v", result)
 	}
-	of("").do("/v1/subscribers", object{"subscribers": []object{{"name": "Old", "login": "old-route", "password": "secret",
-		"home": mainRegion, "offering": "own", "account_id": "old-route", "deposit": "100.00"}}}, nil)
-	of("").want("the balance by the deprecated route", of("").balance("old-route"), "70.00")
 
 	s.post("/v1/nas", object{"id": exampleNAS, "region": mainRegion, "address": "127.0.0.1", "vendor": "generic", "secret": "demo-secret"})
 	check := func(id, day string, want standing) {

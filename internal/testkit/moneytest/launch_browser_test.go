@@ -50,10 +50,10 @@ func TestABundleWithAPromotionFromTheFormToItsInvoices(t *testing.T) {
 	b.Click("Continue to launch")
 	b.Click("Send for approval") // its data is free
 	b.See("Sent for approval")
-	var open struct{ Proposals []struct{ ID string } }
-	c.get("/v1/proposals", &open)
+	var open struct{ Items []struct{ ID string } }
+	c.get("/v1/approvals", &open)
 	s.must(c.err)
-	s.post("/v1/proposals/decide", object{"id": open.Proposals[0].ID, "outcome": "approved"})
+	s.post("/v1/proposals/decide", object{"id": open.Items[0].ID, "outcome": "approved"})
 
 	s.advance(object{"to": start.Format(time.RFC3339)})
 	s.post("/v1/customers", object{"id": "anna", "kind": "individual", "name": "Anna", "phones": []string{phone}})

@@ -67,9 +67,9 @@ func TestNetworkUsageInEveryReader(t *testing.T) {
 }
 
 func (c networkUser) approveAll() {
-	var open struct{ Proposals []struct{ ID string } }
-	c.get("/v1/proposals", &open)
-	for _, p := range open.Proposals {
+	var open struct{ Items []struct{ ID string } }
+	c.get("/v1/approvals", &open)
+	for _, p := range open.Items {
 		c.post("/v1/proposals/decide", object{"id": p.ID, "outcome": "approved"}, nil)
 	}
 }

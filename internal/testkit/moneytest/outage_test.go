@@ -105,19 +105,14 @@ func TestAFaultThatTheNOCDeclaresOfflineIsCreditedOnce(t *testing.T) {
 	w := newOutageWorld(t)
 	w.connectThroughRelay()
 	var lines []*homeLine
-	var people []object
-	for i := range 1000 {
-		l := &homeLine{login: fmt.Sprintf("line%03d", i), port: fmt.Sprintf("olt-%d/%d", []int{1, 10, 11, 2, 3}[i/200], i)}
-		lines = append(lines, l)
-		people = append(people, object{"name": l.login, "login": l.login, "password": "secret", "home": mainRegion,
-			"offering": "home", "deposit": "50.00"})
-	}
 	c := &customer{client: w.client(), site: w.sandbox, t: t}
-	var subscribers []struct{ Account string }
-	for some := range slices.Chunk(people, 100) {
-		var made struct{ Subscribers []struct{ Account string } }
-		c.post("/v1/subscribers", object{"subscribers": some}, &made)
-		subscribers = append(subscribers, made.Subscribers...)
+	for i := range 1000 {
+		id := fmt.Sprintf("line%03d", i)
+		lines = append(lines, &homeLine{login: id, port: fmt.Sprintf("olt-%d/%d", []int{1, 10, 11, 2, 3}[i/200], i)})
+		c.post("/v1/customers", object{"id": id, "kind": "individual", "name": id}, nil)
+		c.post("/v1/accounts", object{"id": id, "customer": id}, nil)
+		c.post("/v1/deposits", object{"account": id, "amount": "50.00", "method": "cash"}, nil)
+		c.post("/v1/subscriptions", object{"account": id, "login": id, "password": "secret", "home": mainRegion, "offering": "home"}, nil)
 	}
 	w.must(c.err)
 	w.moveTo(april(10, 9, 30))
@@ -142,10 +137,10 @@ func TestAFaultThatTheNOCDeclaresOfflineIsCreditedOnce(t *testing.T) {
 	b.Click("Preview the compensation")
 	c.approveNewest(b)
 
-	for i, s := range subscribers { // 21 days of April cost 25.20
-		c.want("the balance of "+lines[i].login, c.balance(s.Account), []string{"24.80", "24.90"}[count(i < 200)])
+	for i, l := range lines { // 21 days of April cost 25.20
+		c.want("the balance of "+l.login, c.balance(l.login), []string{"24.80", "24.90"}[count(i < 200)])
 	}
-	c.id = subscribers[0].Account
+	c.id = lines[0].login
 	note := c.newest("credit_note")
 	c.want("the note", []any{note.Total, note.Tax, note.From, note.Corrects != ""}, "[-0.10 -0.02 2028-04-10 true]")
 	c.want("it is compensated again", c.try("/v1/mass-changes",

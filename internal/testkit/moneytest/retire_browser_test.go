@@ -79,10 +79,10 @@ func TestTheSampleBranchsPlansAreRetiredInTheConsole(t *testing.T) {
 	await("Start the change")
 	b.Check("retire-wave")
 	click("Start the change")
-	var open struct{ Proposals []struct{ ID string } }
-	c.get("/v1/proposals", &open)
-	c.want("requests for approval", len(open.Proposals), "1")
-	s.post("/v1/proposals/decide", object{"id": open.Proposals[0].ID, "outcome": "approved"})
+	var open struct{ Items []struct{ ID string } }
+	c.get("/v1/approvals", &open)
+	c.want("requests for approval", len(open.Items), "1")
+	s.post("/v1/proposals/decide", object{"id": open.Items[0].ID, "outcome": "approved"})
 	s.advance(object{"by": "102days"})
 	b.Open(page)
 	b.See("On the new plan", "As forecast:")

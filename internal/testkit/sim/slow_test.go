@@ -11,6 +11,7 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
 	"meridian/central/core/payments"
+	"meridian/central/database/storetest"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/pure/money"
@@ -26,7 +27,7 @@ func (w *wired) take(prefix string, n int) {
 		id := fmt.Sprintf("%s-%d", prefix, i)
 		customers[i] = accounts.NewCustomer{ID: "c-" + id, Kind: accounts.Individual, Name: id}
 		opened[i] = accounts.NewAccount{ID: "a-" + id, Customer: "c-" + id, Currency: "EUR"}
-		subs[i] = accounts.NewSubscription{ID: "s-" + id, Account: "a-" + id, Home: "north", Login: id, Password: "a long password", Offering: "volume", TakenOver: true}
+		subs[i] = accounts.NewSubscription{ID: "s-" + id, Account: "a-" + id, Home: "north", Login: id, Password: "a long password", Offering: "volume"}
 	}
 	services := w.site.services
 	w.site.must(w.store.Do(w.t.Context(), "import", func(ctx context.Context, tx store.Tx) error {
@@ -36,7 +37,7 @@ func (w *wired) take(prefix string, n int) {
 		if _, err := services.Accounts.OpenAccountsTx(ctx, tx, opened); err != nil {
 			return err
 		}
-		_, err := services.Accounts.SubscribeTx(ctx, tx, subs)
+		_, err := storetest.InBulk(services.Accounts).SubscribeTx(ctx, tx, subs)
 		return err
 	}))
 }

@@ -25,8 +25,8 @@ func (c Contact) Empty() bool { return c.Phone == "" && c.Email == "" }
 
 // Base is the office's customer base, which keeps what the core does not.
 type Base interface {
-	// CheckContact reports invalid values, as faults of the fields prefix+"phone" and prefix+"email".
-	CheckContact(c *fault.Collector, prefix string, contact Contact)
+	// CheckContact reports invalid values, as faults of the fields phone and email.
+	CheckContact(c *fault.Collector, contact Contact)
 	// Insert stores new customers and accounts in place of the core's store, with their search
 	// terms and account numbers.
 	Insert(ctx context.Context, tx store.Tx, customers []accounts.Customer, opened []accounts.Account) error
@@ -34,18 +34,17 @@ type Base interface {
 	AddContacts(ctx context.Context, tx store.Tx, contacts []Contact) error
 }
 
-// CheckContact checks a contact that is not empty. The service may be nil.
-func (s *Service) CheckContact(c *fault.Collector, prefix string, contact Contact) {
+func (s *Service) checkContact(c *fault.Collector, contact Contact) {
 	switch {
 	case contact.Empty():
-	case s == nil || s.Base == nil:
-		c.Add(refusal(prefix+"phone", "this server stores no phone numbers or e-mail addresses", "leave them out"))
+	case s.Base == nil:
+		c.Add(refusal("phone", "this server stores no phone numbers or e-mail addresses", "leave them out"))
 	default:
-		s.Base.CheckContact(c, prefix, contact)
+		s.Base.CheckContact(c, contact)
 	}
 }
 
-// AddContactsTx stores contacts that have passed CheckContact.
+// AddContactsTx stores contacts that have been checked.
 func (s *Service) AddContactsTx(ctx context.Context, tx store.Tx, contacts []Contact) error {
 	if len(contacts) == 0 {
 		return nil

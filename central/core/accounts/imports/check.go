@@ -86,7 +86,7 @@ func (b *batch) checkFormats(c *fault.Collector, r *Row) money.Amount {
 			b.Accounts.CheckID(c, id.field, id.value)
 		}
 	}
-	b.CheckContact(c, "", Contact{Phone: r.Phone, Email: r.Email})
+	b.checkContact(c, Contact{Phone: r.Phone, Email: r.Email})
 	if r.Currency != "" && money.Currency(r.Currency).Validate() != nil {
 		c.Add(refusal("currency", "not a currency code", "write an ISO 4217 code such as EUR"))
 	}
@@ -203,7 +203,7 @@ func (a *account) checkJoin(c *fault.Collector, r *Row, balance money.Amount) {
 	case slices.ContainsFunc(a.subscriptions, func(s accounts.Subscription) bool { return s.MovingTo != "" }):
 		c.Add(refusal("account_id", "the account is moving to another region", "import the row when the move is complete"))
 	case a.cash.Home == "" && len(a.cash.Leases) > 0:
-		c.Add(refusal("account_id", "all subscriptions of the account are closed", "use another account id, or meridian ctl subscribe"))
+		c.Add(refusal("account_id", "all subscriptions of the account are closed", "use another account id, or meridian ctl subscription create"))
 	case a.cash.Home != "" && a.cash.Home != r.Region:
 		c.Add(refusal("region", "the account's home region is "+a.cash.Home, "use that region, or another account id"))
 	}

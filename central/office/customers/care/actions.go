@@ -140,60 +140,6 @@ func (s *service) previewService(
 	return sale.preview, err
 }
 
-type addServiceRequest struct {
-	Customer string `json:"-" path:"id"`
-	Account  string `doc:"One of the customer's accounts. Leave it out to open an account in the plan's currency." json:"account,omitempty"`
-	Region   string `json:"region" minLength:"1"`
-	Offering string `json:"offering" minLength:"1"`
-	Login    string `json:"login" minLength:"1"`
-	Password string `json:"password" minLength:"1"`
-
-	PromoCode string `json:"promo_code,omitempty" maxLength:"100"`
-}
-
-// AddedService is the response of POST /v1/customers/{id}/services.
-type AddedService struct {
-	Subscription string   `json:"subscription"`
-	Account      string   `json:"account"`
-	Offering     string   `json:"offering"`
-	Region       string   `json:"region"`
-	Warnings     []string `doc:"Why logins will be refused, such as a balance that does not cover the first fee." json:"warnings,omitempty" needs:"money:read"`
-}
-
-func (s *service) addService(ctx context.Context, tx store.Tx, c *api.Call, in addServiceRequest) (AddedService, error) {
-	sale, err := s.sale(ctx, tx, offersRequest{Customer: in.Customer, Region: in.Region, Account: in.Account},
-		in.Offering, accounts.Sale{Code: in.PromoCode},
-		opening{})
-	if err != nil {
-		return AddedService{}, err
-	}
-	if in.Account == "" {
-		opened, err := s.Core.Accounts.OpenAccountsTx(ctx, tx, []accounts.NewAccount{{Customer: in.Customer, Currency: sale.offering.Currency}})
-		if err != nil {
-			return AddedService{}, err
-		}
-		in.Account = opened[0].ID
-	}
-	subs, err := s.Core.Accounts.SubscribeTx(ctx, tx, []accounts.NewSubscription{
-		{Account: in.Account, Home: in.Region, Login: in.Login, Password: in.Password, Offering: in.Offering, Channel: Channel, PromoCode: in.PromoCode},
-	})
-	if err != nil {
-		return AddedService{}, renameField(err, "home", "region")
-	}
-	c.Object = "subscription/" + subs[0].ID
-	return AddedService{Subscription: subs[0].ID, Account: in.Account, Offering: in.Offering, Region: in.Region, Warnings: sale.preview.Warnings}, nil
-}
-
-// renameField makes the core's faults name the field as this route's request does.
-func renameField(err error, from, to string) error {
-	for _, f := range fault.List(err) {
-		if f.Field == from {
-			f.Field = to
-		}
-	}
-	return err
-}
-
 type subscriptionRequest struct {
 	Subscription string `json:"-" path:"id"`
 }

@@ -67,8 +67,6 @@ func Register(env *feature.Env, base *records.Service, check changeCheck) {
 	readtx.Get(env, op("/v1/customers/{id}/offers", "list-customer-offers", "List the plans that a customer may buy", access.CustomersRead, offers), s.offers)
 	readtx.Get(env, op("/v1/customers/{id}/service-preview", "preview-service",
 		"Preview the first charges of a new service", access.CustomersRead, sale), s.previewService)
-	api.Post(env.API, op("/v1/customers/{id}/services", "add-service",
-		"Add a service, and open an account if none is named", access.ServicesWrite, sale), s.addService)
 	api.Get(env.API, op("/v1/subscriptions/{id}/order-preview", "preview-order",
 		"Preview what a plan change, an unbar or a termination will charge", access.CustomersRead, subscription), s.previewWithAddOns)
 	api.Post(env.API, op("/v1/subscriptions/{id}/disconnect", "disconnect-subscription",

@@ -29,9 +29,9 @@ func cell(text string) []string {
 }
 
 // CheckContact implements imports.Base.
-func (b importBase) CheckContact(c *fault.Collector, prefix string, contact imports.Contact) {
-	phones(c, prefix+"phone", cell(contact.Phone))
-	emails(c, prefix+"email", cell(contact.Email))
+func (b importBase) CheckContact(c *fault.Collector, contact imports.Contact) {
+	phones(c, "phone", cell(contact.Phone))
+	emails(c, "email", cell(contact.Email))
 	c.Add(b.s.env.DataKey.Err())
 }
 

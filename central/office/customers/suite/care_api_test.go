@@ -12,6 +12,7 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/customers/care"
 	"meridian/central/office/customers/care/status"
+	"meridian/central/office/sales/changes"
 	"meridian/central/office/testkit"
 )
 
@@ -50,11 +51,16 @@ func (c careWorld) customer(id, name string) {
 	c.Post("/v1/customers", map[string]string{"id": id, "name": name, "kind": "individual"}, nil)
 }
 
-func (c careWorld) service(customer, account, region, offering, login string) (out care.AddedService) {
-	c.Post("/v1/customers/"+customer+"/services", map[string]string{
-		"account": account, "region": region, "offering": offering, "login": login, "password": "secret",
-	}, &out)
+func (c careWorld) service(customer, account, region, offering, login string) (out changes.Change) {
+	c.Post("/v1/service-changes", connection(customer, account, region, offering, login), &out)
 	return out
+}
+
+func connection(customer, account, region, offering, login string) map[string]string {
+	return map[string]string{
+		"process": "new_connection", "customer": customer, "account": account, "region": region, "offering": offering,
+		"login": login, "password": "secret",
+	}
 }
 
 func (c careWorld) pay(account, amount string) {
@@ -85,18 +91,20 @@ func testAddService(t *testing.T, c careWorld) {
 	c.Get("/v1/customers/new/offers?region=north", &offers)
 	testkit.Equal(t, "offers", fmt.Sprint(db.Column(offers.Items, func(p status.Plan) string { return p.ID })), "[basic home metered premium]")
 
+	var preview care.Preview
+	c.Get("/v1/customers/new/service-preview?region=north&offering=premium", &preview)
+	testkit.Contains(t, strings.Join(preview.Warnings, " "), "logins are refused until 45.00 EUR is paid")
 	added := c.service("new", "", "north", "premium", "new")
-	testkit.Contains(t, strings.Join(added.Warnings, " "), "logins are refused until 45.00 EUR is paid")
-	for field, body := range map[string]string{
-		"login":    `{"region":"north","offering":"basic","login":"new","password":"x"}`,
-		"offering": `{"region":"north","offering":"southern","login":"other","password":"x"}`,
-		"region":   `{"region":"south","offering":"basic","login":"other","password":"x","account":"` + added.Account + `"}`,
+	for field, body := range map[string]any{
+		"login":    connection("new", "", "north", "basic", "new"),
+		"offering": connection("new", "", "north", "southern", "other"),
+		"region":   connection("new", added.Account, "south", "basic", "other"),
 	} {
-		testkit.Contains(t, c.Do(http.MethodPost, "/v1/customers/new/services", "", body).Body, `"field":"`+field+`"`)
+		testkit.Contains(t, c.Do(http.MethodPost, "/v1/service-changes", "", body).Body, `"field":"`+field+`"`)
 	}
 	c.customer("stranger", "Stranger")
-	refused := c.Refused(http.StatusBadRequest, http.MethodPost, "/v1/customers/stranger/services",
-		`{"region":"north","offering":"basic","login":"other","password":"x","account":"`+added.Account+`"}`)
+	refused := c.Refused(http.StatusBadRequest, http.MethodPost, "/v1/service-changes",
+		connection("stranger", added.Account, "north", "basic", "other"))
 	testkit.Equal(t, "another customer's account", refused.Field, "account")
 
 	c.Get("/v1/customers/new/overview", &o)

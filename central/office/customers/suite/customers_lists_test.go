@@ -16,7 +16,7 @@ import (
 func TestLists(t *testing.T) {
 	t.Parallel()
 	c := testkit.Start(t)
-	subscriber(c, "a", "Zoe", "north", object{"deposit": "30.00"})
+	subscriber(c, "a", "Zoe", "north", object{"balance": "30.00"})
 	subscriber(c, "b", "Yan", "south", object{"offering": "metered"})
 	subscriber(c, "c", "Xenia", "north", nil)
 	c.Post("/v1/imports/subscribers", object{"rows": []imports.Row{

@@ -20,12 +20,12 @@ import (
 func subscriber(c *testkit.World, id, name, region string, more object) {
 	row := object{
 		"customer_id": id, "account_id": id, "subscription_id": id, "login": id, "name": name, "password": "secret",
-		"home": region, "offering": "home",
+		"region": region, "offering": "home",
 	}
 	for key, value := range more {
 		row[key] = value
 	}
-	c.Post("/v1/subscribers", object{"subscribers": []object{row}}, nil)
+	c.Import(row)
 }
 
 func get(c *testkit.Client, id string) (out records.Customer) {

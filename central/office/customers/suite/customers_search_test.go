@@ -16,7 +16,7 @@ import (
 func TestSearch(t *testing.T) {
 	t.Parallel()
 	c := testkit.Start(t)
-	subscriber(c, "apetrova", "Anna Petrova", "north", object{"phone": "+44 7700 900123", "email": "Anna.P@example.com", "address": "192.0.2.7"})
+	subscriber(c, "apetrova", "Anna Petrova", "north", object{"phone": "+44 7700 900123", "email": "Anna.P@example.com", "ip_address": "192.0.2.7"})
 	subscriber(c, "apetrova2", "Anna-Maria O'Brien Müller", "south", object{"phone": "8 (916) 555-01-23"})
 	subscriber(c, "fedor", "Ёлкин Фёдор Петрович", "north", object{"phone": "+7 495 790-01-23"})
 	subscriber(c, "ahmad", "أَحْمَد عبدالله الحسن", "south", object{"phone": "٠٥٠١٢٣٤٥٦٧"})

@@ -31,9 +31,7 @@ func metered(t *testing.T, c *testkit.World, gigabytes ...int64) {
 	t.Helper()
 	var records []ledger.Record
 	for i, gb := range gigabytes {
-		var made struct{ Subscribers []testkit.Subscriber }
-		c.Post("/v1/subscribers", fmt.Sprintf(`{"subscribers":[{"name":"M","login":"m%d","password":"secret","home":"north","offering":"metered"}]}`, i), &made)
-		s, now := made.Subscribers[0], time.Now()
+		s, now := c.Sell(testkit.Sale{Name: "M", Login: fmt.Sprint("m", i), Offering: "metered"}), time.Now()
 		e := &journal.Entry{
 			Region: "north", Epoch: 1, Seq: uint64(len(records)) + 1, At: now.UnixMicro(), Kind: journal.KindUsage,
 			Account: s.Account, Subscription: s.Subscription, Cut: 1,
@@ -207,8 +205,8 @@ func TestALaunchTellsSubscribersOnce(t *testing.T) {
 	c.Contains(page.Text(), "They pay now They will pay Applies from 20.00 EUR a month",
 		"fixed credit limit would be too small: at least 1", account)
 	c.SubmitPage(mona, launch, formOf(page)...)
-	var waiting struct{ Proposals []struct{ Says []string } }
-	boss.Get("/v1/proposals", &waiting)
+	var waiting struct{ Items []struct{ Says []string } }
+	boss.Get("/v1/approvals", &waiting)
 	c.Contains(fmt.Sprint(waiting), "home: present subscribers (1) pay 22.00 a month", "in place of 20.00", "too small")
 	c.Lacks(c.Page(mona, launch).Body, `value="approved"`)
 	c.SubmitPage(boss, launch, formOf(c.Page(boss, launch), "decision", "approved")...)

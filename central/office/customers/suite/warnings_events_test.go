@@ -42,14 +42,7 @@ type warningWorld struct {
 }
 
 func (c *warningWorld) subscriber(login, offering, deposit string) testkit.Subscriber {
-	var out struct{ Subscribers []testkit.Subscriber }
-	c.Post("/v1/subscribers", object{
-		"subscribers": []object{
-			{"name": login, "login": login, "password": "secret", "home": "north", "offering": offering,
-				"deposit": deposit},
-		},
-	}, &out)
-	return out.Subscribers[0]
+	return c.Sell(testkit.Sale{Login: login, Offering: offering, Deposit: deposit})
 }
 
 // settle appends an entry to the ledger of north. It bypasses ingestion, so that it moves no money.

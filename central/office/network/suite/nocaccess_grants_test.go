@@ -109,7 +109,7 @@ func TestTokensFollowScopeRoleAndRevocation(t *testing.T) {
 	if _, limited := sees(t, c, "east", lee.Token); !everywhere || limited {
 		t.Errorf("a new region knows fay: %t, and lee: %t", everywhere, limited)
 	}
-	c.Post("/v1/operators/revoke", `{"login":"fay"}`, nil)
+	c.Post("/v1/users/fay/disable", nil, nil)
 	expectIn(t, c, fay.Token)
 
 	// A server of the first release revokes a user without withdrawing any grant.

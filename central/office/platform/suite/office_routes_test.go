@@ -45,26 +45,3 @@ func TestRoutesAreDocumented(t *testing.T) {
 		t.Errorf("docs/reference/routes.md is stale (read error: %v): run make docs", err)
 	}
 }
-
-func TestDeprecatedRoutesNameALiveSuccessor(t *testing.T) {
-	var spec struct {
-		Paths map[string]map[string]struct {
-			Summary    string
-			Deprecated bool
-		}
-	}
-	testkit.Shared(t).Get("/openapi.json", &spec)
-	if !spec.Paths["/v1/subscribers"]["post"].Deprecated {
-		t.Error("POST /v1/subscribers is not deprecated")
-	}
-	for path, methods := range spec.Paths {
-		for _, op := range methods {
-			_, use, _ := strings.Cut(strings.TrimSuffix(op.Summary, ")"), "(deprecated: use ")
-			method, next, _ := strings.Cut(use, " ")
-			successor, exists := spec.Paths[next][strings.ToLower(method)]
-			if exists != op.Deprecated || successor.Deprecated {
-				t.Errorf("%s: deprecated is %t, and the successor is %q", path, op.Deprecated, use)
-			}
-		}
-	}
-}

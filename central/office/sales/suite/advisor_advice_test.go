@@ -39,9 +39,7 @@ func startAdvisor(t *testing.T) *advisorWorld {
 	w.Post("/v1/billing/tax/net-prices", `{"offering":"net","net":true}`, nil)
 	var records []ledger.Record
 	for plan, s := range map[string]*testkit.Subscriber{"metered": &w.metered, "promo": &w.promo} {
-		var made struct{ Subscribers []testkit.Subscriber }
-		w.Post("/v1/subscribers", fmt.Sprintf(`{"subscribers":[{"name":"Mona","login":%q,"password":"secret","home":"north","offering":%[1]q}]}`, plan), &made)
-		*s = made.Subscribers[0]
+		*s = w.Sell(testkit.Sale{Name: "Mona", Login: plan, Offering: plan})
 		for day := range 40 {
 			end := now().AddDate(0, 0, day).Add(16 * time.Hour)
 			e := &journal.Entry{Region: "north", Epoch: 1, Seq: uint64(len(records)) + 1, At: end.UnixMicro(),

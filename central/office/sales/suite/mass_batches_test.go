@@ -33,15 +33,8 @@ func (g *jobGate) install(cfg *central.Config) {
 
 // crowd adds subscribers of the plan home, each with a deposit of 90.
 func (w massWorld) crowd(size int) {
-	var people []body
 	for i := range size {
-		name := fmt.Sprint("line", i)
-		people = append(people, body{"name": name, "login": name, "password": "secret", "home": "north",
-			"offering": "home", "deposit": "90"})
-		if len(people) == 200 || i == size-1 {
-			w.Post("/v1/subscribers", body{"subscribers": people}, nil)
-			people = nil
-		}
+		w.Sell(testkit.Sale{Login: fmt.Sprint("line", i), Deposit: "90"})
 	}
 	w.Post(mass.Route+"/settings", body{"approval_above": mass.MaxRows}, nil)
 }

@@ -118,7 +118,6 @@ func TestALoginCannotBeAnothersAlias(t *testing.T) {
 		"/v1/subscriptions": {"account": "bo", "home": "north", "login": "shop", "password": "secret", "offering": "home"},
 		"/v1/service-changes": {"process": "new_connection", "customer": "bo", "account": "bo", "region": "north",
 			"login": "shop", "password": "secret", "offering": "home"},
-		"/v1/subscribers": {"subscribers": []body{{"name": "Bo", "home": "north", "login": "shop", "password": "secret", "offering": "home"}}},
 	} {
 		w.Equal(route, w.Refused(http.StatusConflict, http.MethodPost, route, request).Field, "login")
 	}

@@ -189,7 +189,6 @@ func blockedEverywhere(s shop) {
 		{changesRoute, body{"process": "new_connection", "customer": sub.Customer, "region": "north",
 			"offering": "home", "login": "bo2", "password": "secret"}},
 		{changesRoute + "/preview", body{"process": "plan_change", "subscription": sub.Subscription, "offering": "northern"}},
-		{"/v1/customers/" + sub.Customer + "/services", body{"region": "north", "offering": "home", "login": "bo2", "password": "secret"}},
 		{"/v1/subscriptions", body{"account": sub.Account, "home": "north", "offering": "home", "login": "bo2", "password": "secret"}},
 	} {
 		s.Contains(s.Refused(http.StatusConflict, http.MethodPost, door.path, door.in).Message, "blocklist")

@@ -162,7 +162,8 @@ func sendBackAndCancel(s shop) {
 	s.reach(second, changes.Provisioning)
 	s.refuses(409, "login", second+"/provisioning", line)
 	s.refuses(409, "ip_address", second+"/provisioning", body{"login": "another", "ip_address": "10.0.0.7"})
-	s.refuses(409, "login", "/v1/customers/"+before.Customer+"/services", body{"region": "north", "offering": "home", "login": "wanted", "password": "secret"})
+	s.refuses(409, "login", changesRoute, body{"process": "new_connection", "customer": before.Customer,
+		"region": "north", "offering": "home", "login": "wanted", "password": "secret"})
 
 	s.refuses(400, "step", first+"/send-back", body{"step": "welcome", "reason": "to skip a step"})
 	s.admin().Post(first+"/send-back", body{"step": "application", "reason": "wrong house"}, nil)
@@ -235,8 +236,8 @@ func relocation(s shop) {
 // The account keeps a service, so there is no final invoice, which would need a real region.
 func terminate(s shop) {
 	sub := s.centre.Subscriber("Tom", "tom", "north", "")
-	s.Post("/v1/customers/"+sub.Customer+"/services", body{
-		"account": sub.Account, "region": "north", "offering": "home", "login": "tom2", "password": "secret",
+	s.Post("/v1/subscriptions", body{
+		"account": sub.Account, "home": "north", "offering": "home", "login": "tom2", "password": "secret",
 	}, nil)
 	s.refuses(400, "reason", ordersRoute, body{"process": "termination", "subscription": sub.Subscription})
 	path := s.start(body{"process": "termination", "subscription": sub.Subscription, "reason": "price"})

@@ -93,11 +93,7 @@ type holder struct {
 }
 
 func (w portalWorld) furnish(name, deposit string) holder {
-	var all struct{ Subscribers []testkit.Subscriber }
-	w.Post("/v1/subscribers", object{"subscribers": []object{
-		{"name": name, "login": name, "password": "secret", "home": "north", "offering": "plus"},
-	}}, &all)
-	s := all.Subscribers[0]
+	s := w.Sell(testkit.Sale{Login: name, Offering: "plus"})
 	var paid struct{ ID string }
 	w.Post("/v1/deposits", object{"account": s.Account, "amount": deposit, "currency": "EUR", "method": "bank"}, &paid)
 	s.Payment = paid.ID

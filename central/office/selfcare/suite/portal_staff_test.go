@@ -60,7 +60,7 @@ func view(w portalWorld) {
 	w.Pass(16 * time.Minute)
 	v.Refused(401, get, "/my/api/me", nil)
 	v = w.site.View(narrow, head.Customer)
-	w.Post("/v1/operators/revoke", object{"login": "narrow"}, nil)
+	w.Post("/v1/users/narrow/disable", nil, nil)
 	v.Refused(401, get, "/my/api/me", nil)
 }
 

@@ -66,10 +66,8 @@ func (w *takeoverWorld) firm() firm {
 	w.firms++
 	f := firm{name: fmt.Sprint("firm", w.firms), phone: fmt.Sprintf("+49160%07d", w.firms)}
 	f.email = f.name + "@example.com"
-	var made struct{ Subscribers []testkit.Subscriber }
-	w.Post("/v1/subscribers", object{"subscribers": []object{{"kind": "company", "name": f.name, "login": f.name, "password": "secret",
-		"home": "north", "offering": "home", "phone": f.phone, "email": f.email}}}, &made)
-	f.head = made.Subscribers[0]
+	f.head = w.Import(object{"kind": "company", "name": f.name, "login": f.name, "password": "secret",
+		"region": "north", "offering": "home", "phone": f.phone, "email": f.email})[0]
 	f.branch = w.company(f.name+"south", f.head.Customer, "south")
 	w.Post("/v1/deposits", object{"account": f.branch.Account, "amount": "50.00", "method": "cash"}, nil)
 	return f

@@ -74,14 +74,7 @@ type serviceUser struct {
 }
 
 func (w servicesWorld) customer(login, plan string) serviceUser {
-	var made struct{ Subscribers []testkit.Subscriber }
-	w.Post("/v1/subscribers", object{
-		"subscribers": []object{
-			{"name": "Ann Lee", "login": login, "password": "secret", "home": "north", "offering": plan,
-				"deposit": "50.00"},
-		},
-	}, &made)
-	s := made.Subscribers[0]
+	s := w.Sell(testkit.Sale{Name: "Ann Lee", Login: login, Offering: plan, Deposit: "50.00"})
 	return serviceUser{w.site.SignIn(s.Customer), s, "/my/api/services/" + s.Subscription, "/my/services/" + s.Subscription}
 }
 

@@ -39,6 +39,12 @@ func knownActions(routes []api.Route) []action {
 		{name: "token refused", label: web.Mark("API token refused"), tone: web.Warn},
 		{name: "token throttled", label: web.Mark("API tokens throttled"), tone: web.Bad},
 		{name: "disclosure throttled", label: web.Mark("Too many customers revealed or exported"), tone: web.Bad},
+
+		// Only entries from before 0.6.0 name these routes.
+		{name: "POST /v1/customers/{id}/services", label: web.Mark("Service added")},
+		{name: "POST /v1/subscribers", label: web.Mark("Subscribers created")},
+		{name: "POST /v1/operators", label: web.Mark("User created with a token")},
+		{name: "POST /v1/operators/revoke", label: web.Mark("User revoked")},
 	}
 	labels := routeLabels()
 	for _, r := range routes {

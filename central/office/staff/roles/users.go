@@ -1,9 +1,11 @@
 package roles
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -72,6 +74,9 @@ type newUser struct {
 	Language string      `json:"language,omitempty"`
 	Zone     string      `form:"-" json:"zone,omitempty"`
 	NewToken bool        `doc:"Make an API token. A user of the console needs none." form:"-" json:"new_token,omitempty"`
+	Token    string      `doc:"An API token of your own making: at least 20 random characters." form:"-" json:"token,omitempty"`
+
+	ReuseLogin bool `doc:"Take over a disabled user's login, without their profile, password and token." form:"-" json:"reuse_login,omitempty"`
 }
 
 type userChange struct {
@@ -150,10 +155,16 @@ func (s *service) createUser(ctx context.Context, tx store.Tx, c *api.Call, in n
 	if strings.Trim(in.Login, "./") == "" {
 		return out, fault.Bad("login", in.Login, "not a valid login", "use letters and digits")
 	}
-	// A new colleague must not inherit the password of a disabled one.
-	if _, err := s.access.PrincipalByLoginTx(ctx, tx, in.Login); err == nil {
+	switch {
+	case in.Token != "" && in.NewToken:
+		return out, fault.Bad("token", "", "token and new_token exclude each other", "leave one of them out")
+	case in.Token != "" && len(in.Token) < access.MinToken:
+		return out, fault.Bad("token", "", "the token is too short", fmt.Sprintf("give at least %d random characters", access.MinToken))
+	}
+	// A new colleague must not become a disabled one by accident.
+	if _, err := s.access.PrincipalByLoginTx(ctx, tx, in.Login); err == nil && !in.ReuseLogin {
 		return out, fault.New(fault.Exists, "login", in.Login, "the login is taken", "choose another login, or enable the user who has it")
-	} else if !errors.Is(err, store.ErrNotFound) {
+	} else if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return out, err
 	}
 	if err := s.env.API.CheckRegions(ctx, tx, "regions", in.Regions); err != nil {
@@ -165,9 +176,14 @@ func (s *service) createUser(ctx context.Context, tx store.Tx, c *api.Call, in n
 	}
 	if in.NewToken {
 		out.Token = newToken()
-		user.TokenHash = access.HashToken(out.Token)
 	}
-	_, o, err := s.access.CreateUserTx(ctx, tx, user)
+	if token := cmp.Or(in.Token, out.Token); token != "" {
+		user.TokenHash = access.HashToken(token)
+	}
+	before, o, err := s.access.CreateUserTx(ctx, tx, user)
+	if before.ID != "" {
+		c.Before = userOf(before)
+	}
 	out.User = userOf(o)
 	c.Object, c.Stored = "operator/"+o.ID, UserWithToken{User: out.User}
 	return out, err

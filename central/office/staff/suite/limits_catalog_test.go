@@ -56,11 +56,7 @@ func TestBonusesHaveAnAuthor(t *testing.T) {
 	ann, bob := c.User("ann", access.Marketer), c.User("bob", access.Marketer)
 	c.Equal("the first version waits", publish(ann, fmt.Sprintf(plan, "Plan", 1)), "")
 	c.Equal("the second version waits", publish(bob, fmt.Sprintf(plan, "Renamed", 5)), "")
-	var made struct{ Subscribers []testkit.Subscriber }
-	c.Post("/v1/subscribers", object{"subscribers": []object{
-		{"name": "Eve", "login": "eve", "password": "secret", "home": "north", "offering": "plan", "deposit": "10"},
-	}}, &made)
-	s := made.Subscribers[0]
+	s := c.Sell(testkit.Sale{Name: "Eve", Login: "eve", Offering: "plan", Deposit: "10", PayFirst: true})
 	now := time.Now().UTC()
 	for promotion, amount := range map[string]string{"kept": "2", "raised": "5"} {
 		c.Settle("north", journal.Entry{

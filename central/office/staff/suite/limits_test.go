@@ -51,11 +51,9 @@ func (w limitsWorld) approve(id string) {
 func (w limitsWorld) accounts(prefix string, n int) (ids []string) {
 	var rows []object
 	for i := range n {
-		rows = append(rows, object{"name": "N", "login": fmt.Sprint(prefix, i), "password": "secret", "home": "north", "offering": "home"})
+		rows = append(rows, object{"name": "N", "login": fmt.Sprint(prefix, i), "password": "secret", "region": "north", "offering": "home"})
 	}
-	var out struct{ Subscribers []testkit.Subscriber }
-	w.Post("/v1/subscribers", object{"subscribers": rows}, &out)
-	for _, s := range out.Subscribers {
+	for _, s := range w.Import(rows...) {
 		ids = append(ids, s.Account)
 	}
 	return ids
@@ -263,8 +261,6 @@ func everyRouteWaits(w limitsWorld) {
 		w.approve(ask(w.t, trainee, fill.Replace(r[0]), "", fill.Replace(r[1])))
 	}
 	// Imports hold passwords, so they are refused.
-	trainee.Refused(403, post, "/v1/subscribers",
-		`{"subscribers":[{"name":"N","login":"i","password":"secret","home":"north","offering":"home","deposit":"1"}]}`)
 	trainee.Refused(403, post, "/v1/imports/subscribers",
 		`{"rows":[{"name":"N","login":"i","password":"secret","region":"north","offering":"home","balance":"1"}]}`)
 }

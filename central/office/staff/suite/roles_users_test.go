@@ -61,7 +61,37 @@ func TestUserLifeCycle(t *testing.T) {
 			t.Errorf("%s: %+v", body, f)
 		}
 	}
-	c.Refused(404, post, "/v1/operators", `{"login":"x","role":"noc","regions":["atlantis"],"token":"a-token-of-enough-letters"}`)
+	c.Refused(404, post, "/v1/users", `{"login":"x","role":"noc","regions":["atlantis"],"token":"a-token-of-enough-letters"}`)
+}
+
+func TestADisabledUsersLoginIsReusedOnlyOnRequest(t *testing.T) {
+	c := testkit.Shared(t)
+	const first, second = "the-first-token-of-the-temp", "the-second-token-of-the-temp"
+	status := func(token string) int { return testkit.NewClient(t, c.URL, token).Do("GET", "/v1/me", "", nil).Status }
+	temp := func(token string, reuse bool) object {
+		return object{"login": "temp", "role": "auditor", "token": token, "reuse_login": reuse}
+	}
+	c.Equal("a short token", c.Refused(400, post, "/v1/users", temp("short", false)).Field, "token")
+	c.Equal("two tokens", c.Refused(400, post, "/v1/users", object{"login": "temp", "role": "noc", "token": first, "new_token": true}).Field, "token")
+	var before, after struct{ ID, Role, Token string }
+	c.Post("/v1/users", object{"login": "temp", "role": "operator", "token": first}, &before)
+	c.Equal("the token in the response", before.Token, "")
+	c.Equal("the given token", status(first), 200)
+	c.Equal("an active user's login", c.Refused(409, post, "/v1/users", temp(second, true)).Field, "login")
+
+	c.Post("/v1/users/temp/disable", nil, nil)
+	c.Post("/v1/users/temp/disable", nil, nil) // nothing is left to do
+	c.Refused(404, post, "/v1/users/nobody/disable", nil)
+	c.Equal("the disabled user's token", status(first), 401)
+	c.Equal("without reuse_login", c.Refused(409, post, "/v1/users", temp(second, false)).Field, "login")
+	c.Equal("the old token again", c.Refused(409, post, "/v1/users", temp(first, true)).Field, "token")
+
+	c.Post("/v1/users", temp(second, true), &after)
+	c.Equal("the id", after.ID, before.ID)
+	c.Equal("the role", after.Role, "auditor")
+	c.Equal("the old token", status(first), 401)
+	c.Equal("the new token", status(second), 200)
+	c.Lacks(c.Do("GET", "/v1/audit?limit=500", "", nil).Body, first, second)
 }
 
 func TestTheLastAdminStays(t *testing.T) {
@@ -88,8 +118,8 @@ func TestNobodyGrantsMoreThanTheyHold(t *testing.T) {
 	for _, try := range [][2]string{
 		{"/v1/users", `{"login":"x","role":"admin"}`},
 		{"/v1/users", `{"login":"x","role":"agent"}`},
-		{"/v1/operators", `{"login":"x","role":"operator","token":"a-token-of-enough-letters"}`},
-		{"/v1/operators/revoke", `{"login":"fin"}`},
+		{"/v1/users", `{"login":"x","role":"operator","token":"a-token-of-enough-letters"}`},
+		{"/v1/users/fin/disable", ``},
 		{"/v1/users/boss", `{"role":"finance"}`},
 		{"/v1/users/fin/token", ``},
 		{"/v1/users/admin", `{"email":"boss@example.com"}`},

@@ -381,11 +381,11 @@ func TestWhatEachRoleIsFor(t *testing.T) {
 	// The first release let an auditor read everything, and an operator also make these changes.
 	reads := regexp.MustCompile(
 		`^GET /v1/(installation|customers(/\{id\})?|accounts(/\{id\}(/statement|/period)?)?|subscriptions(/\{id\}(/live)?)?|orders/\{id\}|` +
-			`regions(/late|/\{name\}/nodes)?|offerings(/\{id\}/budgets)?|tables|catalog/status|proposals|reviews|usage|` +
-			`nas|operators|partners|taxes(/report)?|entries/\{id\}/why|audit)$`)
+			`regions(/late|/\{name\}/nodes)?|offerings(/\{id\}/budgets)?|tables|catalog/status|reviews|usage|` +
+			`nas|partners|taxes(/report)?|entries/\{id\}/why|audit)$`)
 	clerical := regexp.MustCompile(`^POST /v1/(customers(/change)?|accounts(/overdue)?|subscriptions(/password|` +
-		`/address|/birthday)?|nas(/\w+)?|deposits|chargebacks|orders|subscribers|imports/subscribers(/check)?)$`)
-	managing := regexp.MustCompile(`^POST /v1/(offerings|taxes|tables|proposals/decide|rerate|regions(/[\w/-]+)?|operators(/revoke)?)$`)
+		`/address|/birthday)?|nas(/\w+)?|deposits|chargebacks|orders|imports/subscribers(/check)?)$`)
+	managing := regexp.MustCompile(`^POST /v1/(offerings|taxes|tables|proposals/decide|rerate|regions(/[\w/-]+)?)$`)
 	auditor, operator := access.PrincipalOf(access.Operator{Role: access.ReadOnly}), access.PrincipalOf(access.Operator{Role: access.Writer})
 	for _, r := range routes {
 		read, clerk := reads.MatchString(r.Pattern()), clerical.MatchString(r.Pattern())

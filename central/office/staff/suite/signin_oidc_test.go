@@ -73,8 +73,8 @@ func TestSingleSignOnFindsOneExistingUser(t *testing.T) {
 
 	w.Post("/v1/users", `{"login":"twin","role":"agent","email":"kate@example.com"}`, nil)
 	refused(as("2", "kate@example.com", true), "several users")
-	w.Post("/v1/operators/revoke", `{"login":"twin"}`, nil)
-	w.Post("/v1/operators/revoke", `{"login":"kate"}`, nil)
+	w.Post("/v1/users/twin/disable", nil, nil)
+	w.Post("/v1/users/kate/disable", nil, nil)
 	as("2", "kate@example.com", true).is(403, callbackPath)
 }
 
@@ -147,7 +147,7 @@ func TestSingleSignOnIgnoresTheCaseOfLogins(t *testing.T) {
 	w.Post("/v1/users", `{"login":"Kate","role":"agent"}`, nil)
 	as("KATE").is(403, callbackPath)
 	as("kate").isProfile("kate")
-	w.Post("/v1/operators/revoke", `{"login":"Kate"}`, nil)
+	w.Post("/v1/users/Kate/disable", nil, nil)
 	as("Kate").is(403, callbackPath)
 }
 

@@ -98,7 +98,7 @@ func TestSessionsEnd(t *testing.T) {
 	}
 
 	v := fresh()
-	w.Post("/v1/operators/revoke", `{"login":"anna"}`, nil)
+	w.Post("/v1/users/anna/disable", nil, nil)
 	v.signIn("anna", password).is(401, signInPath)
 	w.Post("/v1/users/anna/enable", nil, nil)
 	if v.signedIn() {
@@ -266,8 +266,8 @@ func TestALoginThatIsCreatedAgainKeepsNoCredentials(t *testing.T) {
 	w.Post("/v1/users/rita/enable", nil, nil)
 	w.visitor(home).signIn("rita", password).isProfile()
 
-	w.Post("/v1/operators/revoke", `{"login":"rita"}`, nil)
-	w.Post("/v1/operators", `{"login":"rita","role":"finance","token":"the-token-of-another-rita-in-finance"}`, nil)
+	w.Post("/v1/users/rita/disable", nil, nil)
+	w.Post("/v1/users", `{"login":"rita","role":"finance","token":"the-token-of-another-rita-in-finance","reuse_login":true}`, nil)
 	w.visitor(home).signIn("rita", password).is(http.StatusUnauthorized, signInPath, "The login or password is wrong")
 	var user struct{ Role, Email string }
 	if w.Get("/v1/users/rita", &user); user.Role != "finance" || user.Email != "" {

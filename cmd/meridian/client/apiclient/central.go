@@ -25,19 +25,12 @@ type NAS struct {
 	Calls   string `json:"calls,omitempty"`   // of its sessions that name a number
 }
 
-// Subscriber is a person with account, subscription and first deposit. Amounts
-// are decimals, e.g. "20.00".
+// Subscriber is a person with an account, a subscription and perhaps a first deposit, such as "20.00".
 type Subscriber struct {
-	CustomerID     string `json:"customer_id"`
-	AccountID      string `json:"account_id"`
-	SubscriptionID string `json:"subscription_id"`
-	Name           string `json:"name"`
-	Currency       string `json:"currency"`
-	Home           string `json:"home"`
-	Login          string `json:"login"`
-	Password       string `json:"password"`
-	Offering       string `json:"offering"`
-	Deposit        string `json:"deposit,omitempty"`
+	CustomerID, AccountID, SubscriptionID string
+	Name, Currency                        string
+	Home, Login, Password, Offering       string
+	Deposit                               string
 }
 
 // Deposit is money paid in.
@@ -186,9 +179,23 @@ func (c *Client) RegisterNAS(ctx context.Context, key string, n NAS) error {
 	return c.post(ctx, "/v1/nas", key, n, nil)
 }
 
-// Subscribe imports subscribers, all or none.
-func (c *Client) Subscribe(ctx context.Context, key string, list []Subscriber) error {
-	return c.post(ctx, "/v1/subscribers", key, map[string]any{"subscribers": list}, nil)
+// Subscribe creates a subscriber. The subscription comes last, so the subscriber is complete once it exists.
+func (c *Client) Subscribe(ctx context.Context, key string, s Subscriber) error {
+	customer := map[string]string{"id": s.CustomerID, "kind": "individual", "name": s.Name}
+	if err := c.post(ctx, "/v1/customers", key+"-customer", customer, nil); err != nil {
+		return err
+	}
+	account := map[string]string{"id": s.AccountID, "customer": s.CustomerID, "currency": s.Currency}
+	if err := c.post(ctx, "/v1/accounts", key+"-account", account, nil); err != nil {
+		return err
+	}
+	if s.Deposit != "" {
+		first := Deposit{Account: s.AccountID, Amount: s.Deposit, Currency: s.Currency, Method: "card"}
+		if err := c.Deposit(ctx, key+"-deposit", first); err != nil {
+			return err
+		}
+	}
+	return c.AddSubscription(ctx, key+"-subscription", s)
 }
 
 // AddSubscription gives an account that exists another subscription; of s, what is

@@ -72,7 +72,7 @@ func (b *builder) moveCrowd(week int, habits object) {
 	if !b.plant.EastFounded {
 		return
 	}
-	b.addJoiners(week, joinersOf(week))
+	b.addJoiners(joinersOf(week))
 	for n := range week * joinersPerWeek {
 		m, joined := crowdMember(n), n/joinersPerWeek
 		s := service{ID: m.SubscriptionID, Account: m.AccountID, Customer: m.CustomerID}
@@ -100,19 +100,19 @@ func (b *builder) addLastJoiners() {
 	for i := range joiners {
 		joiners[i].Home = plant.Region
 	}
-	if b.addJoiners(week, joiners) {
+	if b.addJoiners(joiners) {
 		b.awaitCharge(line{login: joiners[len(joiners)-1].Login, region: plant.Region})
 	}
 }
 
 // addJoiners reports whether they are new.
-func (b *builder) addJoiners(week int, joiners []apiclient.Subscriber) (added bool) {
+func (b *builder) addJoiners(joiners []apiclient.Subscriber) (added bool) {
 	if b.err != nil {
 		return false
 	}
-	b.err = b.plant.Ensure(b.ctx, "/v1/accounts/"+joiners[0].AccountID, func(ctx context.Context) error {
+	b.err = b.plant.Ensure(b.ctx, "/v1/subscriptions/"+joiners[len(joiners)-1].SubscriptionID, func(ctx context.Context) error {
 		added = true
-		return b.plant.Centre.Subscribe(ctx, fmt.Sprint("showcase-crowd-", week), joiners)
+		return b.plant.Subscribe(ctx, joiners...)
 	})
 	return added
 }

@@ -131,12 +131,16 @@ func (b *builder) addStaff() {
 }
 
 func (b *builder) addMember(m Member) {
-	user := object{"login": m.Login, "role": m.Role, "token": tokenOf(b.plant, m.Login)}
+	user := object{"login": m.Login, "name": m.Name, "role": m.Role, "token": tokenOf(b.plant, m.Login)}
 	if m.Region != "" {
 		user["regions"] = []string{m.Region}
 	}
-	b.post("admin", "/v1/operators", m.Login, user)
-	b.post("admin", "/v1/users/"+m.Login, m.Login, object{"name": m.Name})
+	if b.err == nil {
+		b.err = b.plant.Ensure(b.ctx, "/v1/users/"+m.Login, func(context.Context) error {
+			b.post("admin", "/v1/users", m.Login, user)
+			return b.err
+		})
+	}
 }
 
 // tokenOf derives a staff user's API token from the admin's, so that a later run knows it too.

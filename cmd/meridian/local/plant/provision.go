@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"meridian/central/core/accounts/imports"
 	"meridian/cmd/meridian/audit"
 	"meridian/cmd/meridian/client/apiclient"
 	"meridian/cmd/meridian/local/invented"
@@ -17,7 +18,8 @@ import (
 )
 
 const (
-	batchMax       = 500 // subscribers of one request
+	batchMax       = imports.MaxRows
+	maxSold        = 100 // of a plant with more subscribers, all are imported, which is much faster
 	batchesAtOnce  = 4
 	appliedTimeout = 5 * time.Minute
 )
@@ -92,7 +94,7 @@ func (p *Plant) Provision(ctx context.Context, upTo int, progress func(int64)) e
 		slots <- struct{}{}
 		wg.Go(func() {
 			defer func() { <-slots }()
-			if err := p.batch(ctx, first, last); err != nil {
+			if err := p.batch(ctx, first, last, upTo <= maxSold); err != nil {
 				cancel(fmt.Errorf("subscribers %d to %d: %w", first, last, err))
 				return
 			}
@@ -110,7 +112,7 @@ func (p *Plant) Provision(ctx context.Context, upTo int, progress func(int64)) e
 	return p.Save()
 }
 
-func (p *Plant) batch(ctx context.Context, first, last int) error {
+func (p *Plant) batch(ctx context.Context, first, last int, sell bool) error {
 	list := make([]apiclient.Subscriber, 0, last-first+1)
 	for n := Person(first); n <= Person(last); n++ {
 		list = append(list, apiclient.Subscriber{
@@ -118,10 +120,25 @@ func (p *Plant) batch(ctx context.Context, first, last int) error {
 			Home: Region, Login: n.Login(), Password: n.Password(), Offering: n.Offering(), Deposit: n.Deposit(),
 		})
 	}
+	if sell {
+		return p.Subscribe(ctx, list...)
+	}
 	// A batch is stored whole or not at all, so its last account stands for it.
 	return p.Ensure(ctx, "/v1/accounts/"+Person(last).Account(), func(ctx context.Context) error {
-		return p.Centre.Subscribe(ctx, fmt.Sprintf("demo-subscribers-%d-%d", first, last), list)
+		return p.Centre.ImportAll(ctx, fmt.Sprintf("demo-import-%d-%d", first, last), list)
 	})
+}
+
+// Subscribe creates those of the subscribers that the centre does not have yet.
+func (p *Plant) Subscribe(ctx context.Context, list ...apiclient.Subscriber) error {
+	for i := range list {
+		id := list[i].SubscriptionID
+		create := func(ctx context.Context) error { return p.Centre.Subscribe(ctx, "demo-"+id, list[i]) }
+		if err := p.Ensure(ctx, "/v1/subscriptions/"+id, create); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // steady is how many looks in a row must find the feed applied: rows that were
