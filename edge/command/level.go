@@ -13,7 +13,7 @@ import (
 //
 // Who changes what a command does, or what a dump holds, raises Level, asks in the state
 // machine for State.Level, and leaves below it what was there; what is new is listed in
-// LevelOf. Recorded logs (CONTRIBUTING.md) show whether it is left. Once nothing of that is
+// LevelOf. Recorded logs (docs/development/recipes.md) show whether it is left. Once nothing of that is
 // kept for regions of a low level, FirstLevel rises: such regions are refused by name, and go
 // by way of a version that does both. So versions that have a level in common run together.
 //

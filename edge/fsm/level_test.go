@@ -158,7 +158,7 @@ func readScripts(path string) (list []script, err error) {
 }
 
 // TestScriptsOfOldLevelsDoTheSame: what this package's tests had regions do at a feature level
-// comes to the same ledger and state for ever, whatever the tests want by now. CONTRIBUTING.md
+// comes to the same ledger and state for ever, whatever the tests want by now. docs/development/recipes.md
 // says what to do when it does not.
 //
 //meridian:deep

@@ -1,4 +1,4 @@
-// Package watch finds the signs of early alarms, and delivers a node's alarms by e-mail, Telegram or webhook.
+// Package watch finds the signs of early alarms.
 package watch
 
 import (

@@ -40,8 +40,9 @@ func TestLayersAreDocumented(t *testing.T) {
 
 func TestOfficeWalls(t *testing.T) {
 	base := map[string]string{
-		ownersFile:     "# owners\ninvoices: invoices open_invoices\ntickets: tickets\n",
-		crossReadsFile: "",
+		ownersFile:                              "# owners\ninvoices: invoices open_invoices\ntickets: tickets\n",
+		crossReadsFile:                          "",
+		"central/office/support/tickets/doc.go": "",
 		"central/database/cockroach/migrations/1.sql": "CREATE TABLE IF NOT EXISTS invoices (id TEXT)",
 		"central/database/cockroach/migrations/2.sql": "CREATE TABLE IF NOT EXISTS tickets (id TEXT)",
 		"central/database/cockroach/migrations/3.sql": "CREATE OR REPLACE VIEW open_invoices AS SELECT id FROM invoices",
@@ -78,7 +79,8 @@ func TestOfficeWalls(t *testing.T) {
 		"a write by name": {file: tickets, text: `var q, _ = "DELETE FROM " + name + " WHERE true", purge(ctx, "invoices")`, want: "tickets writes invoices"},
 		"a settings row":  {file: tickets, text: `var r = settings.Row{Table: "invoices"}`, want: "tickets writes invoices"},
 		"by the core":     {file: "central/database/cockroach/a.go", text: `const q = "INSERT INTO tickets (id) VALUES ('')"`, want: "core writes tickets"},
-		"no owner":        {file: "central/database/cockroach/migrations/4.sql", text: "CREATE TABLE IF NOT EXISTS points (id TEXT)", want: "points has no owner"},
+		"no owner": {file: "central/database/cockroach/migrations/4.sql",
+			text: "CREATE TABLE IF NOT EXISTS points (id TEXT)", want: "points has no owner"},
 		"a foreign view": {file: "central/database/cockroach/migrations/3.sql", text: "CREATE OR REPLACE VIEW open_invoices AS SELECT id FROM tickets",
 			want: "invoices reads tickets"},
 	} {

@@ -66,7 +66,7 @@ func (o *outcome) apply(raw []byte, last bool) error {
 }
 
 // TestLogsOfOldLevelsDoTheSame: nodes of two versions apply one log while a region is
-// upgraded, so what a command did at a feature level it does for ever. CONTRIBUTING.md says
+// upgraded, so what a command did at a feature level it does for ever. docs/development/recipes.md says
 // what to do when it does not.
 func TestLogsOfOldLevelsDoTheSame(t *testing.T) {
 	for name, cfg := range recorded {
@@ -122,7 +122,7 @@ func sameAsThen(t *testing.T, path string) {
 			if len(log) == 0 || o.log%stateEach == 0 { // the state counts here
 				which = fmt.Sprintf(", or one of the %d before it,", stateEach)
 			}
-			t.Fatalf("entry %d of the log%s does something else than it did (CONTRIBUTING.md says what to do): %T %+v", o.log, which, commands[0], commands[0])
+			t.Fatalf("entry %d of the log%s does something else than it did (docs/development/recipes.md says what to do): %T %+v", o.log, which, commands[0], commands[0])
 		}
 	}
 	if o.count < 50 {

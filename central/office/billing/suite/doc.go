@@ -1,3 +1,3 @@
-// Package suite tests the billing area on a running centre: entities, invoices, invoiceforms, billing, postpaid and
-// collections.
+// Package suite tests the billing area on a running centre.
+// Its tests share one program, because linking the office is slow.
 package suite

@@ -1,2 +1,3 @@
-// Package suite holds the tests of customers, care, pauses, warnings and offerings that run a whole centre.
+// Package suite tests the customers area on a running centre.
+// Its tests share one program, because linking the office is slow.
 package suite

@@ -1,3 +1,3 @@
-// Package suite tests the insight area on a running centre:
-// reports, analytics, revenue assurance, churn and campaigns.
+// Package suite tests the insight area on a running centre.
+// Its tests share one program, because linking the office is slow.
 package suite

@@ -318,7 +318,8 @@ func (h Holder) sameSession(o Holder) bool {
 func (l *Lookup) addOpen(ctx context.Context, tx store.Tx, ip netip.Addr, region string, s *feed.AddressHolder) error {
 	h := Holder{Match: Confirmed, Region: region, Account: s.Account, Subscription: s.Subscription, Login: s.Login,
 		Online: true, NAS: s.NAS, NASPort: s.NASPort,
-		SessionID: s.ID, CallingStation: s.CallingStation, StartedAt: projection.Instant(s.Start), From: new(projection.Instant(s.Start)), To: new(projection.Instant(s.Seen))}
+		SessionID: s.ID, CallingStation: s.CallingStation, StartedAt: projection.Instant(s.Start),
+		From: new(projection.Instant(s.Start)), To: new(projection.Instant(s.Seen))}
 	if i := slices.IndexFunc(l.Holders, h.sameSession); i >= 0 {
 		l.Holders[i].Online = true
 		if h.To.After(*l.Holders[i].To) {

@@ -1,3 +1,3 @@
-// Package suite tests the payments area on a running centre: intake, cashdesk, vouchers, bank, terminals, gateways and
-// books.
+// Package suite tests the payments area on a running centre.
+// Its tests share one program, because linking the office is slow.
 package suite

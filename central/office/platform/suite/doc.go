@@ -1,4 +1,3 @@
-// Package suite holds the tests that run a whole centre for the office's platform: routes, console, jobs, events,
-// projections, throttles and housekeeping.
-// They share one binary, because linking the office is slow.
+// Package suite tests the platform area on a running centre.
+// Its tests share one program, because linking the office is slow.
 package suite

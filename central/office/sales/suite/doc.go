@@ -1,3 +1,3 @@
-// Package suite holds the tests of the sales area that need a running centre: leads, dealers, the plan advisor,
-// orders, applicant checks, contracts, equipment and terminations.
+// Package suite tests the sales area on a running centre.
+// Its tests share one program, because linking the office is slow.
 package suite

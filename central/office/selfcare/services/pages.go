@@ -253,7 +253,8 @@ func passwordPage(p *page) error {
 // dateForm asks for the cost of a plan change on another day.
 func dateForm(p *page) *web.Form {
 	date := p.Query("date")
-	return web.NewForm("offering", p.Query("offering"), "promo_code", p.Query("promo_code"), "date", only(date != changes.PeriodEnd && date != changes.Now, date))
+	return web.NewForm("offering", p.Query("offering"), "promo_code", p.Query("promo_code"),
+		"date", only(date != changes.PeriodEnd && date != changes.Now, date))
 }
 
 // codeForm asks for the cost of a plan change with a promo code.

@@ -1,2 +1,3 @@
-// Package suite holds the tests of the portal and of its features that run a whole centre.
+// Package suite tests the selfcare area on a running centre.
+// Its tests share one program, because linking the office is slow.
 package suite

@@ -1,4 +1,3 @@
-// Package suite holds the tests that run a whole centre for the staff area: roles, sign-in, approvals and
-// the audit log.
-// They share one binary, because linking the office is slow.
+// Package suite tests the staff area on a running centre.
+// Its tests share one program, because linking the office is slow.
 package suite

@@ -1,3 +1,3 @@
-// Package suite holds the tests of the takeover area that need a running centre: acquired branches, and merging
-// their duplicate customers.
+// Package suite tests the takeover area on a running centre.
+// Its tests share one program, because linking the office is slow.
 package suite

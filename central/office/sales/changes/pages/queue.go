@@ -38,7 +38,9 @@ func queuePage(r *console.Request) error {
 
 func columns(r *console.Request, withCustomer bool) []web.Column[changes.Item] {
 	return []web.Column[changes.Item]{
-		{Title: web.T(r, "Number"), Sort: "number", Cell: func(o changes.Item) web.Cell { return web.Link(orderName(r, &o.Order), web.Path(ordersPath, o.ID)) }},
+		{Title: web.T(r, "Number"), Sort: "number", Cell: func(o changes.Item) web.Cell {
+			return web.Link(orderName(r, &o.Order), web.Path(ordersPath, o.ID))
+		}},
 		{Title: web.T(r, "Process"), Cell: func(o changes.Item) web.Cell { return web.Text(processName(r, o.Process)) }},
 		{Title: web.T(r, "Customer"), Hide: !withCustomer, Cell: func(o changes.Item) web.Cell { return customerLink(r, &o) }},
 		{Title: web.T(r, "Region"), Cell: func(o changes.Item) web.Cell { return web.Text(o.Region) }},
