@@ -137,12 +137,10 @@ type API struct {
 
 	stats    Stats
 	mux      *http.ServeMux
-	writes   []string
 	inFlight chan struct{}
 	memory   memory
 
 	table       []*Route
-	described   map[string]map[string]description
 	webhooks    map[string]reflect.Type // the body of each type of event
 	spec        func() ([]byte, error)  // the OpenAPI document, built on first use
 	schemas     huma.Registry
@@ -154,13 +152,10 @@ type API struct {
 // New builds the API.
 func New(d Deps) *API {
 	a := &API{Deps: d, mux: http.NewServeMux(), inFlight: make(chan struct{}, MaxInFlight), memory: newMemory(staffBodies), schemas: newSchemas(), localSecret: rand.Text()}
-	a.described, a.spec = descriptions(), sync.OnceValues(a.OpenAPI)
+	a.spec = sync.OnceValues(a.OpenAPI)
 	a.routes()
 	return a
 }
-
-// Writes lists the paths of the settlement core, each of method POST, that change something.
-func (a *API) Writes() []string { return slices.Clone(a.writes) }
 
 // InFlight is how many requests are at work, at most MaxInFlight.
 func (a *API) InFlight() int { return len(a.inFlight) }
@@ -196,13 +191,12 @@ func (a *API) readyz(w http.ResponseWriter, r *http.Request) {
 	reply(w, http.StatusOK, map[string]string{"status": "ready"})
 }
 
-// request is a write with what its handler needs to know.
+// request is what the pipeline has read of an HTTP request, or of a proposal that holds one.
 type request struct {
-	operator access.Operator
-	from     string // client's address
-	key      string
-	query    url.Values
-	body     []byte
+	from  string // client's address
+	key   string
+	query url.Values
+	body  []byte
 
 	user access.Principal
 	path func(name string) string // gives a path parameter
@@ -289,7 +283,7 @@ func (a *API) perform(ctx context.Context, tx store.Tx, r *http.Request, req req
 		return access.Answer{}, err
 	}
 	answer.Body = append(after, '\n')
-	return answer, a.Access.Record(ctx, tx, access.Audit{Operator: req.operator.Login, From: req.from,
+	return answer, a.Access.Record(ctx, tx, access.Audit{Operator: req.user.Login, From: req.from,
 		Action: r.Method + " " + r.URL.Path, Object: cmp.Or(did.object, strings.TrimPrefix(r.URL.Path, "/v1/")), Before: before, After: audited})
 }
 
@@ -300,8 +294,6 @@ func clientOf(r *http.Request) string {
 	}
 	return host
 }
-
-type reader func(r *http.Request) (any, error)
 
 // storable tells whether a database takes the texts of a question as parameters.
 func storable(u *url.URL) bool {

@@ -20,8 +20,11 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core"
 	"meridian/central/core/access"
+	"meridian/central/core/accounts"
 	"meridian/central/core/catalog"
 	"meridian/central/core/feed"
+	"meridian/central/core/payments"
+	"meridian/internal/pure/money"
 	"meridian/internal/testkit/sim/memstore"
 	"meridian/replication/link"
 	"meridian/replication/seal"
@@ -161,20 +164,43 @@ func (c *client) world() {
 	c.t.Helper()
 	c.post(201, "/v1/regions", adminToken, `{"name":"north"}`)
 	c.post(201, "/v1/offerings", adminToken, offering)
-	c.post(201, "/v1/customers", clerkToken, `{"id":"c1","kind":"individual","name":"Ann"}`)
+	ann := accounts.NewCustomer{ID: "c1", Kind: accounts.Individual, Name: "Ann"}
+	if _, err := c.sv.Accounts.CreateCustomer(c.t.Context(), ann); err != nil {
+		c.t.Fatal(err)
+	}
 	c.post(201, "/v1/accounts", clerkToken, `{"id":"a1","customer":"c1","currency":"EUR"}`)
 	c.post(201, "/v1/subscriptions", clerkToken, `{"id":"s1","account":"a1","home":"north","login":"ann","password":"pw-of-ann","offering":"prepaid"}`)
 	c.post(201, "/v1/nas", clerkToken, `{"id":"n1","region":"north","address":"127.0.2.1","vendor":"generic","secret":"nas-secret-word"}`)
+}
+
+// pay credits the account of world. The routes for customers and payments are the office's.
+func (c *client) pay(amount money.Amount, reference string) {
+	c.t.Helper()
+	paid := payments.Deposit{Key: "k", Account: "a1", Amount: amount, Currency: "EUR", Method: "bank", Reference: reference}
+	if _, err := c.sv.Payments.Deposit(c.t.Context(), paid); err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+// debit is an order to the subscription of world.
+const debit = `{"subscription":"s1","action":"debit","amount":"1.00","reason":"letter"}`
+
+// ordersPlaced counts the orders in the audit log.
+func (c *client) ordersPlaced() (n int) {
+	c.t.Helper()
+	for _, row := range c.get(200, "/v1/audit")["audit"].([]any) {
+		if row.(map[string]any)["action"] == "POST /v1/orders" {
+			n++
+		}
+	}
+	return n
 }
 
 func TestStory(t *testing.T) { each(t, testStory) }
 
 func testStory(t *testing.T, c *client) {
 	c.world()
-	paid := c.post(201, "/v1/deposits", clerkToken, `{"account":"a1","amount":"25.00","currency":"EUR","method":"bank","reference":"r1"}`)
-	if paid["amount"] != "25.00" || paid["id"] == "" {
-		t.Errorf("deposit answered %v", paid)
-	}
+	c.pay(25*money.Micro, "r1")
 	account := c.get(200, "/v1/accounts/a1")
 	bucket := account["buckets"].([]any)[0].(map[string]any)
 	if bucket["credited"] != 25e6 || bucket["leases"].([]any)[0].(map[string]any)["granted"] != 25e6 {
@@ -203,14 +229,6 @@ func testStory(t *testing.T, c *client) {
 	if n := c.post(201, "/v1/nas/change", clerkToken, `{"nas":"n1","secret":"nas-secret-anew"}`); n["version"] != 3. || n["secret"] != nil {
 		t.Errorf("the new secret's answer is %v", n)
 	}
-	if x := c.post(201, "/v1/customers/change", clerkToken, `{"customer":"c1","segment":"gold"}`); x["name"] != "Ann" || x["segment"] != "gold" {
-		t.Errorf("a customer of another segment is %v", x)
-	}
-	if x := c.post(201, "/v1/customers/change", clerkToken, `{"customer":"c1","name":"Anna","segment":""}`); x["name"] != "Anna" || x["segment"] != nil {
-		t.Errorf("a customer of another name is %v", x)
-	}
-	c.post(400, "/v1/customers/change", clerkToken, `{"customer":"c1"}`)
-	c.post(404, "/v1/customers/change", clerkToken, `{"customer":"nobody","name":"Ann"}`)
 	if list := c.get(200, "/v1/nas?region=north")["nas"].([]any); len(list) != 1 || list[0].(map[string]any)["id"] != "n1" {
 		t.Errorf("the NAS are %v", list)
 	}
@@ -245,7 +263,7 @@ func testStory(t *testing.T, c *client) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{`"POST /v1/deposits"`, `"192.0.2.7"`, `"clerk"`, `"subscription/s1"`, `"barred":false`, `"version":3`, `"overdue_since":"2020`} {
+	for _, want := range []string{`"POST /v1/orders"`, `"192.0.2.7"`, `"clerk"`, `"subscription/s1"`, `"barred":false`, `"version":3`, `"overdue_since":"2020`} {
 		if !bytes.Contains(audit, []byte(want)) {
 			t.Errorf("the audit log lacks %s: %s", want, audit)
 		}
@@ -262,27 +280,26 @@ func TestWhoMayCall(t *testing.T) { each(t, testWhoMayCall) }
 func testWhoMayCall(t *testing.T, c *client) {
 	c.world()
 	c.post(201, "/v1/regions", adminToken, `{"name":"keyless"}`)
-	const deposit = `{"account":"a1","amount":"1.00","currency":"EUR","method":"bank"}`
 	for _, x := range []struct {
 		name, method, path, token, key, body string
 		status                               int
 		code                                 string
 	}{
-		{"no token", "POST", "/v1/deposits", "", "k", deposit, 401, "unauthenticated"},
-		{"wrong token", "POST", "/v1/deposits", "x" + clerkToken, "k", deposit, 401, "unauthenticated"},
+		{"no token", "POST", "/v1/orders", "", "k", debit, 401, "unauthenticated"},
+		{"wrong token", "POST", "/v1/orders", "x" + clerkToken, "k", debit, 401, "unauthenticated"},
 		{"no token, read", "GET", "/v1/accounts/a1", "", "", "", 401, "unauthenticated"},
-		{"auditor writes", "POST", "/v1/deposits", auditorToken, "k", deposit, 403, "forbidden"},
+		{"auditor writes", "POST", "/v1/orders", auditorToken, "k", debit, 403, "forbidden"},
 		{"clerk makes a region", "POST", "/v1/regions", clerkToken, "k", `{"name":"west"}`, 403, "forbidden"},
 		{"clerk publishes", "POST", "/v1/offerings", clerkToken, "k", offering, 403, "forbidden"},
-		{"no key", "POST", "/v1/deposits", clerkToken, "", deposit, 400, "invalid"},
-		{"key with a space", "POST", "/v1/deposits", clerkToken, "a b", deposit, 400, "invalid"},
-		{"not JSON", "POST", "/v1/deposits", clerkToken, "k", "{", 400, "invalid"},
-		{"unknown field", "POST", "/v1/deposits", clerkToken, "k", `{"acount":"a1"}`, 400, "invalid"},
-		{"two objects", "POST", "/v1/deposits", clerkToken, "k", deposit + deposit, 400, "invalid"},
-		{"amount as a number", "POST", "/v1/deposits", clerkToken, "k", `{"account":"a1","amount":1,"currency":"EUR","method":"bank"}`, 400, "invalid"},
-		{"amount of seven places", "POST", "/v1/deposits", clerkToken, "k", `{"account":"a1","amount":"1.0000001","currency":"EUR","method":"bank"}`, 400, "invalid"},
-		{"too large", "POST", "/v1/deposits", clerkToken, "k", `{"account":"` + strings.Repeat("a", api.MaxBody) + `"}`, 413, "too_large"},
-		{"unknown account", "POST", "/v1/deposits", clerkToken, "k", strings.Replace(deposit, "a1", "zz", 1), 404, "not_found"},
+		{"no key", "POST", "/v1/orders", clerkToken, "", debit, 400, "invalid"},
+		{"key with a space", "POST", "/v1/orders", clerkToken, "a b", debit, 400, "invalid"},
+		{"not JSON", "POST", "/v1/orders", clerkToken, "k", "{", 400, "invalid"},
+		{"unknown field", "POST", "/v1/orders", clerkToken, "k", `{"subscripton":"s1"}`, 400, "invalid"},
+		{"two objects", "POST", "/v1/orders", clerkToken, "k", debit + debit, 400, "invalid"},
+		{"amount as a number", "POST", "/v1/orders", clerkToken, "k", strings.Replace(debit, `"1.00"`, "1", 1), 400, "invalid"},
+		{"amount of seven places", "POST", "/v1/orders", clerkToken, "k", strings.Replace(debit, "1.00", "1.0000001", 1), 400, "invalid"},
+		{"too large", "POST", "/v1/orders", clerkToken, "k", `{"reason":"` + strings.Repeat("a", api.MaxBody) + `"}`, 413, "too_large"},
+		{"unknown subscription", "POST", "/v1/orders", clerkToken, "k", strings.Replace(debit, "s1", "zz", 1), 404, "not_found"},
 		{"taken login", "POST", "/v1/subscriptions", clerkToken, "k", `{"account":"a1","home":"north","login":"ann","password":"p","offering":"prepaid"}`, 409, "exists"},
 		{"a region of which the centre has no keys", "POST", "/v1/nas", clerkToken, "k", `{"region":"keyless","address":"127.0.2.1","vendor":"generic","secret":"nas-secret-word"}`, 409, "conflict"},
 		{"passwords of no region sealed anew", "POST", "/v1/regions/reseal", adminToken, "k", `{"region":"nowhere"}`, 404, "not_found"},
@@ -300,8 +317,8 @@ func testWhoMayCall(t *testing.T, c *client) {
 			t.Errorf("%s: no WWW-Authenticate", x.name)
 		}
 	}
-	if b := c.get(200, "/v1/accounts/a1")["buckets"].([]any)[0].(map[string]any); b["credited"] != 0.0 {
-		t.Errorf("a refused call credited the account: %v", b)
+	if n := c.ordersPlaced(); n != 0 {
+		t.Errorf("refused calls placed %d orders", n)
 	}
 }
 
@@ -309,12 +326,11 @@ func TestIdempotencyKey(t *testing.T) { each(t, testIdempotencyKey) }
 
 func testIdempotencyKey(t *testing.T, c *client) {
 	c.world()
-	const body = `{"account":"a1","amount":"2.00","currency":"EUR","method":"bank"}`
 	var wg sync.WaitGroup
 	ids := make(chan any, 8)
 	for range 8 {
 		wg.Go(func() {
-			status, out, _ := c.call("POST", "/v1/deposits", clerkToken, "same", body)
+			status, out, _ := c.call("POST", "/v1/orders", clerkToken, "same", debit)
 			if status != 201 {
 				t.Errorf("status %d: %v", status, out)
 			}
@@ -329,14 +345,14 @@ func testIdempotencyKey(t *testing.T, c *client) {
 			t.Errorf("answers %v and %v", first, id)
 		}
 	}
-	if status, out, _ := c.call("POST", "/v1/deposits", clerkToken, "same", strings.Replace(body, "2.00", "3.00", 1)); status != 409 || out["code"] != "conflict" {
+	if status, out, _ := c.call("POST", "/v1/orders", clerkToken, "same", strings.Replace(debit, "1.00", "3.00", 1)); status != 409 || out["code"] != "conflict" {
 		t.Errorf("the key with another body: %d %v", status, out)
 	}
-	if status, _, _ := c.call("POST", "/v1/deposits", adminToken, "same", body); status != 201 {
-		t.Errorf("another operator's key of the same name: %d", status)
+	if status, out, _ := c.call("POST", "/v1/orders", adminToken, "same", debit); status != 201 || out["id"] == first {
+		t.Errorf("another operator's key of the same name: %d %v", status, out)
 	}
-	if b := c.get(200, "/v1/accounts/a1")["buckets"].([]any)[0].(map[string]any); b["credited"] != 4e6 {
-		t.Errorf("credited %v, want two deposits", b["credited"])
+	if n := c.ordersPlaced(); n != 2 {
+		t.Errorf("%d orders were placed, want two", n)
 	}
 	if n := c.api.Stats().Replayed.Load(); n != 7 {
 		t.Errorf("%d answers were replayed, want 7", n)
@@ -358,7 +374,7 @@ func testServerFaults(t *testing.T, c *client) {
 		{&store.UnknownOutcomeError{Op: "x", Err: errors.New("10.1.2.3")}, 503, "unavailable"},
 	} {
 		c.fail.Store(&x.err)
-		status, out, header := c.call("POST", "/v1/customers", clerkToken, "k", `{"kind":"individual","name":"X"}`)
+		status, out, header := c.call("POST", "/v1/accounts", clerkToken, "k", `{"customer":"c1","currency":"EUR"}`)
 		c.fail.Store(nil)
 		text, err := json.Marshal(out)
 		if err != nil {
@@ -371,7 +387,7 @@ func testServerFaults(t *testing.T, c *client) {
 			t.Errorf("%v: Retry-After is %q", x.err, header.Get("Retry-After"))
 		}
 	}
-	c.post(201, "/v1/customers", clerkToken, `{"kind":"individual","name":"X"}`)
+	c.post(201, "/v1/accounts", clerkToken, `{"customer":"c1","currency":"EUR"}`)
 }
 
 func TestHealth(t *testing.T) { each(t, testHealth) }

@@ -167,7 +167,7 @@ func (a *API) hold(ctx context.Context, tx store.Tx, route *Route, req request, 
 	if err != nil {
 		return outcome{}, fmt.Errorf("encode the request: %w", err)
 	}
-	p, err := a.Approvals.ProposeTx(ctx, tx, req.operator, OverLimit, body, "", held.says(req.user.Login))
+	p, err := a.Approvals.ProposeTx(ctx, tx, req.user.Operator, OverLimit, body, "", held.says(req.user.Login))
 	return outcome{object: "proposal/" + p.ID, after: acceptedBody{proposalOf(p)}, accepted: true}, err
 }
 
@@ -202,7 +202,7 @@ func hasSecret(value any) bool {
 }
 
 // release carries out an approved request in the name of its sender, who must still be allowed to make it.
-func (a *API) release(ctx context.Context, tx store.Tx, approver request, p approvals.Proposal) (outcome, error) {
+func (a *API) release(ctx context.Context, tx store.Tx, approver *Call, p approvals.Proposal) (outcome, error) {
 	held, err := HeldRequestOf(p)
 	if err != nil {
 		return outcome{}, err
@@ -219,7 +219,7 @@ func (a *API) release(ctx context.Context, tx store.Tx, approver request, p appr
 	}
 	// No client's key has a space, so this one is used once.
 	req := request{
-		user: sender, operator: sender.Operator, from: approver.from, key: "proposal " + p.ID, approved: true,
+		user: sender, from: approver.From, key: "proposal " + p.ID, approved: true,
 		query: held.Query, body: held.Body, path: func(name string) string { return held.Path[name] },
 	}
 	if err = route.permit(sender); err == nil {
@@ -240,7 +240,7 @@ func (a *API) release(ctx context.Context, tx store.Tx, approver request, p appr
 			fault.New(fault.Conflict, "id", p.ID, "the request would now move "+now.String()+
 				", more than was asked for", "reject it, and have it sent again")
 	}
-	return a.recordRelease(ctx, tx, route, req, approver.user, did)
+	return a.recordRelease(ctx, tx, route, req, approver.User, did)
 }
 
 // recordRelease audits a released request under its own route and sender, and returns the result
@@ -268,28 +268,4 @@ func (a *API) recordRelease(ctx context.Context, tx store.Tx, route *Route, req 
 	}
 	line := access.Audit{Operator: req.user.Login, From: "approved by " + approver.Login, Action: action, Object: did.object, Before: before, After: after}
 	return outcome{object: did.object, after: json.RawMessage(shown)}, a.Access.Record(ctx, tx, line)
-}
-
-// permitOpenings refuses an import with opening balances that the user has no permission to book.
-func permitOpenings(path string, fn writer) writer {
-	return func(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-		if r.user.Role.Fixed() {
-			return fn(ctx, tx, r)
-		}
-		for _, text := range fieldsOf(r).inBody(path) {
-			// The import reports a malformed amount with its row.
-			if sum, err := money.Parse(text); err == nil && sum != 0 && !r.user.Can(openedBy(sum)) {
-				return outcome{}, lacks(r.user, openedBy(sum))
-			}
-		}
-		return fn(ctx, tx, r)
-	}
-}
-
-// openedBy returns the permission that an opening balance needs.
-func openedBy(balance money.Amount) access.Permission {
-	if balance < 0 {
-		return access.BalancesAdjust
-	}
-	return access.PaymentsTake
 }

@@ -56,7 +56,7 @@ func (a *API) proposeRequest(r *http.Request, route *Route, req request, record 
 		return access.Answer{}, fmt.Errorf("encode the request: %w", err)
 	}
 	return a.once(r, req, record, func(ctx context.Context, tx store.Tx, req request) (outcome, error) {
-		p, did, err := a.propose(ctx, tx, req, DualApproval, body, held.Field("reason"), says)
+		p, did, err := a.propose(ctx, tx, req.call(), DualApproval, body, held.Field("reason"), says)
 		if did != nil {
 			return *did, err
 		}

@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"net/http"
 
 	"meridian/central/base/store"
 	"meridian/central/core/catalog/budgets"
@@ -51,21 +50,21 @@ func budgetOf(b *budgets.Budget) (budgetBody, error) {
 }
 
 // getBudgets tells what is left of the budgets and counts of an offering's promotions.
-func (a *API) getBudgets(r *http.Request) (any, error) {
-	return store.Read(r.Context(), a.Runner, "GET budgets", func(ctx context.Context, tx store.Tx) (any, error) {
-		if _, err := a.Catalog.Latest(ctx, tx, "id", r.PathValue("id")); err != nil {
-			return nil, err
+func (a *API) getBudgets(ctx context.Context, _ *Call, in idPath) (budgetsResponse, error) {
+	return store.Read(ctx, a.Runner, "GET budgets", func(ctx context.Context, tx store.Tx) (budgetsResponse, error) {
+		if _, err := a.Catalog.Latest(ctx, tx, "id", in.ID); err != nil {
+			return budgetsResponse{}, err
 		}
-		list, err := a.Budgets.OfTx(ctx, tx, r.PathValue("id"))
+		list, err := a.Budgets.OfTx(ctx, tx, in.ID)
 		if err != nil {
-			return nil, err
+			return budgetsResponse{}, err
 		}
 		out := make([]budgetBody, len(list))
 		for i := range list {
 			if out[i], err = budgetOf(&list[i]); err != nil {
-				return nil, err
+				return budgetsResponse{}, err
 			}
 		}
-		return map[string]any{"budgets": out}, nil
+		return budgetsResponse{Budgets: out}, nil
 	})
 }

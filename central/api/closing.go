@@ -33,8 +33,8 @@ func closingOf(c regions.Closing) closingBody {
 		ReleasedAt: instant(c.ReleasedAt), Released: c.ReleaseReason}
 }
 
-// regionReason is a request about a region that needs a reason.
-type regionReason struct {
+// RegionReason is a request about a region that needs a reason.
+type RegionReason struct {
 	Region string `json:"region"`
 	Reason string `json:"reason"`
 	After  string `json:"after,omitempty"` // bucket to go on after
@@ -50,59 +50,66 @@ type regionReason struct {
 	To  string `json:"to,omitempty"`  // region that becomes its home, "" = where it was to move
 }
 
-func readRegionReason(body []byte, what string) (in regionReason, err error) {
-	if err := decode(body, &in); err != nil {
-		return in, err
-	}
+// check refuses a request without a usable reason. what names the action.
+func (in *RegionReason) check(what string) error {
 	if in.Reason == "" || len(in.Reason) > 500 {
-		return in, fault.Bad("reason", in.Reason, what+" needs a reason", "say what happened and what was decided, in 1 to 500 bytes")
+		return fault.Bad("reason", in.Reason, what+" needs a reason", "say what happened and what was decided, in 1 to 500 bytes")
 	}
-	return in, nil
+	return nil
+}
+
+// proposedFor returns the request that proposeFor has stored.
+func proposedFor(p approvals.Proposal) (in RegionReason, err error) {
+	err = decode(p.Body, &in)
+	return in, err
 }
 
 // proposeFor keeps a request about a region until another admin approves it. One of its
 // kind waits at a time: a second one would be carried out on what the first has made.
-func (a *API) proposeFor(ctx context.Context, tx store.Tx, r request, action string, in regionReason, says string) (outcome, error) {
+func (a *API) proposeFor(
+	ctx context.Context, tx store.Tx, c *Call, action string, in RegionReason, says string,
+) (closingBody, error) {
 	body, err := json.Marshal(in)
 	if err != nil {
-		return outcome{}, fmt.Errorf("encode the proposal: %w", err)
+		return closingBody{}, fmt.Errorf("encode the proposal: %w", err)
 	}
 	same := func(p approvals.Proposal) bool {
-		var other regionReason
+		var other RegionReason
 		return p.Action == action && json.Unmarshal(p.Body, &other) == nil && other.Region == in.Region
 	}
 	if p, waits, err := a.Approvals.WaitingTx(ctx, tx, same); err != nil {
-		return outcome{}, err
+		return closingBody{}, err
 	} else if waits {
-		return outcome{}, fault.New(fault.Conflict, "region", in.Region, "proposal "+p.ID+" of "+p.ProposedBy+" already asks for this", "approve or reject that proposal")
+		return closingBody{}, fault.New(fault.Conflict, "region", in.Region, "proposal "+p.ID+" of "+p.ProposedBy+" already asks for this", "approve or reject that proposal")
 	}
-	p, did, err := a.propose(ctx, tx, r, action, body, in.Reason, []string{says})
+	p, did, err := a.propose(ctx, tx, c, action, body, in.Reason, []string{says})
 	if err != nil {
-		return outcome{}, err
+		return closingBody{}, err
 	}
 	if did != nil {
 		more := action == approvals.ReleaseSuspense || action == approvals.NewEpoch
-		return outcome{object: did.object, before: did.before, after: closingBody{Region: in.Region, Proposal: proposalOf(p), Did: did.after, More: more}}, nil
+		c.Object, c.Before = did.object, did.before
+		return closingBody{Region: in.Region, Proposal: proposalOf(p), Did: did.after, More: more}, nil
 	}
-	return outcome{object: "proposal/" + p.ID, after: closingBody{Region: in.Region, Proposal: proposalOf(p)}}, nil
+	c.Object = "proposal/" + p.ID
+	return closingBody{Region: in.Region, Proposal: proposalOf(p)}, nil
 }
 
 // closeRegion asks for the end of a region that is lost for good; another admin
 // approves it.
-func (a *API) closeRegion(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	in, err := readRegionReason(r.body, "closing a region")
-	if err != nil {
-		return outcome{}, err
+func (a *API) closeRegion(ctx context.Context, tx store.Tx, c *Call, in RegionReason) (closingBody, error) {
+	if err := in.check("closing a region"); err != nil {
+		return closingBody{}, err
 	}
 	if _, err := a.Registry.Epoch(ctx, tx, "region", in.Region); err != nil {
-		return outcome{}, err
+		return closingBody{}, err
 	}
-	return a.proposeFor(ctx, tx, r, approvals.CloseRegion, in,
+	return a.proposeFor(ctx, tx, c, approvals.CloseRegion, in,
 		"region "+in.Region+" is closed permanently: the centre accepts no more entries from it, and the balances of its leases go to suspense")
 }
 
 func (a *API) closeNow(ctx context.Context, tx store.Tx, p approvals.Proposal) (outcome, error) {
-	in, err := readRegionReason(p.Body, "closing a region")
+	in, err := proposedFor(p)
 	if err != nil {
 		return outcome{}, err
 	}
@@ -117,28 +124,27 @@ func (a *API) closeNow(ctx context.Context, tx store.Tx, p approvals.Proposal) (
 	return outcome{object: "region/" + in.Region, before: regionOf(before), after: closingOf(c)}, nil
 }
 
-// suspendedBody answers a page of a release.
-type suspendedBody struct {
-	Region  string `json:"region"`
-	Buckets int    `json:"buckets"`
-	After   string `json:"after,omitempty"` // to be sent with the next request
-	More    bool   `json:"more"`
+// releaseSuspenseResponse is first a proposal, and after its approval one page of the release for each request.
+type releaseSuspenseResponse struct {
+	Region   string        `json:"region"`
+	Buckets  *int          `json:"buckets,omitempty"`
+	After    string        `json:"after,omitempty"` // to be sent with the next request
+	Proposal *proposalBody `json:"proposal,omitempty"`
+	Did      any           `json:"did,omitempty"`
+	More     bool          `json:"more"`
 }
 
 // reseal seals anew a page of what older keys of a region have sealed.
-func (a *API) reseal(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in resealRequest
-	if err := decode(r.body, &in); err != nil {
-		return outcome{}, err
-	}
+func (a *API) reseal(ctx context.Context, tx store.Tx, c *Call, in resealRequest) (resealedBody, error) {
 	if _, err := a.Registry.GetTx(ctx, tx, "region", in.Region); err != nil {
-		return outcome{}, err
+		return resealedBody{}, err
 	}
 	page, err := a.Accounts.ResealTx(ctx, tx, in.Region)
 	if err != nil {
-		return outcome{}, err
+		return resealedBody{}, err
 	}
-	return outcome{object: "region/" + in.Region, after: resealedBody{Region: page.Region, Key: page.Key, Sealed: page.Sealed, More: page.More, Needed: page.Needed}}, nil
+	c.Object = "region/" + in.Region
+	return resealedBody{Region: page.Region, Key: page.Key, Sealed: page.Sealed, More: page.More, Needed: page.Needed}, nil
 }
 
 // resealedBody answers a page of it.
@@ -152,28 +158,32 @@ type resealedBody struct {
 
 // releaseSuspense asks to give back what a closed region had, as a named loss; once
 // another admin has approved that, it gives back one page.
-func (a *API) releaseSuspense(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	in, err := readRegionReason(r.body, "a release")
-	if err != nil {
-		return outcome{}, err
+func (a *API) releaseSuspense(
+	ctx context.Context, tx store.Tx, c *Call, in RegionReason,
+) (releaseSuspenseResponse, error) {
+	if err := in.check("a release"); err != nil {
+		return releaseSuspenseResponse{}, err
 	}
-	c, err := a.Regions.ClosingTx(ctx, tx, in.Region, in.Epoch)
+	closed, err := a.Regions.ClosingTx(ctx, tx, in.Region, in.Epoch)
 	if err != nil {
-		return outcome{}, err
+		return releaseSuspenseResponse{}, err
 	}
-	if in.Epoch = c.Epoch; c.ReleasedAt == 0 {
-		return a.proposeFor(ctx, tx, r, approvals.ReleaseSuspense, in,
-			fmt.Sprintf("the balances that region %s held at the end of epoch %d are returned to their accounts; anything it spent after its last accepted entry, %d, is written off", in.Region, c.Epoch, c.Seq))
+	in.Epoch = closed.Epoch
+	if closed.ReleasedAt == 0 {
+		asked, err := a.proposeFor(ctx, tx, c, approvals.ReleaseSuspense, in,
+			fmt.Sprintf("the balances that region %s held at the end of epoch %d are returned to their accounts; anything it spent after its last accepted entry, %d, is written off", in.Region, closed.Epoch, closed.Seq))
+		return releaseSuspenseResponse{Region: in.Region, More: asked.More, Proposal: asked.Proposal, Did: asked.Did}, err
 	}
 	page, err := a.Regions.ReleaseSuspenseTx(ctx, tx, in.Region, in.Epoch, in.After)
 	if err != nil {
-		return outcome{}, err
+		return releaseSuspenseResponse{}, err
 	}
-	return outcome{object: "region/" + in.Region, after: suspendedBody{Region: page.Region, Buckets: page.Buckets, After: page.Last, More: page.More}}, nil
+	c.Object = "region/" + in.Region
+	return releaseSuspenseResponse{Region: page.Region, Buckets: &page.Buckets, After: page.Last, More: page.More}, nil
 }
 
 func (a *API) allowRelease(ctx context.Context, tx store.Tx, p approvals.Proposal) (outcome, error) {
-	in, err := readRegionReason(p.Body, "a release")
+	in, err := proposedFor(p)
 	if err != nil {
 		return outcome{}, err
 	}
@@ -190,21 +200,20 @@ func (a *API) allowRelease(ctx context.Context, tx store.Tx, p approvals.Proposa
 
 // takeRelease asks to take in the release of an account that was refused; another admin
 // approves it.
-func (a *API) takeRelease(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	in, err := readRegionReason(r.body, "a release")
-	if err != nil {
-		return outcome{}, err
+func (a *API) takeRelease(ctx context.Context, tx store.Tx, c *Call, in RegionReason) (closingBody, error) {
+	if err := in.check("a release"); err != nil {
+		return closingBody{}, err
 	}
 	e, err := a.Regions.RefusedReleaseTx(ctx, tx, ledger.Place{Region: in.Region, Epoch: in.Epoch, Seq: in.Seq})
 	if err != nil {
-		return outcome{}, err
+		return closingBody{}, err
 	}
-	return a.proposeFor(ctx, tx, r, approvals.TakeRelease, in,
+	return a.proposeFor(ctx, tx, c, approvals.TakeRelease, in,
 		fmt.Sprintf("account %s, which region %s released, moves with its money to region %s; fees and allowances are not applied again, except for subscriptions that the release does not list", e.Account, in.Region, cmp.Or(in.To, e.Detail)))
 }
 
 func (a *API) takeReleaseNow(ctx context.Context, tx store.Tx, p approvals.Proposal) (outcome, error) {
-	in, err := readRegionReason(p.Body, "a release")
+	in, err := proposedFor(p)
 	if err != nil {
 		return outcome{}, err
 	}

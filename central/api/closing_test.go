@@ -3,6 +3,8 @@ package api_test
 import (
 	"strings"
 	"testing"
+
+	"meridian/internal/pure/money"
 )
 
 // A region is closed, and what it had is given back, by two persons each time.
@@ -11,7 +13,7 @@ func TestRegionIsClosedByTwoPersons(t *testing.T) { each(t, testRegionIsClosedBy
 func testRegionIsClosedByTwoPersons(t *testing.T, c *client) {
 	c.world()
 	c.secondAdmin()
-	c.post(201, "/v1/deposits", clerkToken, `{"account":"a1","amount":"5.00","currency":"EUR","method":"bank"}`)
+	c.pay(5*money.Micro, "")
 	const closing = `{"region":"north","reason":"the site burnt down"}`
 	c.post(403, "/v1/regions/close", clerkToken, closing)
 	c.post(400, "/v1/regions/close", adminToken, `{"region":"north"}`)

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
-	"strconv"
 	"time"
 
 	"meridian/central/base/fault"
@@ -14,7 +13,6 @@ import (
 	"meridian/central/core/buckets"
 	"meridian/central/core/catalog"
 	"meridian/central/core/orders"
-	"meridian/central/core/payments"
 	"meridian/central/core/regions"
 	"meridian/central/core/statements/statement"
 	"meridian/internal/format/bounded/jsonkeys"
@@ -86,28 +84,12 @@ func parseInstant(field, s string) (int64, error) {
 	return t.UnixMicro(), nil
 }
 
-// limitOf reads a page size from 1 to 500; empty is 100.
-func limitOf(s string) (int, error) {
-	if s == "" {
-		return 100, nil
+func mapped[R, T any](rows []R, to func(R) T) []T {
+	out := make([]T, len(rows))
+	for i := range rows {
+		out[i] = to(rows[i])
 	}
-	n, err := strconv.Atoi(s)
-	if err != nil || n < 1 || n > 500 {
-		return 0, fault.Bad("limit", s, "not a valid page size", "use 1 to 500")
-	}
-	return n, nil
-}
-
-type customerBody struct {
-	ID   string                `json:"id"`
-	Kind accounts.CustomerKind `json:"kind"`
-	Name string                `json:"name" needs:"personal:read"`
-
-	Segment string `json:"segment,omitempty"`
-}
-
-func customerOf(c accounts.Customer) customerBody {
-	return customerBody{ID: c.ID, Kind: c.Kind, Name: c.Name, Segment: c.Segment}
+	return out
 }
 
 type accountBody struct {
@@ -153,20 +135,6 @@ type passwordBody struct {
 
 func passwordOf(s accounts.Subscription) passwordBody {
 	return passwordBody{Subscription: s.ID, Login: s.Login, Version: s.Version}
-}
-
-type paymentBody struct {
-	ID        string         `json:"id"`
-	Account   string         `json:"account"`
-	Amount    string         `json:"amount"`
-	Currency  money.Currency `json:"currency"`
-	Method    string         `json:"method"`
-	Reference string         `json:"reference,omitempty" needs:"personal:read"`
-	At        string         `json:"at"`
-}
-
-func paymentOf(p payments.Payment) paymentBody {
-	return paymentBody{ID: p.ID, Account: p.Account, Amount: p.Amount.String(), Currency: p.Currency, Method: p.Method, Reference: p.Reference, At: instant(p.At)}
 }
 
 type orderBody struct {

@@ -1,9 +1,6 @@
 package api
 
 import (
-	"context"
-
-	"meridian/central/base/store"
 	"meridian/central/core/payments"
 )
 
@@ -24,15 +21,4 @@ func creditOf(b payments.Balance) creditBody {
 		out.Promised = b.Promised.String()
 	}
 	return out
-}
-
-func (a *API) addBalances(ctx context.Context, items []accountItem) error {
-	all, err := store.Read(ctx, a.Runner, "balances", func(ctx context.Context, tx store.Tx) (map[string]payments.Balance, error) {
-		return a.Payments.BalancesTx(ctx, tx, mapped(items, func(x accountItem) string { return x.ID }))
-	})
-	for i := range items {
-		b := all[items[i].ID]
-		items[i].Balance, items[i].creditBody = b.Balance.String(), creditOf(b)
-	}
-	return err
 }

@@ -16,25 +16,22 @@ func errNoEnrolment() error {
 }
 
 // invite stores an invitation for one new node.
-func (a *API) invite(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in inviteRequest
-	if err := decode(r.body, &in); err != nil {
-		return outcome{}, err
-	}
+func (a *API) invite(ctx context.Context, tx store.Tx, c *Call, in inviteRequest) (enrolment.Invited, error) {
 	if a.Enrolment == nil {
-		return outcome{}, errNoEnrolment()
+		return enrolment.Invited{}, errNoEnrolment()
 	}
-	invited, err := a.Enrolment.InviteTx(ctx, tx, r.operator.Login, in.Region, in.Replaces, in.Hash)
-	return outcome{object: "region/" + in.Region, after: invited}, err
+	invited, err := a.Enrolment.InviteTx(ctx, tx, c.User.Login, in.Region, in.Replaces, in.Hash)
+	c.Object = "region/" + in.Region
+	return invited, err
 }
 
 // getNodes lists the nodes that were enrolled in a region.
-func (a *API) getNodes(r *http.Request) (any, error) {
+func (a *API) getNodes(ctx context.Context, _ *Call, in nodesQuery) (nodesResponse, error) {
 	if a.Enrolment == nil {
-		return nil, errNoEnrolment()
+		return nodesResponse{}, errNoEnrolment()
 	}
-	nodes, err := a.Enrolment.Nodes(r.Context(), r.PathValue("name"))
-	return map[string]any{"items": nodes}, err
+	nodes, err := a.Enrolment.Nodes(ctx, in.Name)
+	return nodesResponse{Items: nodes}, err
 }
 
 // EnrolmentHandler serves the enrolment listener. Its callers are nodes, known by

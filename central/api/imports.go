@@ -3,7 +3,6 @@ package api
 import (
 	"context"
 	"fmt"
-	"net/http"
 
 	"meridian/central/base/store"
 	"meridian/central/core/access"
@@ -11,30 +10,14 @@ import (
 	"meridian/internal/pure/money"
 )
 
-// importRoutes adds the routes of `ctl import`, if the backend supports imports.
-func (a *API) importRoutes() {
-	if a.Imports == nil {
-		return
-	}
-	op := Op{Path: "/v1/imports/subscribers", Permission: access.CustomersImport, Scope: ByRef, MaxBody: MaxSubscribers, Refs: Refs{
-		"rows.region": RegionRef, "rows.customer_id": CustomerRef, "rows.account_id": AccountRef,
-		"rows.subscription_id": SubscriptionRef, "rows.login": loginRef,
-	}}
-	op.And = []access.Permission{access.PersonalRead, access.MoneyRead} // its errors quote stored values
-	a.post(op, permitOpenings("rows.balance", a.importBatch))
-	op.Path += "/check"
-	a.add(a.describe(&Route{Op: op, Method: http.MethodPost, read: a.checkBatch}))
-}
-
 type importRequest struct {
 	Rows []imports.Row `json:"rows"`
 }
 
 // importBatch stores the good rows of a batch and reports the bad ones.
-func (a *API) importBatch(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in importRequest
-	if err := decode(r.body, &in); err != nil {
-		return outcome{}, err
+func (a *API) importBatch(ctx context.Context, tx store.Tx, c *Call, in importRequest) (imports.Result, error) {
+	if err := permitOpenings(c.User, in.Rows); err != nil {
+		return imports.Result{}, err
 	}
 	result, err := a.Imports.ImportTx(ctx, tx, in.Rows)
 	counted := map[string]bool{} // the rows of one account may repeat its balance
@@ -44,17 +27,36 @@ func (a *API) importBatch(ctx context.Context, tx store.Tx, r request) (outcome,
 			Count(ctx, Value{Limit: openedBy(balance), Account: row.Account, Amount: balance})
 		}
 	}
-	return outcome{object: fmt.Sprintf("subscribers/%d", len(result.Imported)), after: result}, err
+	c.Object = fmt.Sprintf("subscribers/%d", len(result.Imported))
+	return result, err
+}
+
+// permitOpenings refuses an import with opening balances that the user has no permission to book.
+func permitOpenings(user access.Principal, rows []imports.Row) error {
+	if user.Role.Fixed() {
+		return nil
+	}
+	for i := range rows {
+		// The import reports a malformed amount with its row.
+		if sum, err := money.Parse(rows[i].Balance); err == nil && sum != 0 && !user.Can(openedBy(sum)) {
+			return lacks(user, openedBy(sum))
+		}
+	}
+	return nil
+}
+
+// openedBy returns the permission that an opening balance needs.
+func openedBy(balance money.Amount) access.Permission {
+	if balance < 0 {
+		return access.BalancesAdjust
+	}
+	return access.PaymentsTake
 }
 
 // checkBatch is the dry run of importBatch. Its transaction is read-only, so it needs no
 // idempotency key and leaves no audit row.
-func (a *API) checkBatch(r *http.Request, req request) (any, error) {
-	var in importRequest
-	if err := decode(req.body, &in); err != nil {
-		return nil, err
-	}
-	return store.Read(r.Context(), a.Runner, "check import", func(ctx context.Context, tx store.Tx) (imports.Result, error) {
+func (a *API) checkBatch(ctx context.Context, _ *Call, in importRequest) (imports.Result, error) {
+	return store.Read(ctx, a.Runner, "check import", func(ctx context.Context, tx store.Tx) (imports.Result, error) {
 		return a.Imports.CheckTx(ctx, tx, in.Rows)
 	})
 }

@@ -19,11 +19,12 @@ import (
 	"meridian/internal/pure/invariant"
 )
 
-// input reads and validates the request type of a typed route.
+// input reads and validates the request type of a route.
 type input struct {
 	schemas huma.Registry
 	params  []param
-	body    *huma.Schema  // nil for GET
+	body    *huma.Schema  // nil for GET and for an upload
+	file    []int         // the index of the field that gets an upload
 	turns   chan struct{} // for decoding
 }
 
@@ -37,7 +38,12 @@ type param struct {
 func (a *API) newInput(route *Route) *input {
 	schemas := a.schemas
 	in := &input{schemas: schemas, turns: a.memory.decoding, params: paramsOf(schemas, route.In)}
-	if route.Method == http.MethodPost {
+	for _, f := range visibleFields(route.In) {
+		if mediaType := f.Tag.Get("upload"); mediaType != "" {
+			route.upload, in.file = mediaType, f.Index
+		}
+	}
+	if route.Method == http.MethodPost && in.file == nil {
 		in.body = schemas.Schema(route.In, true, schemaHint(route, "Request"))
 		for _, p := range in.params {
 			invariant.Check(p.field.Tag.Get("json") == "-", `%s: the parameter %s needs the tag json:"-"`, route.Pattern(), p.name)
@@ -50,11 +56,16 @@ func (a *API) newInput(route *Route) *input {
 	return in
 }
 
-func paramsOf(schemas huma.Registry, t reflect.Type) (out []param) {
-	if t == nil || t.Kind() != reflect.Struct {
+// visibleFields returns none for a request that is no struct.
+func visibleFields(t reflect.Type) []reflect.StructField {
+	if t.Kind() != reflect.Struct {
 		return nil
 	}
-	for _, f := range reflect.VisibleFields(t) {
+	return reflect.VisibleFields(t)
+}
+
+func paramsOf(schemas huma.Registry, t reflect.Type) (out []param) {
+	for _, f := range visibleFields(t) {
 		for _, in := range []string{"path", "query"} {
 			if name := f.Tag.Get(in); name != "" {
 				out = append(out, param{name: name, in: in, field: f, schema: huma.SchemaFromField(schemas, f, "")})
@@ -67,6 +78,9 @@ func paramsOf(schemas huma.Registry, t reflect.Type) (out []param) {
 // read fills into, a pointer to the request type, and reports all invalid fields at once.
 func (in *input) read(req request, into any) error {
 	var faults fault.Collector
+	if in.file != nil {
+		reflect.ValueOf(into).Elem().FieldByIndex(in.file).SetBytes(req.body)
+	}
 	if in.body != nil {
 		body := req.body
 		if len(bytes.TrimSpace(body)) == 0 {

@@ -1,9 +1,9 @@
 package api
 
 import (
+	"context"
 	"errors"
 	"fmt"
-	"net/http"
 
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/zones"
@@ -34,4 +34,6 @@ func (i Installation) Validate() error {
 	return errors.Join(errs...)
 }
 
-func (a *API) getInstallation(*http.Request) (any, error) { return a.Installation, nil }
+func (a *API) getInstallation(context.Context, *Call, struct{}) (Installation, error) {
+	return a.Installation, nil
+}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/hex"
 	"fmt"
-	"net/http"
 	"strconv"
 
 	"meridian/central/base/fault"
@@ -24,10 +23,10 @@ const shownForks = 100
 type lateBatchBody struct {
 	Region   string   `json:"region"`
 	Epoch    uint64   `json:"epoch"`
-	First    uint64   `json:"first"`    // number of the first entry
-	Previous string   `json:"previous"` // hash of the entry before it on that disk, in hex
-	Entries  [][]byte `json:"entries"`  // canonical bytes, base64
-	Heads    [][]byte `json:"heads"`    // that the epoch's nodes signed, as that disk keeps them
+	First    uint64   `json:"first"`             // number of the first entry
+	Previous string   `json:"previous"`          // hash of the entry before it on that disk, in hex
+	Entries  [][]byte `json:"entries,omitempty"` // canonical bytes, base64
+	Heads    [][]byte `json:"heads,omitempty"`   // that the epoch's nodes signed, as that disk keeps them
 }
 
 type lateLedgerBody struct {
@@ -182,43 +181,39 @@ func hashOf(field, text string) (h journal.Hash, err error) {
 }
 
 // takeLate keeps a part of an ended epoch's ledger, as a disk has it, apart.
-func (a *API) takeLate(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in lateBatchBody
-	if err := decode(r.body, &in); err != nil {
-		return outcome{}, err
-	}
+func (a *API) takeLate(ctx context.Context, tx store.Tx, c *Call, in lateBatchBody) (takenBody, error) {
 	previous, err := hashOf("previous", in.Previous)
 	if err != nil {
-		return outcome{}, err
+		return takenBody{}, err
 	}
 	if in.Epoch == 0 {
-		return outcome{}, fault.Bad("epoch", "0", "the epoch is missing", "give the number of the ended epoch")
+		return takenBody{}, fault.Bad("epoch", "0", "the epoch is missing", "give the number of the ended epoch")
 	}
 	got, err := a.Regions.TakeLateTx(ctx, tx, regions.LateBatch{Region: in.Region, Epoch: in.Epoch, First: in.First, Previous: previous, Entries: in.Entries, Heads: in.Heads})
 	if err != nil {
-		return outcome{}, err
+		return takenBody{}, err
 	}
 	after := takenBody{lateLedgerBody: lateLedgerOf(got.Ledger, regions.Closing{Seq: got.Accepted}), New: got.New, Repeated: got.Repeated, Forks: got.Forked, Parts: got.Parts}
-	return outcome{object: fmt.Sprintf("late/%s/%d", in.Region, in.Epoch), after: after}, nil
+	c.Object = fmt.Sprintf("late/%s/%d", in.Region, in.Epoch)
+	return after, nil
 }
 
 // getLate tells, page by page, what settling the late entries would do.
-func (a *API) getLate(r *http.Request) (any, error) {
-	q := r.URL.Query()
+func (a *API) getLate(ctx context.Context, _ *Call, in lateQuery) (lateReportBody, error) {
 	epoch := uint64(0)
-	if text := q.Get("epoch"); text != "" {
+	if in.Epoch != "" {
 		var err error
-		if epoch, err = strconv.ParseUint(text, 10, 62); err != nil {
-			return nil, fault.Bad("epoch", text, "not a valid epoch", "give the epoch's number")
+		if epoch, err = strconv.ParseUint(in.Epoch, 10, 62); err != nil {
+			return lateReportBody{}, fault.Bad("epoch", in.Epoch, "not a valid epoch", "give the epoch's number")
 		}
 	}
-	return store.Read(r.Context(), a.Runner, "api.late", func(ctx context.Context, tx store.Tx) (lateReportBody, error) {
-		report, err := a.Regions.LateReportTx(ctx, tx, q.Get("region"), epoch, q.Get("after"))
+	return store.Read(ctx, a.Runner, "api.late", func(ctx context.Context, tx store.Tx) (lateReportBody, error) {
+		report, err := a.Regions.LateReportTx(ctx, tx, in.Region, epoch, in.After)
 		if err != nil {
 			return lateReportBody{}, err
 		}
 		out := lateReportOf(&report)
-		_, _, forks, err := a.Regions.LateTx(ctx, tx, q.Get("region"), report.Closing.Epoch, shownForks)
+		_, _, forks, err := a.Regions.LateTx(ctx, tx, in.Region, report.Closing.Epoch, shownForks)
 		for i := range forks {
 			f := &forks[i]
 			out.Forks = append(out.Forks, forkBody{Seq: f.Seq, Hash: hex.EncodeToString(f.Hash[:]), Reason: f.Reason, ReceivedAt: instant(f.ReceivedAt)})
@@ -227,33 +222,41 @@ func (a *API) getLate(r *http.Request) (any, error) {
 	})
 }
 
+// reconcileLateRequest requires two fields that are optional in RegionReason.
+type reconcileLateRequest struct {
+	RegionReason
+	Through uint64 `doc:"The last late entry to settle." json:"through"`
+	Hash    string `doc:"That entry's hash, in hex."     json:"hash"`
+}
+
 // reconcileLate asks to settle the late entries up to one; another admin approves it.
-func (a *API) reconcileLate(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	in, err := readRegionReason(r.body, "a reconciliation")
-	if err != nil {
-		return outcome{}, err
+func (a *API) reconcileLate(ctx context.Context, tx store.Tx, c *Call, in reconcileLateRequest) (closingBody, error) {
+	if err := in.check("a reconciliation"); err != nil {
+		return closingBody{}, err
 	}
 	if in.Through == 0 {
-		return outcome{}, fault.Bad("through", "0", "the last entry to settle is missing", "give the last entry of the late-entries report, and its hash")
+		return closingBody{}, fault.Bad("through", "0", "the last entry to settle is missing", "give the last entry of the late-entries report, and its hash")
 	}
 	hash, err := hashOf("hash", in.Hash)
 	if err != nil {
-		return outcome{}, err
+		return closingBody{}, err
 	}
-	l, c, err := a.Regions.CheckLateTx(ctx, tx, in.Region, in.Epoch, in.Through, hash, in.Contradicted)
+	l, closed, err := a.Regions.CheckLateTx(ctx, tx, in.Region, in.Epoch, in.Through, hash, in.Contradicted)
 	if err != nil {
-		return outcome{}, err
+		return closingBody{}, err
 	}
-	in.Epoch = c.Epoch
-	says := fmt.Sprintf("late entries %d to %d of epoch %d of region %s are settled as shown in the report, and the remaining suspense is returned to the accounts", max(c.Seq, l.Approved)+1, in.Through, c.Epoch, in.Region)
+	in.Epoch = closed.Epoch
+	says := fmt.Sprintf("late entries %d to %d of epoch %d of region %s are settled as shown in the report, and the remaining suspense is returned to the accounts", max(closed.Seq, l.Approved)+1, in.Through, closed.Epoch, in.Region)
 	if in.Contradicted > 0 {
 		says += fmt.Sprintf("; %d checkpoints signed by the region's nodes contradict them: an entry was changed after it was signed", in.Contradicted)
 	}
-	return a.proposeFor(ctx, tx, r, approvals.ReconcileLate, in, says)
+	proposed := in.RegionReason
+	proposed.Through, proposed.Hash = in.Through, in.Hash
+	return a.proposeFor(ctx, tx, c, approvals.ReconcileLate, proposed, says)
 }
 
 func (a *API) approveLate(ctx context.Context, tx store.Tx, p approvals.Proposal) (outcome, error) {
-	in, err := readRegionReason(p.Body, "a reconciliation")
+	in, err := proposedFor(p)
 	if err != nil {
 		return outcome{}, err
 	}
@@ -277,16 +280,16 @@ func (a *API) approveLate(ctx context.Context, tx store.Tx, p approvals.Proposal
 }
 
 // settleLate settles a page of what was approved.
-func (a *API) settleLate(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	in, err := readRegionReason(r.body, "settling late entries")
-	if err != nil {
-		return outcome{}, err
+func (a *API) settleLate(ctx context.Context, tx store.Tx, c *Call, in RegionReason) (lateReportBody, error) {
+	if err := in.check("settling late entries"); err != nil {
+		return lateReportBody{}, err
 	}
 	got, err := a.Regions.SettleLateTx(ctx, tx, in.Region, in.Epoch, in.After)
 	if err != nil {
-		return outcome{}, err
+		return lateReportBody{}, err
 	}
 	after := lateReportOf(&got.LateReport)
 	after.After = got.Last
-	return outcome{object: fmt.Sprintf("late/%s/%d", in.Region, got.Closing.Epoch), after: after}, nil
+	c.Object = fmt.Sprintf("late/%s/%d", in.Region, got.Closing.Epoch)
+	return after, nil
 }

@@ -9,6 +9,7 @@ import (
 
 	"meridian/central/database/storetest"
 	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // Late entries are settled by two persons, and everything that anybody does about them is
@@ -20,7 +21,7 @@ func TestLateEntriesAreSettledByTwoPersons(t *testing.T) {
 func testLateEntriesAreSettledByTwoPersons(t *testing.T, c *client) {
 	c.world()
 	c.secondAdmin()
-	c.post(201, "/v1/deposits", clerkToken, `{"account":"a1","amount":"5.00","currency":"EUR","method":"bank"}`)
+	c.pay(5*money.Micro, "")
 	decide := func(p map[string]any) {
 		t.Helper()
 		body := `{"id":"` + p["proposal"].(map[string]any)["id"].(string) + `","outcome":"approved"}`

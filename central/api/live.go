@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
 	"strconv"
 	"strings"
 
@@ -70,26 +69,26 @@ type balanceBody struct {
 }
 
 // getLive asks a subscription's home who is online and what is left.
-func (a *API) getLive(r *http.Request) (any, error) {
-	s, err := store.Read(r.Context(), a.Runner, "GET live", func(ctx context.Context, tx store.Tx) (accounts.Subscription, error) {
-		return a.Accounts.Subscription(ctx, tx, "id", r.PathValue("id"))
+func (a *API) getLive(ctx context.Context, _ *Call, in idPath) (liveBody, error) {
+	s, err := store.Read(ctx, a.Runner, "GET live", func(ctx context.Context, tx store.Tx) (accounts.Subscription, error) {
+		return a.Accounts.Subscription(ctx, tx, "id", in.ID)
 	})
 	if err != nil {
-		return nil, err
+		return liveBody{}, err
 	}
-	body, err := a.Regions.Ask(r.Context(), s.Home, feed.QueryLive, s.ID)
+	body, err := a.Regions.Ask(ctx, s.Home, feed.QueryLive, s.ID)
 	if errors.Is(err, regions.ErrNoAnswer) {
-		return nil, fault.New(fault.Unavailable, "region", s.Home, err.Error(), "the region may be offline: ask one of its nodes with GET /v1/subscriptions/"+s.ID)
+		return liveBody{}, fault.New(fault.Unavailable, "region", s.Home, err.Error(), "the region may be offline: ask one of its nodes with GET /v1/subscriptions/"+s.ID)
 	}
 	if err != nil {
-		return nil, err
+		return liveBody{}, err
 	}
 	if len(body) == 0 {
-		return nil, fault.Missing("subscription", s.ID, "the subscription in region "+s.Home, "it has not reached the region yet, or was closed: see GET /v1/subscriptions/"+s.ID)
+		return liveBody{}, fault.Missing("subscription", s.ID, "the subscription in region "+s.Home, "it has not reached the region yet, or was closed: see GET /v1/subscriptions/"+s.ID)
 	}
 	var live feed.Live
 	if err := json.Unmarshal(body, &live); err != nil {
-		return nil, fmt.Errorf("response of region %s: %w", s.Home, err)
+		return liveBody{}, fmt.Errorf("response of region %s: %w", s.Home, err)
 	}
 	return liveOf(s, &live), nil
 }

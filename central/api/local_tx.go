@@ -27,7 +27,7 @@ func (a *API) WriteTx(ctx context.Context, tx store.Tx, user access.Principal, p
 		return fmt.Errorf("encode the request to %s: %w", path, err)
 	}
 	wildcards := map[string]string{"id": id}
-	req := request{user: user, operator: user.Operator, body: body, path: func(name string) string { return wildcards[name] }}
+	req := request{user: user, body: body, path: func(name string) string { return wildcards[name] }}
 	if err := route.permit(user); err != nil {
 		return err
 	}

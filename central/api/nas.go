@@ -2,65 +2,52 @@ package api
 
 import (
 	"context"
-	"net/http"
 
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
 )
 
-func (a *API) registerNAS(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in registerNASRequest
-	if err := decode(r.body, &in); err != nil {
-		return outcome{}, err
-	}
+func (a *API) registerNAS(ctx context.Context, tx store.Tx, c *Call, in registerNASRequest) (nasBody, error) {
 	if err := checkVendor(in.Vendor); err != nil {
-		return outcome{}, err
+		return nasBody{}, err
 	}
 	n, err := a.Accounts.RegisterNASTx(ctx, tx, accounts.NewNAS{ID: in.ID, Region: in.Region, Address: in.Address, Vendor: in.Vendor, Secret: in.Secret, CoA: in.CoA, Service: in.Service, Calls: in.Calls})
 	if err != nil {
-		return outcome{}, err
+		return nasBody{}, err
 	}
-	return outcome{object: "nas/" + n.ID, after: nasOf(n)}, nil
+	c.Object = "nas/" + n.ID
+	return nasOf(n), nil
 }
 
-func (a *API) setNASServices(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in setNASServicesRequest
-	if err := decode(r.body, &in); err != nil {
-		return outcome{}, err
-	}
+func (a *API) setNASServices(ctx context.Context, tx store.Tx, c *Call, in setNASServicesRequest) (nasBody, error) {
 	before, after, err := a.Accounts.SetNASServicesTx(ctx, tx, accounts.NASServices{NAS: in.NAS, Service: in.Service, Calls: in.Calls})
 	if err != nil {
-		return outcome{}, err
+		return nasBody{}, err
 	}
-	return outcome{object: "nas/" + after.ID, before: nasOf(before), after: nasOf(after)}, nil
+	c.Object, c.Before = "nas/"+after.ID, nasOf(before)
+	return nasOf(after), nil
 }
 
 // changeNAS changes how a NAS is reached and known: what the body leaves out stays.
-func (a *API) changeNAS(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in changeNASRequest
-	if err := decode(r.body, &in); err != nil {
-		return outcome{}, err
-	}
+func (a *API) changeNAS(ctx context.Context, tx store.Tx, c *Call, in changeNASRequest) (nasBody, error) {
 	if err := a.checkVendorChange(ctx, tx, in.NAS, in.Vendor); err != nil {
-		return outcome{}, err
+		return nasBody{}, err
 	}
 	before, after, err := a.Accounts.ChangeNASTx(ctx, tx, accounts.NASChange(in))
 	if err != nil {
-		return outcome{}, err
+		return nasBody{}, err
 	}
-	return outcome{object: "nas/" + after.ID, before: nasOf(before), after: nasOf(after)}, nil
+	c.Object, c.Before = "nas/"+after.ID, nasOf(before)
+	return nasOf(after), nil
 }
 
-func (a *API) removeNAS(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in removeNASRequest
-	if err := decode(r.body, &in); err != nil {
-		return outcome{}, err
-	}
+func (a *API) removeNAS(ctx context.Context, tx store.Tx, c *Call, in removeNASRequest) (nasBody, error) {
 	before, after, err := a.Accounts.RemoveNASTx(ctx, tx, in.NAS)
 	if err != nil {
-		return outcome{}, err
+		return nasBody{}, err
 	}
-	return outcome{object: "nas/" + after.ID, before: nasOf(before), after: nasOf(after)}, nil
+	c.Object, c.Before = "nas/"+after.ID, nasOf(before)
+	return nasOf(after), nil
 }
 
 type nasBody struct {
@@ -80,19 +67,18 @@ func nasOf(n accounts.NAS) nasBody {
 }
 
 // getNAS lists the registry, by id.
-func (a *API) getNAS(r *http.Request) (any, error) {
-	q := r.URL.Query()
-	limit, err := limitOf(q.Get("limit"))
+func (a *API) getNAS(ctx context.Context, _ *Call, in nasQuery) (nasResponse, error) {
+	limit, err := in.size()
 	if err != nil {
-		return nil, err
+		return nasResponse{}, err
 	}
-	list, err := a.listNAS(r.Context(), q.Get("region"), q.Get("after"), limit)
+	list, err := a.listNAS(ctx, in.Region, in.After, limit)
 	if err != nil {
-		return nil, err
+		return nasResponse{}, err
 	}
 	out := make([]nasBody, len(list))
 	for i, n := range list {
 		out[i] = nasOf(n)
 	}
-	return map[string]any{"nas": out}, nil
+	return nasResponse{NAS: out}, nil
 }

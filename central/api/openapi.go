@@ -1,7 +1,6 @@
 package api
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -111,12 +110,6 @@ func parametersOf(schemas huma.Registry, r *Route) (out []*huma.Param) {
 			out = append(out, &huma.Param{Name: m[1], In: "path", Required: true, Schema: text})
 		}
 	}
-	if r.core != nil && r.In == nil {
-		for field := range strings.FieldsSeq(r.core.fields) {
-			name, required := strings.CutSuffix(field, "!")
-			out = append(out, &huma.Param{Name: name, In: "query", Required: required, Schema: text})
-		}
-	}
 	if r.Changes {
 		out = append(out, &huma.Param{
 			Name: "Idempotency-Key", In: "header", Required: true, Schema: text, Description: "1 to 128 printable ASCII characters without spaces.",
@@ -129,33 +122,13 @@ func requestBodyOf(schemas huma.Registry, r *Route) *huma.RequestBody {
 	if r.Method != http.MethodPost {
 		return nil
 	}
-	mediaType, schema := "application/json", &huma.Schema{Type: huma.TypeString}
-	switch {
-	case r.core == nil:
-		schema = schemas.Schema(r.In, true, schemaHint(r, "Request"))
-	case r.In == nil:
-		mediaType = r.core.upload
-	default:
-		// The core's request types do not mark optional fields, and some are also responses.
-		schema = allOptional(schemas, huma.SchemaFromType(schemas, r.In))
-		schema.Required = strings.Fields(r.core.fields)
+	mediaType, schema := r.upload, &huma.Schema{Type: huma.TypeString}
+	if r.upload == "" {
+		mediaType, schema = "application/json", schemas.Schema(r.In, true, schemaHint(r, "Request"))
 	}
 	return &huma.RequestBody{
 		Required: true, Description: fmt.Sprintf("At most %d KiB.", r.MaxBody>>10), Content: map[string]*huma.MediaType{mediaType: {Schema: schema}},
 	}
-}
-
-// allOptional returns a copy of a schema, with references resolved, that requires no field.
-func allOptional(schemas huma.Registry, s *huma.Schema) *huma.Schema {
-	if s == nil {
-		return nil
-	}
-	out := *cmp.Or(schemas.SchemaFromRef(s.Ref), s)
-	out.Required, out.Items, out.Properties = nil, allOptional(schemas, out.Items), maps.Clone(out.Properties)
-	for name, p := range out.Properties {
-		out.Properties[name] = allOptional(schemas, p)
-	}
-	return &out
 }
 
 // finish completes the schema of a struct.

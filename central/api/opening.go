@@ -26,43 +26,59 @@ func openingOf(o regions.Opening) openingBody {
 		More: o.ReadyAt == 0, ReadyAt: instant(o.ReadyAt)}
 }
 
+// newEpochResponse is first a proposal, and after its approval one page of the preparation for each request.
+type newEpochResponse struct {
+	Region string `json:"region"`
+	*openingBody
+	Proposal *proposalBody `json:"proposal,omitempty"`
+	Did      any           `json:"did,omitempty"`
+	More     bool          `json:"more"`
+}
+
+func epochPage(o regions.Opening) newEpochResponse {
+	page := openingOf(o)
+	return newEpochResponse{Region: page.Region, openingBody: &page, More: page.More}
+}
+
 // newEpoch asks for a region's next epoch; once another admin has approved that, it
 // prepares one page of it.
-func (a *API) newEpoch(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	in, err := readRegionReason(r.body, "a new epoch")
-	if err != nil {
-		return outcome{}, err
+func (a *API) newEpoch(ctx context.Context, tx store.Tx, c *Call, in RegionReason) (newEpochResponse, error) {
+	if err := in.check("a new epoch"); err != nil {
+		return newEpochResponse{}, err
 	}
 	o, ok, err := a.Regions.OpeningTx(ctx, tx, in.Region)
 	if err != nil {
-		return outcome{}, err
+		return newEpochResponse{}, err
 	}
 	if ok && o.ReadyAt == 0 {
 		if o, err = a.Regions.PrepareTx(ctx, tx, o); err != nil {
-			return outcome{}, err
+			return newEpochResponse{}, err
 		}
-		return outcome{object: "region/" + in.Region, after: openingOf(o)}, nil
+		c.Object = "region/" + in.Region
+		return epochPage(o), nil
 	}
 	heir, err := regions.ParseHeir(in.Heir)
 	if err != nil {
-		return outcome{}, err
+		return newEpochResponse{}, err
 	}
 	if ok && o.Heir == heir {
 		// A repeated request must not end the epoch that still waits for this ledger.
 		region, err := a.Registry.GetTx(ctx, tx, "region", in.Region)
 		if waits := !region.Revoked && region.Seq == 0 && region.RaftTerm == 0; err != nil || waits {
-			return outcome{object: "region/" + in.Region, after: openingOf(o)}, err
+			c.Object = "region/" + in.Region
+			return epochPage(o), err
 		}
 	}
 	if in.Epoch, err = a.Regions.MayOpenTx(ctx, tx, in.Region, heir); err != nil {
-		return outcome{}, err
+		return newEpochResponse{}, err
 	}
-	return a.proposeFor(ctx, tx, r, approvals.NewEpoch, in,
+	asked, err := a.proposeFor(ctx, tx, c, approvals.NewEpoch, in,
 		"epoch "+strconv.FormatUint(in.Epoch, 10)+" of region "+in.Region+" ends, the balances of its leases go to suspense, and the next epoch is assigned to the successor ledger "+heir.String())
+	return newEpochResponse{Region: in.Region, More: asked.More, Proposal: asked.Proposal, Did: asked.Did}, err
 }
 
 func (a *API) openEpochNow(ctx context.Context, tx store.Tx, p approvals.Proposal) (outcome, error) {
-	in, err := readRegionReason(p.Body, "a new epoch")
+	in, err := proposedFor(p)
 	if err != nil {
 		return outcome{}, err
 	}

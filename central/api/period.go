@@ -1,8 +1,7 @@
 package api
 
 import (
-	"net/http"
-	"time"
+	"context"
 
 	"meridian/central/base/fault"
 )
@@ -14,22 +13,21 @@ type awaitedBody struct {
 
 // getPeriod tells from which regions usage of an account from before an instant may still
 // come: a bill of the period waits for them.
-func (a *API) getPeriod(r *http.Request) (any, error) {
-	given := r.URL.Query().Get("until")
-	until, err := parseInstant("until", given)
+func (a *API) getPeriod(ctx context.Context, _ *Call, in periodQuery) (periodResponse, error) {
+	until, err := parseInstant("until", in.Until)
 	if err != nil {
-		return nil, err
+		return periodResponse{}, err
 	}
 	if until == 0 {
-		return nil, fault.Bad("until", given, "the end of the period is missing", "give a time such as 2026-12-01T00:00:00Z")
+		return periodResponse{}, fault.Bad("until", in.Until, "the end of the period is missing", "give a time such as 2026-12-01T00:00:00Z")
 	}
-	list, err := a.Regions.Awaits(r.Context(), r.PathValue("id"), (until+999_999)/1_000_000)
+	list, err := a.Regions.Awaits(ctx, in.ID, (until+999_999)/1_000_000)
 	if err != nil {
-		return nil, err
+		return periodResponse{}, err
 	}
 	awaits := make([]awaitedBody, len(list))
 	for i, w := range list {
 		awaits[i] = awaitedBody{w.Region, instant(w.ClosedUntil * 1e6)}
 	}
-	return map[string]any{"account": r.PathValue("id"), "until": time.UnixMicro(until).UTC().Format(time.RFC3339Nano), "closed": len(awaits) == 0, "awaits": awaits}, nil
+	return periodResponse{Account: in.ID, Until: instant(until), Closed: len(awaits) == 0, Awaits: awaits}, nil
 }

@@ -78,7 +78,7 @@ func (a *API) respond(route *Route, w http.ResponseWriter, r *http.Request) (sta
 }
 
 func readRequest(route *Route, w http.ResponseWriter, r *http.Request, user access.Principal) (req request, err error) {
-	req = request{user: user, operator: user.Operator, from: clientOf(r), query: r.URL.Query(), path: r.PathValue}
+	req = request{user: user, from: clientOf(r), query: r.URL.Query(), path: r.PathValue}
 	if !storable(r.URL) {
 		return req, fault.Bad("path", r.URL.RequestURI(), "the URL contains a NUL character or is not UTF-8", "remove the invalid characters")
 	}
@@ -92,7 +92,7 @@ func readRequest(route *Route, w http.ResponseWriter, r *http.Request, user acce
 	if route.Method == http.MethodPost {
 		req.body, err = readBody(w, r, route.MaxBody)
 	}
-	if err == nil && (route.core == nil || route.core.upload == "") {
+	if err == nil && route.upload == "" {
 		err = checkJSON(req.body)
 	}
 	return req, err

@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -48,37 +47,36 @@ type publishedBody struct {
 
 // publish takes a tariff sheet. A zero price, a new price for existing subscribers, and a valid-from
 // nearer than the lead time (asked for by ?urgent=REASON), are kept as a proposal for another admin.
-func (a *API) publish(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	drafts, notes, err := a.readDrafts(ctx, tx, "request", r.body)
+func (a *API) publish(ctx context.Context, tx store.Tx, c *Call, in catalogUpload) (publishedBody, error) {
+	drafts, notes, err := a.readDrafts(ctx, tx, "request", in.File)
 	if err != nil {
-		return outcome{}, err
+		return publishedBody{}, err
 	}
 	review, err := a.review(ctx, tx, drafts)
 	if err != nil {
-		return outcome{}, err
+		return publishedBody{}, err
 	}
-	asked := r.query.Get("cancel_scheduled") == "true"
+	asked := in.CancelScheduled == "true"
 	if err := a.keepScheduled(ctx, tx, drafts, func(string) bool { return asked }); err != nil {
-		return outcome{}, err
+		return publishedBody{}, err
 	}
-	urgent := r.query.Get("urgent")
-	if len(review.Early) > 0 && urgent == "" {
-		return outcome{}, a.tooEarly(ctx, tx, review)
+	if len(review.Early) > 0 && in.Urgent == "" {
+		return publishedBody{}, a.tooEarly(ctx, tx, review)
 	}
-	repriced, err := a.repriced(ctx, tx, r.user, drafts)
+	repriced, err := a.repriced(ctx, tx, c.User, drafts)
 	if err != nil {
-		return outcome{}, err
+		return publishedBody{}, err
 	}
-	cheap, err := a.reviewOwnPrices(ctx, tx, r.user, drafts)
+	cheap, err := a.reviewOwnPrices(ctx, tx, c.User, drafts)
 	if err != nil {
-		return outcome{}, err
+		return publishedBody{}, err
 	}
 	if len(review.Early)+len(review.Costless)+len(repriced)+len(cheap) == 0 {
-		return a.publishNow(ctx, tx, drafts, notes)
+		return a.publishNow(ctx, tx, c, drafts, notes)
 	}
 	// What would be refused is refused now, not when another person approves it.
 	if err := a.Catalog.CheckTx(ctx, tx, drafts); err != nil {
-		return outcome{}, err
+		return publishedBody{}, err
 	}
 	says := slices.Concat(review.Changes, cheap)
 	for _, id := range repriced {
@@ -86,7 +84,7 @@ func (a *API) publish(ctx context.Context, tx store.Tx, r request) (outcome, err
 	}
 	effects, err := a.effects(ctx, tx, drafts, false)
 	if err != nil {
-		return outcome{}, err
+		return publishedBody{}, err
 	}
 	for i := range drafts {
 		for _, what := range effects[i] {
@@ -101,11 +99,11 @@ func (a *API) publish(ctx context.Context, tx store.Tx, r request) (outcome, err
 	}
 	given, err := a.Accounts.GivenTx(ctx, tx)
 	if err != nil {
-		return outcome{}, err
+		return publishedBody{}, err
 	}
 	overtaken, err := a.Catalog.OvertakenTx(ctx, tx, drafts)
 	if err != nil {
-		return outcome{}, err
+		return publishedBody{}, err
 	}
 	for i := range drafts {
 		_, nowhere := ratedBy(&drafts[i], given)
@@ -113,16 +111,18 @@ func (a *API) publish(ctx context.Context, tx store.Tx, r request) (outcome, err
 			says = append(says, proposalWarning(drafts[i].ID, what))
 		}
 	}
-	p, did, err := a.propose(ctx, tx, r, approvals.Publish, r.body, urgent, says)
+	p, did, err := a.propose(ctx, tx, c, approvals.Publish, in.File, in.Urgent, says)
 	if err != nil {
-		return outcome{}, err
+		return publishedBody{}, err
 	}
 	if did != nil {
 		published := did.after.(publishedBody)
 		published.Proposal = proposalOf(p)
-		return outcome{object: did.object, before: did.before, after: published}, nil
+		c.Object, c.Before = did.object, did.before
+		return published, nil
 	}
-	return outcome{object: "proposal/" + p.ID, after: publishedBody{Offerings: []offeringBody{}, Proposal: proposalOf(p)}}, nil
+	c.Object = "proposal/" + p.ID
+	return publishedBody{Offerings: []offeringBody{}, Proposal: proposalOf(p)}, nil
 }
 
 // warnings is what is allowed of an offering and hardly meant, or not what it seems.
@@ -136,25 +136,25 @@ func warnings(o *tariff.Offering, overtaken map[string]string) (out []string) {
 	return out
 }
 
-func (a *API) publishNow(ctx context.Context, tx store.Tx, drafts []tariff.Offering, notes map[string][]string) (outcome, error) {
+func (a *API) publishNow(ctx context.Context, tx store.Tx, c *Call, drafts []tariff.Offering, notes map[string][]string) (publishedBody, error) {
 	overtaken, err := a.Catalog.OvertakenTx(ctx, tx, drafts)
 	if err != nil {
-		return outcome{}, err
+		return publishedBody{}, err
 	}
 	published, err := a.Catalog.PublishTx(ctx, tx, drafts)
 	if err != nil {
-		return outcome{}, err
+		return publishedBody{}, err
 	}
 	if err := a.recordPublished(ctx, tx, published); err != nil {
-		return outcome{}, err
+		return publishedBody{}, err
 	}
 	effects, err := a.effects(ctx, tx, published, true)
 	if err != nil {
-		return outcome{}, err
+		return publishedBody{}, err
 	}
 	given, err := a.Accounts.GivenTx(ctx, tx)
 	if err != nil {
-		return outcome{}, err
+		return publishedBody{}, err
 	}
 	var before []offeringBody
 	after := publishedBody{Offerings: []offeringBody{}}
@@ -169,43 +169,39 @@ func (a *API) publishNow(ctx context.Context, tx store.Tx, drafts []tariff.Offer
 			before = append(before, offeringBody{ID: o.ID, Version: o.Version - 1})
 		}
 	}
-	return outcome{object: "offering/" + strings.Join(ids, ","), before: before, after: after}, nil
+	c.Object, c.Before = "offering/"+strings.Join(ids, ","), before
+	return after, nil
 }
 
 // decide approves a proposal and carries it out, or rejects it.
-func (a *API) decide(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in decideRequest
-	if err := decode(r.body, &in); err != nil {
-		return outcome{}, err
-	}
+func (a *API) decide(ctx context.Context, tx store.Tx, c *Call, in decideRequest) (decidedBody, error) {
 	if in.Outcome != approvals.Approved && in.Outcome != approvals.Rejected {
-		return outcome{}, fault.Bad("outcome", string(in.Outcome), "unknown outcome", "use approved or rejected")
+		return decidedBody{}, fault.Bad("outcome", string(in.Outcome), "unknown outcome", "use approved or rejected")
 	}
-	p, err := a.decideOn(ctx, tx, r, in.ID, in.Outcome)
+	p, err := a.decideOn(ctx, tx, c, in.ID, in.Outcome)
 	if err != nil {
-		return outcome{}, err
+		return decidedBody{}, err
 	}
-	out := outcome{object: "proposal/" + p.ID}
+	c.Object = "proposal/" + p.ID
 	after := decidedBody{Proposal: proposalOf(p)}
 	if in.Outcome == approvals.Approved {
-		did, err := a.carryOut(ctx, tx, r, p)
+		did, err := a.carryOut(ctx, tx, c, p)
 		if err != nil {
-			return outcome{}, err
+			return decidedBody{}, err
 		}
-		out.object += " " + did.object
-		out.before, after.Did = did.before, did.after
+		c.Object += " " + did.object
+		c.Before, after.Did = did.before, did.after
 	}
-	out.after = after
-	return out, nil
+	return after, nil
 }
 
 // carryOut does what a proposal that was just approved asks for.
-func (a *API) carryOut(ctx context.Context, tx store.Tx, r request, p approvals.Proposal) (outcome, error) {
-	names := access.Authors{Author: p.ProposedBy, Approver: r.user.Login}
+func (a *API) carryOut(ctx context.Context, tx store.Tx, c *Call, p approvals.Proposal) (outcome, error) {
+	names := access.Authors{Author: p.ProposedBy, Approver: c.User.Login}
 	ctx, _ = access.CollectAsks(access.WithAuthors(unmetered(ctx), names))
 	switch p.Action {
 	case OverLimit, DualApproval:
-		return a.release(ctx, tx, r, p)
+		return a.release(ctx, tx, c, p)
 	case approvals.Publish:
 		drafts, notes, err := a.readDrafts(ctx, tx, "proposal", p.Body)
 		if err != nil {
@@ -215,7 +211,9 @@ func (a *API) carryOut(ctx context.Context, tx store.Tx, r request, p approvals.
 		if err := a.keepScheduled(ctx, tx, drafts, named); err != nil {
 			return outcome{}, err
 		}
-		return a.publishNow(ctx, tx, drafts, notes)
+		var audit Call
+		published, err := a.publishNow(ctx, tx, &audit, drafts, notes)
+		return outcome{object: audit.Object, before: audit.Before, after: published}, err
 	case approvals.Rerate:
 		return outcome{object: "run/" + p.ID, after: map[string]string{"run": p.ID}}, nil
 	case approvals.CloseRegion:
@@ -261,23 +259,22 @@ type feedBody struct {
 }
 
 // getCatalogStatus tells of each offering version which regions have it.
-func (a *API) getCatalogStatus(r *http.Request) (any, error) {
-	q := r.URL.Query()
-	limit, err := limitOf(q.Get("limit"))
+func (a *API) getCatalogStatus(ctx context.Context, c *Call, in catalogStatusQuery) (catalogStatusResponse, error) {
+	limit, err := in.size()
 	if err != nil {
-		return nil, err
+		return catalogStatusResponse{}, err
 	}
-	after, version := q.Get("after"), uint32(1<<31-1)
-	only := q.Get("offering")
+	after, version := in.After, uint32(1<<31-1)
+	only := in.Offering
 	if only != "" { // its versions lie behind its own key
 		after, version = only, 0
 	}
-	list, err := a.Catalog.Status(r.Context(), func(tx store.Tx) catalog.FeedRows { return a.FeedRows(tx) }, after, version, limit)
+	list, err := a.Catalog.Status(ctx, func(tx store.Tx) catalog.FeedRows { return a.FeedRows(tx) }, after, version, limit)
 	if err != nil {
-		return nil, err
+		return catalogStatusResponse{}, err
 	}
 	for i := range list {
-		list[i].Deliveries = inRegions(userOf(r.Context()), list[i].Deliveries, func(d catalog.Delivery) string { return d.Region })
+		list[i].Deliveries = inRegions(c.User, list[i].Deliveries, func(d catalog.Delivery) string { return d.Region })
 	}
 	links := map[string]Link{}
 	if a.Links != nil {
@@ -314,5 +311,8 @@ func (a *API) getCatalogStatus(r *http.Request) (any, error) {
 			feeds = append(feeds, f)
 		}
 	}
-	return map[string]any{"tzdata": zones.Latest, "zone": a.Installation.Zone, "lead_time_seconds": int64(a.Catalog.LeadTime() / time.Second), "regions": feeds, "versions": out}, nil
+	return catalogStatusResponse{
+		TZData: zones.Latest, Zone: a.Installation.Zone, LeadTime: int64(a.Catalog.LeadTime() / time.Second),
+		Regions: feeds, Versions: out,
+	}, nil
 }

@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"net/url"
 	"slices"
 	"strconv"
 	"time"
@@ -82,15 +81,12 @@ func (a *API) EarliestStart(ctx context.Context, tx store.Tx) (time.Time, error)
 func (a *API) PublishFile(
 	ctx context.Context, tx store.Tx, c *Call, file []byte, urgent string, cancelScheduled bool,
 ) (version uint32, proposal string, err error) {
-	did, err := a.publish(ctx, tx, request{
-		operator: c.User.Operator, user: c.User, from: c.From, key: c.Key, body: file,
-		query: url.Values{"urgent": {urgent}, "cancel_scheduled": {strconv.FormatBool(cancelScheduled)}},
-	})
+	in := catalogUpload{File: file, Urgent: urgent, CancelScheduled: strconv.FormatBool(cancelScheduled)}
+	body, err := a.publish(ctx, tx, c, in)
 	if err != nil {
 		return 0, "", err
 	}
-	c.Object, c.Before, c.After = did.object, did.before, did.after
-	body := did.after.(publishedBody)
+	c.After = body
 	if len(body.Offerings) == 0 {
 		return 0, body.Proposal.ID, nil
 	}

@@ -12,17 +12,16 @@ func TestRepeatedKeyIsRefused(t *testing.T) {
 	c := newClient(t, memstore.New())
 	c.world()
 	for _, x := range []struct{ path, body, field string }{
-		{"/v1/deposits", `{"account":"a1","amount":"1.00","AMOUNT":"800.00","currency":"EUR","method":"bank"}`, "amount"},
-		{"/v1/deposits", `{"account":"a1","amount":"1.00","\u0061mount":"800.00","currency":"EUR","method":"bank"}`, "amount"},
-		{"/v1/deposits", `{"rows":[{"login":"a"},{"deposit":"1.00","depoſit":"800.00"}]}`, "rows[1].deposit"},
+		{"/v1/orders", `{"subscription":"s1","action":"debit","amount":"1.00","AMOUNT":"800.00"}`, "amount"},
+		{"/v1/orders", `{"subscription":"s1","action":"debit","amount":"1.00","\u0061mount":"800.00"}`, "amount"},
 	} {
 		if got := c.post(400, x.path, clerkToken, x.body); got["field"] != x.field || !strings.Contains(fmt.Sprint(got["message"]), "is repeated") {
 			t.Errorf("%s: %v", x.body, got)
 		}
 	}
-	c.post(201, "/v1/deposits", clerkToken, `{"account":"a1","AMOUNT":"2.00","currency":"EUR","method":"bank"}`)
-	if s := c.get(200, "/v1/accounts/a1/statement"); s["closing"] != "2.00" {
-		t.Errorf("the statement is %v", s)
+	order := c.post(201, "/v1/orders", clerkToken, `{"subscription":"s1","action":"debit","AMOUNT":"2.00","reason":"letter"}`)
+	if n := c.ordersPlaced(); n != 1 || order["amount"] != "2.00" {
+		t.Errorf("%d orders were placed, and the last is %v", n, order)
 	}
 }
 

@@ -5,42 +5,44 @@ import (
 	"meridian/internal/pure/money"
 )
 
-// The request bodies of the core's routes. The services validate them.
+// The request bodies of the core's routes. The services validate the values.
 
-type changeCustomerRequest struct {
-	Customer string  `json:"customer"`
-	Name     *string `json:"name"`
-	Segment  *string `json:"segment"`
+type openAccountRequest struct {
+	ID       string         `json:"id,omitempty"`
+	Customer string         `json:"customer"`
+	Currency money.Currency `json:"currency,omitempty"`
+
+	OverdueSince string `doc:"It is ignored: use POST /v1/accounts/overdue." json:"overdue_since,omitempty"`
 }
 
 type setOverdueRequest struct {
 	Account string `json:"account"`
-	Since   string `json:"since"`
+	Since   string `json:"since,omitempty"`
 }
 
 type subscribeRequest struct {
-	ID         string `json:"id"`
+	ID         string `json:"id,omitempty"`
 	Account    string `json:"account"`
 	Home       string `json:"home"`
 	Login      string `json:"login"`
 	Password   string `json:"password"`
 	Offering   string `json:"offering"`
-	Channel    string `json:"channel"`
-	Address    string `json:"address"`
-	Since      string `json:"since"`
-	Birthday   string `json:"birthday"`
-	ReferredBy string `json:"referred_by"`
-	PromoCode  string `json:"promo_code"`
+	Channel    string `json:"channel,omitempty"`
+	Address    string `json:"address,omitempty"`
+	Since      string `json:"since,omitempty"`
+	Birthday   string `json:"birthday,omitempty"`
+	ReferredBy string `json:"referred_by,omitempty"`
+	PromoCode  string `json:"promo_code,omitempty"`
 }
 
 type setAddressRequest struct {
 	Subscription string `json:"subscription"`
-	Address      string `json:"address"`
+	Address      string `json:"address,omitempty"`
 }
 
 type setBirthdayRequest struct {
 	Subscription string `json:"subscription"`
-	Birthday     string `json:"birthday"`
+	Birthday     string `json:"birthday,omitempty"`
 }
 
 type setPasswordRequest struct {
@@ -48,33 +50,25 @@ type setPasswordRequest struct {
 	Password     string `json:"password"`
 }
 
-type depositRequest struct {
-	Account   string         `json:"account"`
-	Amount    string         `json:"amount"`
-	Currency  money.Currency `json:"currency"`
-	Method    string         `json:"method"`
-	Reference string         `json:"reference"`
-}
-
 type chargebackRequest struct {
 	Payment string `json:"payment"`
-	Amount  string `json:"amount"`
+	Amount  string `json:"amount,omitempty"`
 	Reason  string `json:"reason"`
 }
 
 type placeOrderRequest struct {
-	ID           string `json:"id"`
+	ID           string `json:"id,omitempty"`
 	Subscription string `json:"subscription"`
 	Action       string `json:"action"`
-	NotBefore    string `json:"not_before"`
-	Expires      string `json:"expires"`
-	IfVersion    uint64 `json:"if_version"`
-	Offering     string `json:"offering"`
-	Amount       string `json:"amount"`
-	Reason       string `json:"reason"`
-	Channel      string `json:"channel"`
-	To           string `json:"to"`
-	PromoCode    string `json:"promo_code"`
+	NotBefore    string `json:"not_before,omitempty"`
+	Expires      string `json:"expires,omitempty"`
+	IfVersion    uint64 `json:"if_version,omitempty"`
+	Offering     string `json:"offering,omitempty"`
+	Amount       string `json:"amount,omitempty"`
+	Reason       string `json:"reason,omitempty"`
+	Channel      string `json:"channel,omitempty"`
+	To           string `json:"to,omitempty"`
+	PromoCode    string `json:"promo_code,omitempty"`
 }
 
 type createRegionRequest struct {
@@ -84,32 +78,32 @@ type createRegionRequest struct {
 type releaseRegionRequest struct {
 	Region       string `json:"region"`
 	Reason       string `json:"reason"`
-	DiscardHeads bool   `json:"discard_heads"`
+	DiscardHeads bool   `json:"discard_heads,omitempty"`
 }
 
 type registerNASRequest struct {
-	ID      string `json:"id"`
+	ID      string `json:"id,omitempty"`
 	Region  string `json:"region"`
 	Address string `json:"address"`
 	Vendor  string `json:"vendor"`
 	Secret  string `json:"secret"`
-	CoA     string `json:"coa"`
-	Service string `json:"service"`
-	Calls   string `json:"calls"`
+	CoA     string `json:"coa,omitempty"`
+	Service string `json:"service,omitempty"`
+	Calls   string `json:"calls,omitempty"`
 }
 
 type setNASServicesRequest struct {
 	NAS     string `json:"nas"`
-	Service string `json:"service"`
-	Calls   string `json:"calls"`
+	Service string `json:"service,omitempty"`
+	Calls   string `json:"calls,omitempty"`
 }
 
 type changeNASRequest struct {
 	NAS     string `json:"nas"`
-	Address string `json:"address"`
-	Vendor  string `json:"vendor"`
-	Secret  string `json:"secret"`
-	CoA     string `json:"coa"`
+	Address string `json:"address,omitempty"`
+	Vendor  string `json:"vendor,omitempty"`
+	Secret  string `json:"secret,omitempty"`
+	CoA     string `json:"coa,omitempty"`
 }
 
 type removeNASRequest struct {
@@ -127,6 +121,17 @@ type resealRequest struct {
 
 type inviteRequest struct {
 	Region   string `json:"region"`
-	Replaces string `json:"replaces"`
+	Replaces string `json:"replaces,omitempty"`
 	Hash     string `json:"secret_sha256"`
+}
+
+type catalogUpload struct {
+	File            []byte `upload:"application/yaml"`
+	Urgent          string `query:"urgent"`
+	CancelScheduled string `query:"cancel_scheduled"`
+}
+
+type tableUpload struct {
+	File []byte `upload:"text/csv"`
+	ID   string `query:"id" required:"true"`
 }

@@ -70,33 +70,30 @@ func (in *rerateBody) request() (rerating.Request, error) {
 }
 
 // rerate prices a page of accounts again: dry, or under an approved run.
-func (a *API) rerate(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in rerateBody
-	if err := decode(r.body, &in); err != nil {
-		return outcome{}, err
-	}
+func (a *API) rerate(ctx context.Context, tx store.Tx, c *Call, in rerateBody) (rerateReport, error) {
 	if in.Run != "" {
-		return a.rerateRun(ctx, tx, in)
+		return a.rerateRun(ctx, tx, c, in)
 	}
 	req, err := in.request()
 	if err != nil {
-		return outcome{}, err
+		return rerateReport{}, err
 	}
 	if !in.Propose {
 		report, err := a.Rerating.PageTx(ctx, tx, req, "", in.After, true)
 		if err != nil {
-			return outcome{}, err
+			return rerateReport{}, err
 		}
 		out := rerateReportOf(report)
 		out.DryRun = true
-		return outcome{object: "offering/" + req.Offering, after: out}, nil
+		c.Object = "offering/" + req.Offering
+		return out, nil
 	}
 	if err := a.Rerating.CheckTx(ctx, tx, req); err != nil {
-		return outcome{}, err
+		return rerateReport{}, err
 	}
 	body, err := json.Marshal(req)
 	if err != nil {
-		return outcome{}, err
+		return rerateReport{}, err
 	}
 	who := "all accounts"
 	if req.Account != "" {
@@ -107,33 +104,35 @@ func (a *API) rerate(ctx context.Context, tx store.Tx, r request) (outcome, erro
 	if req.Late {
 		says = append(says, "quarantined usage is charged")
 	}
-	p, _, err := a.propose(ctx, tx, r, approvals.Rerate, body, in.Reason, says)
+	p, _, err := a.propose(ctx, tx, c, approvals.Rerate, body, in.Reason, says)
 	if err != nil {
-		return outcome{}, err
+		return rerateReport{}, err
 	}
 	out := rerateReportOf(rerating.Report{})
 	out.DryRun, out.Proposal = true, proposalOf(p)
-	return outcome{object: "proposal/" + p.ID, after: out}, nil
+	c.Object = "proposal/" + p.ID
+	return out, nil
 }
 
 // rerateRun corrects a page of accounts under a run that a second person approved.
-func (a *API) rerateRun(ctx context.Context, tx store.Tx, in rerateBody) (outcome, error) {
+func (a *API) rerateRun(ctx context.Context, tx store.Tx, c *Call, in rerateBody) (rerateReport, error) {
 	if in.Offering != "" || in.Account != "" || in.From != "" || in.To != "" || in.Propose {
-		return outcome{}, fault.Bad("run", in.Run, "the parameters of an approved run cannot be changed", "send only run and after")
+		return rerateReport{}, fault.Bad("run", in.Run, "the parameters of an approved run cannot be changed", "send only run and after")
 	}
 	p, err := a.Approvals.ApprovedTx(ctx, tx, in.Run, approvals.Rerate)
 	if err != nil {
-		return outcome{}, err
+		return rerateReport{}, err
 	}
 	var req rerating.Request
 	if err := json.Unmarshal(p.Body, &req); err != nil {
-		return outcome{}, fmt.Errorf("read run %s: %w", p.ID, err)
+		return rerateReport{}, fmt.Errorf("read run %s: %w", p.ID, err)
 	}
 	report, err := a.Rerating.PageTx(ctx, tx, req, p.ID, in.After, false)
 	if err != nil {
-		return outcome{}, err
+		return rerateReport{}, err
 	}
 	out := rerateReportOf(report)
 	out.Run = p.ID
-	return outcome{object: "run/" + p.ID, after: out}, nil
+	c.Object = "run/" + p.ID
+	return out, nil
 }

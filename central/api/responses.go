@@ -7,8 +7,7 @@ import (
 	"meridian/central/core/statements/usage"
 )
 
-// The responses of the core's routes whose handlers build a map or a local type. They describe the
-// JSON for OpenAPI and for the `needs` tags. A test checks real responses against them.
+// Responses of the core's routes. Their names are also those of OpenAPI schemas.
 
 type offeringsResponse struct {
 	Offerings []offeringBody `json:"offerings"`
@@ -93,18 +92,4 @@ type auditLine struct {
 type decidedBody struct {
 	Proposal *proposalBody `json:"proposal"`
 	Did      any           `doc:"The result of an approved proposal." json:"did,omitempty"`
-}
-
-// The next two routes first return a proposal, and then one page of the approved work per request.
-
-type newEpochResponse struct {
-	openingBody
-	Proposal *proposalBody `json:"proposal,omitempty"`
-	Did      any           `json:"did,omitempty"`
-}
-
-type releaseSuspenseResponse struct {
-	suspendedBody
-	Proposal *proposalBody `json:"proposal,omitempty"`
-	Did      any           `json:"did,omitempty"`
 }

@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"net/http"
 
 	"meridian/central/base/store"
 	"meridian/central/core/statements/revenue"
@@ -21,18 +20,17 @@ type partnerBody struct {
 }
 
 // getPartners tells partners' parts from one day on and before another.
-func (a *API) getPartners(r *http.Request) (any, error) {
-	q := r.URL.Query()
-	list, err := a.Revenue.Partners(r.Context(), q.Get("from"), q.Get("to"))
+func (a *API) getPartners(ctx context.Context, _ *Call, in partnersQuery) (partnersResponse, error) {
+	list, err := a.Revenue.Partners(ctx, in.From, in.To)
 	if err != nil {
-		return nil, err
+		return partnersResponse{}, err
 	}
 	out := make([]partnerBody, len(list))
 	for i, p := range list {
 		out[i] = partnerBody{Partner: p.Partner, Currency: string(p.Unit), Offering: p.Offering, Version: p.Version, Component: p.Component,
 			Charged: p.Charged.String(), Percent: p.Percent.Text(), Amount: p.Part.String()}
 	}
-	return map[string]any{"partners": out}, nil
+	return partnersResponse{Partners: out}, nil
 }
 
 // taxBody is the tax in what was charged: prices include it.
@@ -70,24 +68,21 @@ func rateOf(r revenue.TaxRate) rateBody {
 }
 
 // getTaxes lists the table of tax codes with its history.
-func (a *API) getTaxes(r *http.Request) (any, error) {
-	list, err := a.Revenue.TaxRates(r.Context())
+func (a *API) getTaxes(ctx context.Context, _ *Call, _ struct{}) (ratesResponse, error) {
+	list, err := a.Revenue.TaxRates(ctx)
 	out := make([]rateBody, len(list))
 	for i := range list {
 		out[i] = rateOf(list[i])
 	}
-	return map[string]any{"rates": out}, err
+	return ratesResponse{Rates: out}, err
 }
 
 // setTax sets a code's rate from a day on.
-func (a *API) setTax(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var b rateBody
-	if err := decode(r.body, &b); err != nil {
-		return outcome{}, err
-	}
-	set, err := a.Revenue.SetTaxTx(ctx, tx, b.Code, b.Percent, b.From, r.operator.ID)
+func (a *API) setTax(ctx context.Context, tx store.Tx, c *Call, in rateBody) (rateBody, error) {
+	set, err := a.Revenue.SetTaxTx(ctx, tx, in.Code, in.Percent, in.From, c.User.ID)
 	if err != nil {
-		return outcome{}, err
+		return rateBody{}, err
 	}
-	return outcome{object: "tax/" + set.Code, after: rateOf(set)}, nil
+	c.Object = "tax/" + set.Code
+	return rateOf(set), nil
 }

@@ -64,6 +64,8 @@ type Op struct {
 	MaxBody int64 // in bytes; 0 means the constant MaxBody
 	// Unpacks says that the handler reads a file or a YAML text, which takes many times its size. Such requests take turns.
 	Unpacks bool
+
+	refine func(fields, *demand) // adds what depends on the values of a request
 }
 
 // Route is a registered route.
@@ -79,10 +81,9 @@ type Route struct {
 
 	read   func(r *http.Request, req request) (any, error)
 	write  writer
-	groups *groups               // nil unless simultaneous writes can share a transaction
-	core   *description          // nil for a typed route
-	refine func(fields, *demand) // adds what depends on the values of a request
-	needs  []access.Permission   // that fields of Out ask for
+	groups *groups             // nil unless simultaneous writes can share a transaction
+	upload string              // the media type of a body that is not JSON
+	needs  []access.Permission // that fields of Out ask for
 }
 
 // Pattern is the method and the path.
@@ -99,20 +100,6 @@ func (a *API) Routes() []Route {
 
 // add registers a route. Like http.ServeMux, it panics on a mistake in the program.
 func (a *API) add(r *Route) {
-	r.prepare()
-	a.table = append(a.table, r)
-	a.mux.HandleFunc(r.Pattern(), func(w http.ResponseWriter, req *http.Request) { a.serve(r, w, req) })
-}
-
-// replace swaps a registered route for r.
-func (a *API) replace(r *Route) {
-	i := slices.IndexFunc(a.table, func(old *Route) bool { return old.Pattern() == r.Pattern() })
-	invariant.Check(i >= 0, "there is no route %s to replace", r.Pattern())
-	r.prepare()
-	*a.table[i] = *r
-}
-
-func (r *Route) prepare() {
 	invariant.Check(r.Permission.Known(), "%s names no permission", r.Pattern())
 	invariant.Check(slices.Contains([]Scope{Shared, ByRef, Filtered, National}, r.Scope), "%s names no scope", r.Pattern())
 	invariant.Check(r.Scope != ByRef || len(r.Refs) > 0, "%s has the scope ByRef and no Refs", r.Pattern())
@@ -120,4 +107,6 @@ func (r *Route) prepare() {
 		r.MaxBody = MaxBody
 	}
 	r.needs = neededBy(r.Out, map[reflect.Type]bool{})
+	a.table = append(a.table, r)
+	a.mux.HandleFunc(r.Pattern(), func(w http.ResponseWriter, req *http.Request) { a.serve(r, w, req) })
 }

@@ -3,7 +3,6 @@ package api
 import (
 	"context"
 	"encoding/hex"
-	"net/http"
 
 	"meridian/central/base/store"
 	"meridian/central/core/catalog"
@@ -28,28 +27,29 @@ func tableOf(v catalog.Table) tableBody {
 
 // publishTable takes a table of destinations as CSV, under ?id=. It changes no price
 // before an offering that names it is published.
-func (a *API) publishTable(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	destinations, err := catalog.ParseTable("request", r.body)
+func (a *API) publishTable(ctx context.Context, tx store.Tx, c *Call, in tableUpload) (tableBody, error) {
+	destinations, err := catalog.ParseTable("request", in.File)
 	if err != nil {
-		return outcome{}, err
+		return tableBody{}, err
 	}
-	published, err := a.Catalog.PublishTableTx(ctx, tx, r.query.Get("id"), destinations)
+	published, err := a.Catalog.PublishTableTx(ctx, tx, in.ID, destinations)
 	if err != nil {
-		return outcome{}, err
+		return tableBody{}, err
 	}
 	b := tableOf(published)
-	return outcome{object: "table/" + b.ID, after: b}, nil
+	c.Object = "table/" + b.ID
+	return b, nil
 }
 
 // getTables lists versions of tables by (id, version) after an id, at most 4: each may have twenty megabytes.
-func (a *API) getTables(r *http.Request) (any, error) {
-	list, err := a.Catalog.Tables(r.Context(), r.URL.Query().Get("after"), 1<<31-1, 4)
+func (a *API) getTables(ctx context.Context, _ *Call, in tablesQuery) (tablesResponse, error) {
+	list, err := a.Catalog.Tables(ctx, in.After, 1<<31-1, 4)
 	if err != nil {
-		return nil, err
+		return tablesResponse{}, err
 	}
 	out := make([]tableBody, len(list))
 	for i, v := range list {
 		out[i] = tableOf(v)
 	}
-	return map[string]any{"tables": out}, nil
+	return tablesResponse{Tables: out}, nil
 }

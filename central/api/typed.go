@@ -10,7 +10,7 @@ import (
 	"meridian/internal/pure/money"
 )
 
-// Call is what a typed handler knows of its request, and what a write tells the audit log.
+// Call is what a handler knows of its request, and what a write tells the audit log.
 type Call struct {
 	User access.Principal
 	From string // the client's address
@@ -86,16 +86,9 @@ func Query[In, Out any](a *API, op Op, fn Reader[In, Out]) {
 	a.add(a.readRoute(http.MethodPost, op, fn))
 }
 
-// Post adds a write. It responds with 201. A JSON field of In is required unless it is omitempty.
+// Post adds a write. It responds with 201. A JSON field of In is required unless it is omitempty. If the
+// body is a file, In gets it in a field of type []byte whose tag gives the media type, such as upload:"text/csv".
 func Post[In, Out any](a *API, op Op, fn Writer[In, Out]) { a.add(a.writeRoute(op, fn)) }
-
-// ReplaceGet puts a new handler in the place of a registered GET route.
-func ReplaceGet[In, Out any](a *API, op Op, fn Reader[In, Out]) {
-	a.replace(a.readRoute(http.MethodGet, op, fn))
-}
-
-// ReplacePost puts a new handler in the place of a registered write.
-func ReplacePost[In, Out any](a *API, op Op, fn Writer[In, Out]) { a.replace(a.writeRoute(op, fn)) }
 
 func (r request) call() *Call {
 	return &Call{User: r.user, From: r.from, Key: r.key, Approved: r.approved}

@@ -2,9 +2,9 @@ package api
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"math"
-	"net/http"
 	"strconv"
 	"strings"
 
@@ -15,34 +15,33 @@ import (
 )
 
 // getUsage gives a page of a region's usage, as events that can be rated again.
-func (a *API) getUsage(r *http.Request) (any, error) {
-	q := r.URL.Query()
-	from, err := parseInstant("from", q.Get("from"))
+func (a *API) getUsage(ctx context.Context, _ *Call, in usageQuery) (usageResponse, error) {
+	from, err := parseInstant("from", in.From)
 	if err != nil {
-		return nil, err
+		return usageResponse{}, err
 	}
-	to, err := parseInstant("to", q.Get("to"))
+	to, err := parseInstant("to", in.To)
 	if err != nil {
-		return nil, err
+		return usageResponse{}, err
 	}
 	if to == 0 {
 		to = math.MaxInt64
 	}
-	after, err := placeOf(q.Get("after"))
+	after, err := placeOf(in.After)
 	if err != nil {
-		return nil, err
+		return usageResponse{}, err
 	}
-	query := usage.Query{Region: q.Get("region"), From: from, To: to, Unpriced: tariff.Unit(q.Get("unpriced"))}
-	if query.ByReport, err = strconv.ParseBool(cmp.Or(q.Get("by_report"), "false")); err != nil {
-		return nil, fault.Bad("by_report", q.Get("by_report"), "must be true or false", "use true, or omit it")
+	query := usage.Query{Region: in.Region, From: from, To: to, Unpriced: tariff.Unit(in.Unpriced)}
+	if query.ByReport, err = strconv.ParseBool(cmp.Or(in.ByReport, "false")); err != nil {
+		return usageResponse{}, fault.Bad("by_report", in.ByReport, "must be true or false", "use true, or omit it")
 	}
-	page, err := a.Usage.Read(r.Context(), query, after, usage.MaxPage)
+	page, err := a.Usage.Read(ctx, query, after, usage.MaxPage)
 	if err != nil {
-		return nil, err
+		return usageResponse{}, err
 	}
-	out := map[string]any{"usage": page.Events, "skipped": page.Skipped}
+	out := usageResponse{Usage: page.Events, Skipped: page.Skipped}
 	if page.Next != nil {
-		out["next"] = fmt.Sprintf("%d/%d", page.Next.Epoch, page.Next.Seq)
+		out.Next = fmt.Sprintf("%d/%d", page.Next.Epoch, page.Next.Seq)
 	}
 	return out, nil
 }

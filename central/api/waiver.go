@@ -25,38 +25,38 @@ func (a *API) waived(ctx context.Context, tx store.Tx) (bool, error) {
 // propose stores a proposal. While dual approval is waived it also approves the proposal and carries
 // it out: did is then the result, and otherwise nil.
 func (a *API) propose(
-	ctx context.Context, tx store.Tx, r request, action string, body []byte, reason string, says []string,
+	ctx context.Context, tx store.Tx, c *Call, action string, body []byte, reason string, says []string,
 ) (p approvals.Proposal, did *outcome, err error) {
-	if p, err = a.Approvals.ProposeTx(ctx, tx, r.operator, action, body, reason, says); err != nil {
+	if p, err = a.Approvals.ProposeTx(ctx, tx, c.User.Operator, action, body, reason, says); err != nil {
 		return p, nil, err
 	}
 	waived, err := a.waived(ctx, tx)
 	if err != nil || !waived {
 		return p, nil, err
 	}
-	if p, err = a.approveAlone(ctx, tx, r, p.ID); err != nil {
+	if p, err = a.approveAlone(ctx, tx, c, p.ID); err != nil {
 		return p, nil, err
 	}
-	done, err := a.carryOut(ctx, tx, r, p)
+	done, err := a.carryOut(ctx, tx, c, p)
 	done.object = "proposal/" + p.ID + " " + done.object
 	return p, &done, err
 }
 
 // decideOn records a decision. The only admin may approve a proposal made before the waiver was set.
-func (a *API) decideOn(ctx context.Context, tx store.Tx, r request, id string, decision approvals.Outcome) (approvals.Proposal, error) {
-	p, err := a.mayDecide(ctx, tx, r.user, id, decision)
+func (a *API) decideOn(ctx context.Context, tx store.Tx, c *Call, id string, decision approvals.Outcome) (approvals.Proposal, error) {
+	p, err := a.mayDecide(ctx, tx, c.User, id, decision)
 	switch {
 	case err != nil:
 		return approvals.Proposal{}, err
-	case p.Proposer == r.user.ID && p.Outcome == "" && decision == approvals.Approved:
-		return a.approveAlone(ctx, tx, r, id)
+	case p.Proposer == c.User.ID && p.Outcome == "" && decision == approvals.Approved:
+		return a.approveAlone(ctx, tx, c, id)
 	}
-	return a.Approvals.DecideTx(ctx, tx, r.operator, id, decision)
+	return a.Approvals.DecideTx(ctx, tx, c.User.Operator, id, decision)
 }
 
 // approveAlone approves the caller's own proposal and writes the waiver to the audit log.
-func (a *API) approveAlone(ctx context.Context, tx store.Tx, r request, id string) (approvals.Proposal, error) {
-	p, err := a.Approvals.ApproveAloneTx(ctx, tx, r.operator, id)
+func (a *API) approveAlone(ctx context.Context, tx store.Tx, c *Call, id string) (approvals.Proposal, error) {
+	p, err := a.Approvals.ApproveAloneTx(ctx, tx, c.User.Operator, id)
 	if err != nil {
 		return p, err
 	}
@@ -65,6 +65,6 @@ func (a *API) approveAlone(ctx context.Context, tx store.Tx, r request, id strin
 		return p, err
 	}
 	return p, a.Access.Record(ctx, tx, access.Audit{
-		Operator: r.operator.Login, From: r.from, Action: waiverAction, Object: "proposal/" + p.ID, Before: []byte("null"), After: after,
+		Operator: c.User.Login, From: c.From, Action: waiverAction, Object: "proposal/" + p.ID, Before: []byte("null"), After: after,
 	})
 }

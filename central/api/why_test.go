@@ -4,6 +4,8 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+
+	"meridian/internal/pure/money"
 )
 
 // A statement's line names what can be asked why it is there.
@@ -11,7 +13,7 @@ func TestWhy(t *testing.T) { each(t, testWhy) }
 
 func testWhy(t *testing.T, c *client) {
 	c.world()
-	c.post(201, "/v1/deposits", clerkToken, `{"account":"a1","amount":"5.00","currency":"EUR","method":"bank","reference":"4711"}`)
+	c.pay(5*money.Micro, "4711")
 	line := c.get(200, "/v1/accounts/a1/statement")["lines"].([]any)[0].(map[string]any)
 	path := "/v1/entries/" + url.PathEscape(line["source"].(string)) + "/why"
 	a := c.get(200, path+"?lang=ru")

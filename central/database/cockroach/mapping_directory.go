@@ -7,30 +7,20 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/jackc/pgx/v5"
-
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/core/accounts"
 )
 
-// Directory returns the lists of customers, accounts and subscriptions within a transaction.
+// Directory returns the list of subscriptions within a transaction.
 func (db *DB) Directory(t store.Tx) accounts.Directory { return accountStore{db.in(t)} }
 
 // AuditTail returns the reader of the audit log's newest lines within a transaction.
 func (db *DB) AuditTail(t store.Tx) access.AuditTail { return accessStore{db.in(t)} }
 
-func (t accountStore) ListCustomers(ctx context.Context, search string, page accounts.Page) ([]accounts.Customer, error) {
-	return rows(ctx, t.tx, "list of customers", func(r pgx.CollectableRow) (c accounts.Customer, err error) {
-		err = r.Scan(&c.ID, &c.Kind, &c.Name, &c.CreatedAt, &c.Segment)
-		return c, err
-	}, `SELECT id, kind, name, created_at, segment FROM customers WHERE id > $1 AND name ~ $2::TEXT ORDER BY id LIMIT $3`,
-		page.After, anyCase(search), page.Limit)
-}
-
-// anyCase is a regular expression that finds text in any letter case. ILIKE would fold only ASCII
+// AnyCase returns a regular expression that finds text in any letter case. ILIKE would fold only ASCII
 // letters in a database with the C locale.
-func anyCase(text string) string {
+func AnyCase(text string) string {
 	var b strings.Builder
 	for _, r := range text {
 		if unicode.SimpleFold(r) == r {
@@ -46,14 +36,8 @@ func anyCase(text string) string {
 	return b.String()
 }
 
-func (t accountStore) ListAccounts(ctx context.Context, customer string, page accounts.Page) ([]accounts.Account, error) {
-	where, args := equalities(page, [][2]string{{"customer", customer}})
-	return rows(ctx, t.tx, "list of accounts", scanAccount,
-		`SELECT id, customer, currency, created_at, overdue_since FROM accounts WHERE id > $1`+where+` ORDER BY id LIMIT $2`, args...)
-}
-
 func (t accountStore) ListSubscriptions(ctx context.Context, f accounts.SubscriptionFilter, page accounts.Page) ([]accounts.Subscription, error) {
-	where, args := equalities(page, [][2]string{{"login", f.Login}, {"account", f.Account}, {"home", f.Home}, {"offering", f.Offering}})
+	where, args := equalities(page, [][2]string{{"login", f.Login}, {"offering", f.Offering}})
 	return rows(ctx, t.tx, "list of subscriptions", scanSubscription,
 		`SELECT `+subscriptionColumns+` FROM subscriptions WHERE login > $1`+where+` ORDER BY login LIMIT $2`, args...)
 }

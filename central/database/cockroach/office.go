@@ -25,6 +25,3 @@ func Query[T any](ctx context.Context, t store.Tx, what string, scan pgx.RowToFu
 func Exec(ctx context.Context, t store.Tx, what, sql string, args ...any) (int64, error) {
 	return running(t).exec(ctx, what, sql, args...)
 }
-
-// AnyCase returns a regular expression that finds text in any letter case, in any script.
-func AnyCase(text string) string { return anyCase(text) }

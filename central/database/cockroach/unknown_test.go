@@ -319,9 +319,9 @@ func TestUnknownOutcomeOfEveryWrite(t *testing.T) {
 		path, _, _ := strings.Cut(w.path, "?")
 		paths = append(paths, path)
 	}
-	for _, path := range api.New(api.Deps{}).Writes() {
-		if !slices.Contains(paths, path) {
-			t.Errorf("%s changes something and has no case here: add one to writes", path)
+	for _, route := range api.New(api.Deps{}).Routes() {
+		if route.Changes && !slices.Contains(paths, route.Path) {
+			t.Errorf("%s changes something and has no case here: add one to writes", route.Path)
 		}
 	}
 	plainURL := testdb.Used(t)

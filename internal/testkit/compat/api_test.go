@@ -70,9 +70,9 @@ func TestOpenAPIChanges(t *testing.T) {
 const handlersExample = `package p
 import ("encoding/json"; "net/http")
 type status struct { Leader string ` + "`json:\"leader\"`" + ` }
-func routes(mux *http.ServeMux, post func(string, http.HandlerFunc)) {
+func routes(mux *http.ServeMux) {
 	mux.HandleFunc("GET /status", getStatus)
-	post("/v1/cut", cut)
+	mux.HandleFunc("POST /v1/cut", cut)
 }
 func getStatus(w http.ResponseWriter, r *http.Request) {
 	_ = r.URL.Query().Get("format")
@@ -90,7 +90,6 @@ func write(w http.ResponseWriter, v any) { _ = json.NewEncoder(w).Encode(v) }
 func TestHandlerChanges(t *testing.T) {
 	changes := []change{
 		{"removed route", "GET /status", "GET /state", "GET /status was removed"},
-		{"removed registrar's route", "/v1/cut", "/v1/close", "POST /v1/cut was removed"},
 		{"removed parameter", `"format"`, `"as"`, "query format was removed"},
 		{"removed output", `"leader"`, `"head"`, "status.leader was removed"},
 		{"removed map key", `"records"`, `"count"`, "response.records was removed"},

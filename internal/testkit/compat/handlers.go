@@ -11,13 +11,10 @@ import (
 
 var routePattern = regexp.MustCompile(`^(GET|POST|PUT|PATCH|DELETE) /`)
 
-// registrars are the functions of central/api that register a path, with the method that each implies.
-var registrars = map[string]string{"get": "GET ", "post": "POST ", "manage": "POST "}
-
-// Handlers describes the routes that a package registers on a ServeMux, for CompareAPI. It reads source, because
-// neither a node's API nor the first release has an OpenAPI description. Load must have checked the package's bodies.
+// Handlers describes the routes that a package registers on a ServeMux, for CompareAPI. It reads source, for
+// the routes that no OpenAPI description has. Load must have checked the package's bodies.
 //
-// A route is a call or a table row that holds a pattern such as "GET /v1/keys", or a call of one of the registrars.
+// A route is a call or a table row that holds a pattern such as "GET /v1/keys".
 // Its handler is followed through the package's functions. Query parameters are the constant keys that are read from
 // url.Values, the request is what is decoded as JSON, and the response is what is encoded as JSON or returned.
 func (s *Source) Handlers(folder string) Facts {
@@ -57,23 +54,16 @@ type frame struct {
 
 // registration returns the pattern that a node registers, if any, and the expressions beside it.
 func (r *handlerReader) registration(node ast.Node) (pattern string, handlers []ast.Expr) {
-	var method string
 	switch n := node.(type) {
 	case *ast.CompositeLit:
 		handlers = n.Elts
 	case *ast.CallExpr:
 		handlers = n.Args
-		if f := r.object(n.Fun); f != nil {
-			method = registrars[f.Name()]
-		}
 	}
 	if len(handlers) < 2 {
 		return "", nil
 	}
-	pattern = method + r.constant(handlers[0])
-	if op, ok := handlers[0].(*ast.CompositeLit); ok {
-		pattern = method + r.constant(fieldValue(op, "Path"))
-	}
+	pattern = r.constant(handlers[0])
 	isHandler := func(e ast.Expr) bool {
 		t := r.info.TypeOf(e)
 		return t != nil && (isFunc(t) || t.String() == "net/http.Handler")
@@ -170,8 +160,7 @@ func (r *handlerReader) noteQuery(f *frame, key ast.Expr) {
 // carriesHTTP reports whether a function has a parameter that may hold a part of the request or of the response.
 func carriesHTTP(s *types.Signature) bool {
 	for p := range s.Params().Variables() {
-		if name := p.Type().String(); strings.Contains(name, "net/") || strings.HasSuffix(name, ".request") ||
-			isAny(p.Type()) {
+		if name := p.Type().String(); strings.Contains(name, "net/") || isAny(p.Type()) {
 			return true
 		}
 	}
@@ -214,18 +203,6 @@ func (c *checked) constant(e ast.Expr) string {
 		return constant.StringVal(v)
 	}
 	return ""
-}
-
-// fieldValue returns the value that a struct literal gives a field, or nil.
-func fieldValue(literal *ast.CompositeLit, field string) ast.Expr {
-	for _, element := range literal.Elts {
-		if pair, ok := element.(*ast.KeyValueExpr); ok {
-			if key, ok := pair.Key.(*ast.Ident); ok && key.Name == field {
-				return pair.Value
-			}
-		}
-	}
-	return nil
 }
 
 func isType(t types.Type, name string) bool { return t != nil && t.String() == name }

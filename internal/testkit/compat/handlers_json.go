@@ -31,16 +31,12 @@ func (r *handlerReader) values(f *frame, e ast.Expr, name string) []string {
 	if t == nil || r.info.Types[e].IsNil() {
 		return nil
 	}
-	// The centre's writes return an outcome, whose field "after" is the response.
-	isOutcome := strings.HasSuffix(t.String(), ".outcome")
 	m, isMap := t.(*types.Map)
 	literal, isLiteral := e.(*ast.CompositeLit)
 	switch {
-	case isLiteral && isOutcome:
-		return r.values(f, fieldValue(literal, "after"), name)
 	case isLiteral && isMap && len(literal.Elts) > 0:
 		return []string{r.mapLiteral(f, literal, name)}
-	case !isOutcome && !isAny(t) && (!isMap || !isAny(m.Elem())):
+	case !isAny(t) && (!isMap || !isAny(m.Elem())):
 		return []string{r.jsonType(t, name)}
 	}
 	switch e := e.(type) {

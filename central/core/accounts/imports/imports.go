@@ -28,11 +28,12 @@ const MaxRows = 400
 // Row is one subscription with its account and customer. The first four fields and Region are
 // required. Rows with the same AccountID share an account, and rows with the same CustomerID a customer.
 type Row struct {
-	Name     string `json:"name"`
-	Login    string `json:"login"`
-	Password string `json:"password"`
-	Offering string `json:"offering"`
-	Region   string `json:"region"`
+	// A row that lacks one of these gets an error of its own, so the API must not refuse the whole batch.
+	Name     string `json:"name"     required:"false"`
+	Login    string `json:"login"    required:"false"`
+	Password string `json:"password" required:"false"`
+	Offering string `json:"offering" required:"false"`
+	Region   string `json:"region"   required:"false"`
 
 	Balance        string `json:"balance,omitempty"`  // decimal; negative is a debt
 	DueDate        string `json:"due_date,omitempty"` // of a debt: 2027-01-31; default: the day of the import

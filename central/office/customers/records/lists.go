@@ -29,11 +29,11 @@ func (s *Service) listRoutes() {
 	op := func(path, id, summary string) api.Op {
 		return api.Op{Path: path, ID: id, Summary: summary, Tag: tag, Permission: access.CustomersRead, Scope: api.Filtered}
 	}
-	api.ReplaceGet(s.env.API, op("/v1/customers", "list-customers", "List or search customers"),
+	api.Get(s.env.API, op("/v1/customers", "list-customers", "List or search customers"),
 		s.listWithSessions)
-	api.ReplaceGet(s.env.API, op("/v1/accounts", "list-accounts", "List accounts"),
+	api.Get(s.env.API, op("/v1/accounts", "list-accounts", "List accounts"),
 		readtx.Wrap(s.env.DB, "customers.list_accounts", s.listAccounts))
-	api.ReplaceGet(s.env.API, op("/v1/subscriptions", "list-subscriptions", "List subscriptions"),
+	api.Get(s.env.API, op("/v1/subscriptions", "list-subscriptions", "List subscriptions"),
 		readtx.Wrap(s.env.DB, "customers.list_subscriptions", s.listSubscriptions))
 	readtx.Get(s.env, op("/v1/orders", "list-orders", "List orders"), s.listOrders)
 	payments := op("/v1/payments", "list-payments", "List payments")

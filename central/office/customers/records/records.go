@@ -32,13 +32,13 @@ func customerOp(path, id, summary string, permission access.Permission) api.Op {
 }
 
 func (s *Service) recordRoutes() {
-	api.ReplaceGet(s.env.API, customerOp("", "get-customer", "Get a customer with their accounts and subscriptions", access.CustomersRead),
+	api.Get(s.env.API, customerOp("", "get-customer", "Get a customer with their accounts and subscriptions", access.CustomersRead),
 		readtx.Wrap(s.env.DB, "customers.get", s.get))
-	api.ReplacePost(s.env.API, api.Op{
+	api.Post(s.env.API, api.Op{
 		Path: "/v1/customers", ID: "create-customer", Summary: "Create a customer", Tag: tag,
 		Permission: access.CustomersWrite, Scope: api.Filtered, Refs: api.Refs{"parent": api.CustomerRef},
 	}, s.create)
-	api.ReplacePost(s.env.API, api.Op{
+	api.Post(s.env.API, api.Op{
 		Path: "/v1/customers/change", ID: "change-customer", Summary: "Change a customer", Tag: tag,
 		Description: "A field that is left out stays. An empty value removes it.",
 		Permission:  access.CustomersWrite, Scope: api.ByRef, Refs: api.Refs{"customer": api.CustomerRef, "parent": api.CustomerRef},

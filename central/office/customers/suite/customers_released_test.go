@@ -8,7 +8,7 @@ import (
 	"meridian/central/office/testkit"
 )
 
-// The typed handlers have replaced those of the first release, which read bodies as encoding/json does.
+// The first release read bodies as encoding/json does: keys in any letter case, and null for an absent field.
 func TestRequestsOfTheFirstReleaseStillWork(t *testing.T) {
 	c := testkit.Shared(t)
 	for _, test := range []struct{ path, body, name, segment string }{
@@ -26,4 +26,6 @@ func TestRequestsOfTheFirstReleaseStillWork(t *testing.T) {
 			t.Errorf("%s %s: %v", test.path, test.body, got)
 		}
 	}
+	c.Refused(http.StatusBadRequest, http.MethodPost, "/v1/customers/change", `{"customer":"c1"}`)
+	c.Refused(http.StatusNotFound, http.MethodPost, "/v1/customers/change", `{"customer":"nobody","name":"Ann"}`)
 }

@@ -22,7 +22,7 @@ const tag = "Payments"
 
 func (s *Service) routes() {
 	a, account := s.env.API, api.Refs{"account": api.AccountRef}
-	api.ReplacePost(a, api.Op{
+	api.Post(a, api.Op{
 		Path: "/v1/deposits", ID: "take-payment", Summary: "Book a payment", Tag: tag,
 		Description: "With channel and channel_payment_id it is booked once, whoever reports it and whenever.",
 		Permission:  access.PaymentsTake, Scope: api.ByRef, Refs: account, Amount: "amount",

@@ -47,8 +47,7 @@ func TestOpenAPIDescribesEveryRoute(t *testing.T) {
 	}
 }
 
-// The core's handlers do not use the types that describe them, so real traffic is checked against
-// the document, by another implementation of JSON Schema, with unknown fields forbidden.
+// Real traffic is checked against the document, by another implementation of JSON Schema, with unknown fields forbidden.
 func TestOpenAPIMatchesTheCoreRoutes(t *testing.T) {
 	c := testkit.Start(t)
 	spec := specOf(t, c)

@@ -86,8 +86,7 @@ func (w walk) checkDeclaration(r *api.Route) {
 		w.Errorf("%s names no permission or no scope", r.Pattern())
 	}
 	for name := range r.Refs {
-		// The parameters of the core's GET routes have no type.
-		if r.In != nil && !hasField(r.In, name) && !strings.Contains(r.Path, "{"+name+"}") {
+		if !hasField(r.In, name) && !strings.Contains(r.Path, "{"+name+"}") {
 			w.Errorf("%s: Refs names %s, which the request does not have", r.Pattern(), name)
 		}
 	}
