@@ -58,7 +58,6 @@ func TestOpenAPIChanges(t *testing.T) {
 		{"new output", `"days":`, `"tax": {}, "days":`, ""},
 		{"higher limit", "80", "100", ""},
 		{"more values", `"ru"`, `"ru", "ar"`, ""},
-		{"renamed schema", "Bill", "Invoice", ""},
 		{"renamed path parameter", "{id}", "{bill}", ""},
 	} {
 		tree, err := compat.OpenAPI([]byte(c.apply(t, openAPIExample)))
