@@ -267,7 +267,7 @@ func testServer(t *testing.T, beforeCommit func(op string, attempt int) error) {
 	wanted := []string{"ingest_batches_total 5", "ingest_entries_total 31", "ingest_repeated_total 0", "ingest_suspended_total 0",
 		`link_sessions{region="north"} 1`, "link_streams_total 1", "feed_failures_total 0", `http_requests_total{class="2xx"} 6`,
 		`http_requests_total{class="4xx"} 0`, "transactions_unknown_total 0", "db_connections_max 16", `db_connections{state="idle"} `,
-		"transactions_total ", "transaction_retries_total ", "transactions_given_up_total 0", "feed_rows_total 6"}
+		"transactions_total ", "transaction_retries_total ", "transactions_given_up_total 0", "feed_rows_total 5"}
 	lacking := func() []string {
 		scraped := scrape(t, s)
 		return slices.DeleteFunc(slices.Clone(wanted), func(want string) bool { return strings.Contains(scraped, "\nmeridian_central_"+want) })

@@ -98,7 +98,7 @@ func testAddService(t *testing.T, c careWorld) {
 	for field, body := range map[string]any{
 		"login":    connection("new", "", "north", "basic", "new"),
 		"offering": connection("new", "", "north", "southern", "other"),
-		"region":   connection("new", added.Account, "south", "basic", "other"),
+		"account":  connection("new", added.Account, "south", "basic", "other"), // it is in another region
 	} {
 		testkit.Contains(t, c.Do(http.MethodPost, "/v1/service-changes", "", body).Body, `"field":"`+field+`"`)
 	}

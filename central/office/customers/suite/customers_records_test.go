@@ -214,3 +214,11 @@ func TestCompanyTreeAndPayers(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestAKeyThatIsRepeatedInARowIsRefused(t *testing.T) {
+	c := testkit.Shared(t)
+	refused := c.Refused(http.StatusBadRequest, http.MethodPost, "/v1/imports/subscribers",
+		`{"rows":[{"login":"a"},{"status":"active","ſtatus":"blocked"}]}`)
+	c.Equal("the field", refused.Field, "rows[1].status")
+	c.Contains(refused.Message, "is repeated")
+}
