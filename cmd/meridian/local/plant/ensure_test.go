@@ -49,6 +49,19 @@ func TestEnsureOffering(t *testing.T) {
 	}
 }
 
+func TestARegionThatExistsIsKept(t *testing.T) {
+	for status, fails := range map[int]bool{http.StatusConflict: false, http.StatusForbidden: true} {
+		centre := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.WriteHeader(status)
+		}))
+		t.Cleanup(centre.Close)
+		p := &Plant{Centre: apiclient.New(centre.URL, "")}
+		if err := p.createRegion(t.Context(), "key", Region); (err != nil) != fails {
+			t.Errorf("status %d: %v", status, err)
+		}
+	}
+}
+
 func TestCatchUpConfirmsTheTimeOnlyAfterALongOutage(t *testing.T) {
 	for unused, want := range map[time.Duration]int64{24 * time.Hour: 0, 40 * 24 * time.Hour: 1} {
 		var confirmed atomic.Int64

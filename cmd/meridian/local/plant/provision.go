@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/http"
 	"path"
 	"strings"
 	"sync"
@@ -77,7 +78,11 @@ func (p *Plant) Found(ctx context.Context) error {
 
 // createRegion leaves a region that exists as it is.
 func (p *Plant) createRegion(ctx context.Context, key, name string) error {
-	return Resend(ctx, func(ctx context.Context) error { return p.Centre.CreateRegion(ctx, key, name) })
+	err := Resend(ctx, func(ctx context.Context) error { return p.Centre.CreateRegion(ctx, key, name) })
+	if apiclient.Refused(err, http.StatusConflict) { // the centre has forgotten the key
+		return nil
+	}
+	return err
 }
 
 // Provision makes subscribers up to the given number, in batches, some of them
