@@ -1,6 +1,7 @@
 #!/bin/bash
-# Records the public surfaces of a commit in internal/testkit/compat/testdata/COMMIT (see docs/admin/compatibility.md).
-# It unpacks the commit, and runs its compatibility tests with -record.
+# Records a release (see docs/development/releases.md). It needs root, and the programs of make setup.
+# - Its compatibility tests write its public surfaces to internal/testkit/compat/testdata/COMMIT.
+# - Its program writes a small installation to internal/testkit/acceptance/testdata/releases.
 set -euo pipefail
 
 cd "$(dirname "$0")/.."
@@ -19,3 +20,7 @@ git archive "$release" | tar -x -C "$tree"
 rm -rf "internal/testkit/compat/testdata/$release"
 cp -r "$tree/internal/testkit/compat/testdata/$release" internal/testkit/compat/testdata/
 chmod -R a+rX "internal/testkit/compat/testdata/$release"
+
+"${GO:-go}" build -C "$tree" -trimpath -buildvcs=false -o meridian ./cmd/meridian
+"${GO:-go}" test ./internal/testkit/acceptance -tags upgrade -count=1 -vet=off -run '^TestRecordFixture$' \
+	-from "$tree/meridian" -record-as "$(<"$tree/cmd/meridian/cli/VERSION")"

@@ -51,6 +51,13 @@ func lostOrChanged(at string, before, after any) (found []string) {
 	return []string{fmt.Sprintf("%s was %.200q and is %.200q", at, fmt.Sprint(before), fmt.Sprint(after))}
 }
 
+func listed(differences []string) error {
+	if len(differences) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%d differences:\n%s", len(differences), strings.Join(differences[:min(len(differences), 2000)], "\n"))
+}
+
 func TestAResponseMayOnlyGainFields(t *testing.T) {
 	for _, c := range []struct{ before, after, want string }{
 		{`{"a":[{"b":1}],"c":null}`, `{"a":[{"b":1,"new":2}],"c":null,"new":3}`, ``},

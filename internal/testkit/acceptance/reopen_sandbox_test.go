@@ -37,6 +37,7 @@ type reopenedSandbox struct {
 // TestReopenSandbox opens an earlier build's sandbox, which has a bundle, a promotion and hotspot cards. The API
 // returns what it did, and all three go on from where they were.
 func TestReopenSandbox(t *testing.T) {
+	t.Parallel()
 	s := earlierSandbox(t)
 	s.beginSales()
 	s.reopen(map[string][]string{"/v1/vouchers": {"1-0001", "1-0002", "1-0003", "1-0004"}},
@@ -55,8 +56,7 @@ func earlierSandbox(t *testing.T) *reopenedSandbox {
 		t.Fatal(err)
 	}
 	h := newHost(t)
-	h.run("mkdir earlier && ln -s '" + earlierBuild(t) + "' earlier/meridian")
-	h.env = "export MERIDIAN_DIR=billing PATH=$PWD/earlier:$PATH"
+	h.useEarlierBuild()
 	s := &reopenedSandbox{sandboxSite: &sandboxSite{host: h, zone: zone}}
 	s.up = h.serve("meridian up --dir billing --sandbox --zone Europe/Berlin --start '2027-12-31 10:00'")
 	s.api = testkit.NewClient(t, h.expose("8080"), readFile(t, h.dir, "billing", "keys", "admin.token"))

@@ -23,8 +23,8 @@ var fromMinor = flag.Int("from-minor", 5, "N, if the build that -from names is t
 
 // firstRoutes stand in for the OpenAPI description, which the first release lacks.
 var firstRoutes = strings.Fields(`/v1/accounts/{id} /v1/accounts/{id}/statement /v1/subscriptions/{id} /v1/audit
-	/v1/offerings /v1/offerings/{id}/budgets /v1/nas /v1/operators /v1/partners /v1/proposals /v1/regions /v1/reviews
-	/v1/tables /v1/taxes /v1/catalog/status`)
+	/v1/offerings /v1/offerings/{id}/budgets /v1/nas /v1/partners /v1/regions /v1/reviews /v1/tables /v1/taxes
+	/v1/catalog/status`)
 
 // notCompared matches the routes that a snapshot leaves out.
 var notCompared = regexp.MustCompile(strings.Join([]string{
@@ -40,6 +40,8 @@ var notCompared = regexp.MustCompile(strings.Join([]string{
 	`/(personal|export|contact)$|^/v1/sandbox/outbox/`,
 	// The newest audit records. /v1/audit has the same ones, oldest first.
 	`^/v1/audit/search$`,
+	// Removed in 0.6.0.
+	`^/v1/(operators|proposals)$`,
 }, "|"))
 
 // volatile matches the changed values that follow the clock, or change at every start. A lost field never matches.
@@ -273,7 +275,6 @@ var corrected = regexp.MustCompile(strings.Join([]string{
 var correctedIn050 = regexp.MustCompile(strings.Join([]string{
 	`^/v1/notification-topics \.items had (22|23|30) items and has 34$`,
 	`^/v1/accounts/rita/credit \.limit_needed was "10.00" and is "13.00"$`, // it covers the scheduled plan
-	`^/v1/offerings/fixed/results \.revenue was "20.01" and is "18.01"$`,   // less a credit note
 
 	// A CoA to accel-ppp has the time that is left.
 	`^/v1/radius/profiles \.items\[0\]\.coa\[0\] was "Session-Timeout = \{time\}" and is "Session-Timeout = \{time_left\}"$`,
@@ -357,11 +358,4 @@ func (s snapshot) requireCovers(t *testing.T, patterns ...string) {
 			t.Errorf("no response of /v1/%s was recorded", pattern)
 		}
 	}
-}
-
-func listed(differences []string) error {
-	if len(differences) == 0 {
-		return nil
-	}
-	return fmt.Errorf("%d differences:\n%s", len(differences), strings.Join(differences[:min(len(differences), 2000)], "\n"))
 }
