@@ -89,8 +89,8 @@ bin/testrun:
 test-cockroach: ## run the central suite and the demo on the CockroachDB that COCKROACH_BINARY names
 	@GO="$(GO)" ops/test-cockroach.sh
 
-test-upgrade: setup ## upgrade running systems and stored data of every release to this tree (FROM=commit checks one)
-	@GO="$(GO)" ops/test-upgrade.sh $(FROM)
+test-upgrade: setup ## upgrade the last release under traffic, and the stopped systems of every release (FROM=commit checks one)
+	@GO="$(GO)" ops/test-env.sh ops/test-upgrade.sh $(FROM)
 
 test-release: setup ## test with Patroni, PgBouncer, pppd and Ansible, and install from the package and the image (root)
 	@ops/setup-release.sh

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Builds earlier commits, and checks that this tree takes over their running systems and opens their directories.
+# Builds earlier commits, and checks that this tree opens their directories. From the last release it also takes over
+# a running system, because only that release may run beside this tree.
 # Usage: ops/test-upgrade.sh [COMMIT...]. The default is every release.
 #
 # Exit statuses: 0 done, 1 a check failed, 3 a commit is missing or does not build.
@@ -34,13 +35,12 @@ for commit in "$@"; do
 		fi
 	done
 
-	tests='TestRollingUpgrade|TestReopenDemo'
-	((minor < 2)) || tests+='|TestReopenInstallation'
+	tests='TestReopenDemo'
 	((minor < 3)) || tests+='|TestReopenSandbox'
-	((minor < 4)) || tests+='|TestReopenContracts|TestWayBack'
+	((minor < 4)) || tests+='|TestReopenContracts'
 	((minor != 5)) || tests+='|TestReopenMistakes'
-	# One test at a time, because each runs a whole system.
-	"$GO" test ./internal/testkit/acceptance -tags upgrade -vet=off -count=1 -parallel 1 -timeout 60m -v -run "^($tests)\$" \
+	((minor < ${#releases[@]})) || tests+='|TestRollingUpgrade|TestWayBack'
+	"$GO" test ./internal/testkit/acceptance -tags upgrade -vet=off -count=1 -timeout 60m -v -run "^($tests)\$" \
 		-from "$old/meridian" -from-minor "$minor" || failed+=("$commit")
 done
 

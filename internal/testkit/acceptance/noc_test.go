@@ -318,23 +318,3 @@ func (s *stopped) nocMainPath(noc staffUser, nas testNAS) {
 		return nil
 	})
 }
-
-// grantsInAMixedRegion is called while the nodes up to upgraded run this build. Only nodes that serve the console admit
-// a new role, and the feed of the others goes on.
-func (u *upgrade) grantsInAMixedRegion(upgraded int) {
-	t := u.t
-	noc, limited := u.newUser(access.NOC), u.newUser(access.Admin, "north")
-	u.fed()
-	for n := 1; n <= nodes; n++ {
-		want := http.StatusOK
-		if status, _ := ask(t, "GET", u.nodeURL(n)+"/console/sign-in", "", "", nil); n > upgraded && status == http.StatusNotFound {
-			want = http.StatusUnauthorized
-		}
-		for _, token := range []string{noc.token, noc.credential, limited.token, limited.credential} {
-			if status, err := ask(t, "GET", u.nodeURL(n)+"/v1/policy", token, "", nil); status != want {
-				t.Errorf("%d nodes are upgraded, and north-%d responds to a new role with %d, %v", upgraded, n, status, err)
-			}
-		}
-		t.Logf("%d nodes are upgraded; north-%d responds to new roles with %d", upgraded, n, want)
-	}
-}

@@ -25,7 +25,7 @@ import (
 // region which cannot spare a node, and the way back. With -from it starts at that release. The test stands in for dpkg
 // and systemd.
 func TestReleaseAnsible(t *testing.T) {
-	u := beginUpgrade(t, cmp.Or(*earlier, binary), binary)
+	u := beginUpgrade(t, network(4), cmp.Or(*earlier, binary), binary)
 	p := newPlaybook(u)
 	lead, _ := u.leader()
 	held := u.level(lead)

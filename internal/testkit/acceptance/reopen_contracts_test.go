@@ -42,6 +42,7 @@ type reopenedContracts struct {
 // personal discount, a handover and a migrated branch. The API returns what it did, and all five continue by the
 // manual's rules.
 func TestReopenContracts(t *testing.T) {
+	t.Parallel()
 	s := &reopenedContracts{reopenedSandbox: earlierSandbox(t)}
 	s.api.Post("/v1/billing/tax/default", `{"country":"DE","percent":"19","code":"STD"}`, nil)
 	s.write("plans.yaml", contractPlans)

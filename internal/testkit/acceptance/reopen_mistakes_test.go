@@ -20,6 +20,7 @@ const meteredPlan = `{id: metered, name: Metered, currency: EUR, service: intern
 // TestReopenMistakes lets release 0.5.0 credit the wrong customer, credit a transfer twice and charge an impossible
 // counter. After the upgrade, revenue assurance lists all three, and the same inputs do no harm.
 func TestReopenMistakes(t *testing.T) {
+	t.Parallel()
 	s := earlierSandbox(t)
 	s.write("plans.yaml", meteredPlan)
 	s.run("meridian ctl catalog publish plans.yaml")

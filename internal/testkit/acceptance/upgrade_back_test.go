@@ -18,7 +18,8 @@ import (
 // release starts from snapshots, logs, ledgers and checkpoints that this build wrote. The region is then upgraded
 // again, and raised from the centre.
 func TestWayBack(t *testing.T) {
-	u := beginUpgrade(t, *earlier, binary)
+	t.Parallel()
+	u := beginUpgrade(t, network(114), earlierBuild(t), binary)
 	lead, _ := u.leader()
 	held := u.level(lead)
 	if held == command.Level {

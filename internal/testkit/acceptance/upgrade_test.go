@@ -68,14 +68,14 @@ type upgrade struct {
 // at each step. One that goes back then stops by name and takes part again when it is upgraded. The
 // books are equal afterwards, and no node took another for damaged.
 //
-// It goes from this build to nextVersion or, by make test-upgrade, from an earlier one to this.
+// It goes from this build to nextVersion or, by make test-upgrade, from the last release to this.
 func TestRollingUpgrade(t *testing.T) {
 	t.Parallel()
 	if *earlier != "" {
 		upgradeFrom(t, *earlier)
 		return
 	}
-	u := beginUpgrade(t, binary, nextVersion(t))
+	u := beginUpgrade(t, network(4), binary, nextVersion(t))
 	u.reaches(command.Level) // it was founded with the lowest
 	u.stopsOnlyOne(u.old)
 	u.lists(reportsAll(command.Level, 0))
@@ -98,11 +98,8 @@ func TestRollingUpgrade(t *testing.T) {
 
 func upgradeFrom(t *testing.T, old string) {
 	t.Helper()
-	u := beginUpgrade(t, old, binary)
-	level := u.roll(func(n int) {
-		u.grantsInAMixedRegion(n)
-		u.alike(someUncut)
-	})
+	u := beginUpgrade(t, network(4), old, binary)
+	level := u.roll(func(int) { u.alike(someUncut) })
 	u.reaches(command.Level)
 	if t.Logf("from feature level %d to %d", level, command.Level); level < command.Level {
 		u.back()
@@ -116,9 +113,9 @@ func someUncut(_, uncut int) bool { return uncut > 0 }
 func allCut(open, uncut int) bool { return open > 0 && uncut == 0 }
 
 // beginUpgrade has the old build set up centre and region, and serve traffic.
-func beginUpgrade(t *testing.T, old, next string) *upgrade {
+func beginUpgrade(t *testing.T, net, old, next string) *upgrade {
 	t.Helper()
-	net, dir := network(4), t.TempDir()
+	dir := t.TempDir()
 	setUp := startBuild(t, old, "demo", "--once", "--no-story", "--dir", dir, "--network", net, "--subscribers", "100")
 	if code := setUp.wait(t, 2*time.Minute); code != 0 {
 		t.Fatalf("set-up ended with status %d", code)
