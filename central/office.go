@@ -10,6 +10,7 @@ import (
 	"meridian/central/office"
 	"meridian/central/office/kit/console"
 	"meridian/central/office/kit/feature"
+	"meridian/central/upgrade"
 )
 
 // openOffice registers the office's features and starts their loops.
@@ -49,6 +50,7 @@ func (s *Server) openOffice(ctx context.Context) (err error) {
 	if s.office, err = office.Register(env); err != nil {
 		return err
 	}
+	upgrade.Register(ctx, env, upgrade.Steps(s.office))
 	s.undo = append(s.undo, env.Start(context.WithoutCancel(ctx)))
 	return nil
 }

@@ -107,7 +107,7 @@ func New(cfg Config) (*Server, error) {
 	}
 	cfg.Logger = requests.Logger(cfg.Logger)
 	cfg.Link.Logger, cfg.Link.Cluster = cfg.Logger, cfg.Cluster
-	return &Server{cfg: cfg, log: cfg.Logger, failed: make(chan error, 4), refused: refusalCounters()}, nil
+	return &Server{cfg: cfg, log: cfg.Logger, failed: make(chan error, 5), refused: refusalCounters()}, nil
 }
 
 // Start opens the database, migrates it, and serves the API and the link. When
@@ -143,10 +143,8 @@ func (s *Server) Start(ctx context.Context) (err error) {
 		return err
 	}
 	s.undo = append(s.undo, s.db.Close)
-	if s.cfg.Migrate {
-		if err := s.db.Migrate(ctx); err != nil {
-			return err
-		}
+	if err := s.openSchema(ctx); err != nil {
+		return err
 	}
 	if err := s.openDBWatch(ctx); err != nil {
 		return err
@@ -176,6 +174,7 @@ func (s *Server) Start(ctx context.Context) (err error) {
 	if err := s.startFeed(context.WithoutCancel(ctx)); err != nil {
 		return err
 	}
+	s.watchFloor(context.WithoutCancel(ctx))
 	s.startSealing(ctx)
 	if err := s.startPurging(ctx); err != nil {
 		return err
@@ -462,7 +461,7 @@ func (s *Server) API() *api.API { return s.api }
 // Link gives the link's server, after Start, for its sessions and statistics.
 func (s *Server) Link() *link.Server { return s.link }
 
-// Failed delivers an error when a listener ends by itself.
+// Failed delivers an error when a listener ends by itself, or the schema floor rises above this release.
 func (s *Server) Failed() <-chan error { return s.failed }
 
 // Close stops serving, waits for running requests up to ShutdownTimeout and for

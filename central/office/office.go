@@ -124,6 +124,7 @@ type Office struct {
 	Contracts   *contracts.Service
 	Equipment   *equipment.Service
 	Termination *termination.Service
+	Flows       *changes.Flows
 }
 
 // Register adds every feature's routes, pages, jobs and loops to env.
@@ -160,7 +161,6 @@ type wiring struct {
 	holidays  *pauses.Service
 	forms     *invoiceforms.Service
 	debts     *collections.Service
-	flows     *changes.Flows
 	waves     mass.Waves
 }
 
@@ -269,7 +269,7 @@ func (o *wiring) sales(env *feature.Env) {
 	o.Dealers = dealers.Register(env)
 	vouchers.RegisterHotspots(env, o.Actions, o.Dealers.CardsSold) // of payments, but dealers sell the cards
 	o.Leads = leads.Register(env, o.Customers, o.guard)
-	o.flows = changes.Register(env, changes.Deps{
+	o.Flows = changes.Register(env, changes.Deps{
 		Customers: o.Customers, Screening: o.Screening, Contracts: o.Contracts, Equipment: o.Equipment,
 		Termination: o.Termination, Leads: o.Leads, Dealers: o.Dealers, Notify: o.Notify, Tickets: o.Tickets,
 		Billing: o.Billing,
@@ -277,7 +277,7 @@ func (o *wiring) sales(env *feature.Env) {
 	salespages.Register(env.Console)
 	o.TicketPages.AddCard(salespages.VisitsCard())
 	o.waves = mass.Register(env, mass.Deps{
-		Customers: o.Customers, Flows: o.flows, Pauses: o.holidays, Notify: o.Notify, Billing: o.Billing,
+		Customers: o.Customers, Flows: o.Flows, Pauses: o.holidays, Notify: o.Notify, Billing: o.Billing,
 	})
 	retire.Register(env, retire.Deps{Waves: o.waves, Billing: o.Billing, AtRisk: churn.AtHighRisk})
 	masspages.Register(env.Console)
@@ -296,7 +296,7 @@ func (o *wiring) selfcare(env *feature.Env) {
 	portalpages.Register(env.Console)
 	signup.Register(o.Portal, o.Leads)
 	wallet.Register(env, o.Portal, o.Customers, o.Invoices, o.forms)
-	services.Register(env, o.Portal, o.holidays, o.flows)
+	services.Register(env, o.Portal, o.holidays, o.Flows)
 	profile.Register(env, o.Portal, o.Customers, o.guard)
 	helpDesk := help.Register(env, o.Portal, o.Tickets, o.Invoices)
 	// The mailbox is of support, but its replies link to self-care.

@@ -88,7 +88,7 @@ func (s *Service) setWaiting(ctx context.Context, tx store.Tx, waits func(Operat
 }
 
 func (s *Service) sendWaiting(ctx context.Context, tx store.Tx, o Operator, region string) error {
-	if region == "" || !o.inFeed() {
+	if region == "" || !o.InFeed() {
 		return nil
 	}
 	row := o.row()

@@ -151,7 +151,7 @@ func (s *Service) Bootstrap(ctx context.Context, login string, tokenHash [32]byt
 	})
 }
 
-// Seed returns the feed rows that a new region starts with: the users whom every release may admit.
+// Seed returns the feed rows that a new region starts with: the users with a plain operator row.
 func (s *Service) Seed(ctx context.Context, tx store.Tx, region string) ([]feed.Change, error) {
 	all, err := s.stores(tx).Operators(ctx)
 	if err != nil {
@@ -159,7 +159,7 @@ func (s *Service) Seed(ctx context.Context, tx store.Tx, region string) ([]feed.
 	}
 	var out []feed.Change
 	for i := range all {
-		if !all[i].inFeed() {
+		if !all[i].InFeed() {
 			continue
 		}
 		c, err := feed.NewChange(region, feedrow.KindOperator, all[i].ID, all[i].Version, all[i].row())

@@ -45,16 +45,12 @@ func (l RegionList) Names() []string {
 // HasToken reports whether the user has an API token.
 func (o Operator) HasToken() bool { return o.TokenHash != [32]byte{} }
 
-// Classic reports whether earlier releases enforce the user's rights correctly: the role is admin,
-// operator or auditor, and there is no region limit.
-func (o Operator) Classic() bool { return o.Role.rank() > 0 && o.Scope == "" }
-
 // FullAdmin reports whether the user is an admin of all regions.
 func (o Operator) FullAdmin() bool { return o.Role == Admin && o.Scope == "" }
 
-// inFeed reports whether the user has an operator row in the regions' feeds. Edges let the token of
-// such a row read everything.
-func (o Operator) inFeed() bool { return o.Classic() && o.HasToken() }
+// InFeed reports whether the regions get the user's token as a plain operator row, which knows only the fixed roles and
+// no region limit. Any other token travels as a grant.
+func (o Operator) InFeed() bool { return o.Role.Fixed() && o.Scope == "" && o.HasToken() }
 
 // NewUser describes a staff user to be created.
 type NewUser struct {
@@ -214,11 +210,11 @@ func (s *Service) publish(ctx context.Context, tx store.Tx, before, after Operat
 		return fmt.Errorf("store staff user %s: %w", after.Login, err)
 	}
 	row := after.row()
-	if !after.inFeed() {
+	if !after.InFeed() {
 		row = before.row()
 		row.Revoked = true
 	}
-	if (before.inFeed() || after.inFeed()) && (!before.inFeed() || !reflect.DeepEqual(row, before.row())) {
+	if (before.InFeed() || after.InFeed()) && (!before.InFeed() || !reflect.DeepEqual(row, before.row())) {
 		if err := s.feed.Broadcast(ctx, tx, feedrow.KindOperator, after.ID, after.Version, row); err != nil {
 			return err
 		}

@@ -55,6 +55,7 @@ type Service struct {
 	guard    func(ctx context.Context, tx store.Tx, published []tariff.Offering) error
 
 	staffPlans func(ctx context.Context, tx store.Tx) ([]string, error)
+	onPublish  func(ctx context.Context, tx store.Tx, published []tariff.Offering) error
 }
 
 // New builds the service.
@@ -82,6 +83,11 @@ func (s *Service) LeadTime() time.Duration { return time.Duration(s.leadTime.Loa
 // SetLeadTime replaces the lead time of the configuration on this server.
 func (s *Service) SetLeadTime(d time.Duration) { s.leadTime.Store(int64(d)) }
 
+// OnPublish sets a function that is called in the transaction of each publication. Call it before the service is used.
+func (s *Service) OnPublish(fn func(ctx context.Context, tx store.Tx, published []tariff.Offering) error) {
+	s.onPublish = fn
+}
+
 // PublishTx publishes each draft as the next version of its offering and sends
 // it to every region. A draft's Version and TZData are ignored, and which version of
 // a table it names: it is counted by the newest zone data, its destinations are found
@@ -105,7 +111,10 @@ func (s *Service) PublishTx(ctx context.Context, tx store.Tx, drafts []tariff.Of
 			return nil, fmt.Errorf("send offering %s version %d: %w", o.ID, o.Version, err)
 		}
 	}
-	return published, nil
+	if s.onPublish == nil {
+		return published, nil
+	}
+	return published, s.onPublish(ctx, tx, published)
 }
 
 // CheckTx tells what PublishTx would refuse.

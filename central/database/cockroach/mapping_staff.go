@@ -9,21 +9,25 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"meridian/central/base/store"
 	"meridian/central/core/access"
 )
 
 const operatorColumns = `id, login, role, token_hash, revoked, version, created_at, was_admin,
 	staff_role, regions, staff_token_hash, name, email, language, zone, waiting, waiting_in`
 
-// lockedHash is the token_hash of a user whom earlier releases must not admit. It is unique to the
-// user, and begins with 128 zero bits, so nobody can find a token that has it.
+// A user's role and token are in staff_role, regions and staff_token_hash. The columns role and token_hash are filled
+// with values that admit nobody, and which send release 0.5.0 to the other columns too.
+
+// lockedHash is the value for token_hash. It is unique to the user, and begins with 128 zero bits, so nobody can find
+// a token that has it.
 func lockedHash(id string) []byte {
 	sum := sha256.Sum256([]byte(id))
 	return append(make([]byte, 16), sum[:16]...)
 }
 
-// scanOperator believes the released columns unless they are locked, because a server of an
-// earlier release may have created the user again and left the other columns as they were.
+// scanOperator also reads the rows of releases up to 0.5.0, until ConvertStaff has rewritten them. Those keep a user of
+// a fixed role without a region limit in role and token_hash.
 func scanOperator(r pgx.CollectableRow) (o access.Operator, err error) {
 	var hash, staffHash []byte
 	var role, regions string
@@ -39,20 +43,13 @@ func scanOperator(r pgx.CollectableRow) (o access.Operator, err error) {
 
 // operatorValues are the values of operatorColumns.
 func operatorValues(o *access.Operator) []any {
-	role, hash, staffHash := access.ReadOnly, lockedHash(o.ID), []byte(nil)
-	if o.Classic() {
-		role = o.Role
-	}
-	switch {
-	case !o.HasToken():
-	case o.Classic():
+	var hash []byte
+	if o.HasToken() {
 		hash = o.TokenHash[:]
-	default:
-		staffHash = o.TokenHash[:]
 	}
 	return []any{
-		o.ID, o.Login, string(role), hash, o.Revoked, int64(o.Version), o.CreatedAt, o.WasAdmin, //nolint:gosec // a count of changes
-		string(o.Role), string(o.Scope), staffHash, o.Profile.Name, o.Profile.Email, o.Profile.Language, o.Profile.Zone,
+		o.ID, o.Login, string(access.ReadOnly), lockedHash(o.ID), o.Revoked, int64(o.Version), o.CreatedAt, o.WasAdmin, //nolint:gosec // a count
+		string(o.Role), string(o.Scope), hash, o.Profile.Name, o.Profile.Email, o.Profile.Language, o.Profile.Zone,
 		o.Waiting, o.WaitingIn,
 	}
 }
@@ -72,10 +69,27 @@ func (t accessStore) SaveOperator(ctx context.Context, o access.Operator) error 
 	return err
 }
 
+// ConvertStaff rewrites the users whom an earlier release has stored in role and token_hash.
+func (db *DB) ConvertStaff(ctx context.Context, tx store.Tx) error {
+	t := accessStore{db.in(tx)}
+	users, err := rows(ctx, t.tx, "users in the old columns", scanOperator,
+		`SELECT `+operatorColumns+` FROM operators WHERE id > '' AND substring(token_hash, 1, 16) <> $1`, make([]byte, 16))
+	if err != nil {
+		return err
+	}
+	for _, user := range users {
+		if err := t.SaveOperator(ctx, user); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func (t accessStore) ByToken(ctx context.Context, hash [32]byte) (access.Operator, error) {
 	// A staff token counts only while the row is locked: see scanOperator.
-	return row(ctx, t.tx, "operator by token", scanOperator, `SELECT `+operatorColumns+` FROM operators WHERE token_hash = $1
-		UNION ALL SELECT `+operatorColumns+` FROM operators WHERE staff_token_hash = $1 AND substring(token_hash, 1, 16) = $2 LIMIT 1`,
+	return row(ctx, t.tx, "operator by token", scanOperator, `SELECT `+operatorColumns+` FROM operators
+		WHERE staff_token_hash = $1 AND substring(token_hash, 1, 16) = $2
+		UNION ALL SELECT `+operatorColumns+` FROM operators WHERE token_hash = $1 LIMIT 1`,
 		hash[:], make([]byte, 16))
 }
 

@@ -58,7 +58,8 @@ type migrator struct {
 // of servers may call it at once, and others may serve meanwhile; a lease row lets
 // one work at a time, is kept while that one lives, and passes on 2 minutes after
 // it died. It fails with ErrMigration when a file that was applied has changed
-// since. Files that another version of the program has applied are left alone.
+// since, or if the schema floor is above this release. Files that another version of
+// the program has applied are left alone, and so are those that wait for upgrade steps.
 func (db *DB) Migrate(ctx context.Context) error {
 	return db.MigrateWith(ctx, seam.Migration{Files: migrationFiles, Lease: migrationLease, Before: func(string) {}})
 }
@@ -186,6 +187,9 @@ func (m *migrator) take(ctx context.Context, c *pgx.Conn) error {
 }
 
 func (m *migrator) apply(ctx context.Context, c *pgx.Conn) error {
+	if err := checkFloor(ctx, c); err != nil {
+		return err
+	}
 	applied := make(map[string]string)
 	r, err := c.Query(ctx, `SELECT name, checksum FROM schema_migrations`)
 	if err != nil {
@@ -255,6 +259,9 @@ func execPatiently(ctx context.Context, c *pgx.Conn, sql string) error {
 
 // step runs one file and records it, while the lease is still ours.
 func (m *migrator) step(ctx context.Context, c *pgx.Conn, file, sql, checksum string) error {
+	if waits, err := waitsForSteps(ctx, c, sql); err != nil || waits {
+		return err
+	}
 	now := time.Now()
 	tag, err := c.Exec(ctx, `UPDATE schema_lease SET expires_at = $2 WHERE id = 1 AND holder = $1`, m.holder, now.Add(m.lease).UnixMicro())
 	if err != nil && sqlState(err) != codeSerialization { // the keeper has just renewed it

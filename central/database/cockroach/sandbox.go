@@ -14,10 +14,9 @@ func (db *DB) SandboxSince(ctx context.Context) (time.Time, error) {
 	found, err := store.Read(ctx, db, "sandbox.since", func(ctx context.Context, t store.Tx) ([]time.Time, error) {
 		return rows(ctx, db.in(t), "sandbox", pgx.RowTo[time.Time], `SELECT since FROM sandbox WHERE id = 1`)
 	})
-	const undefinedTable = "42P01" // meridian verify also reads the schema of an earlier release
 	if len(found) > 0 {
 		return found[0].UTC(), nil
-	} else if sqlState(err) == undefinedTable {
+	} else if sqlState(err) == codeUndefinedTable { // meridian verify also reads the schema of an earlier release
 		err = nil
 	}
 	return time.Time{}, err

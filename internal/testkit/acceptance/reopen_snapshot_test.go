@@ -204,12 +204,13 @@ var newItems = map[string][]string{
 	"/v1/sales-processes": {"repair"},
 	"/v1/radius/profiles": {"pppd"},
 	"/v1/jobs": {"cards.poll", "balances.compare", "invoices.checkpoint", "mass.purge", "mass.results",
-		"unpaid.backfill", "series.years", "bank.review-payers",
+		"unpaid.backfill", "series.years",
 		"warnings.price", "sales.prices"}, // a scheduled rise is announced at the upgrade
 }
 
-// frequentJobs are the kinds of job that run at every start of a centre, or at least once an hour.
-var frequentJobs = []string{"balances.compare", "cards.poll", collections.RunJob, "reports.schedule"}
+// frequentJobs are the kinds of job that run at an upgrade, or at least once an hour.
+var frequentJobs = []string{"balances.compare", "cards.poll", collections.RunJob, "reports.schedule",
+	"upgrade.steps", "unpaid.backfill", "branches.keep_logins"}
 
 // dropNewItems removes those items if the earlier response had none, so that the others are still compared. It also
 // removes the new runs of recurring jobs, because a centre starts and real time passes between the two responses.

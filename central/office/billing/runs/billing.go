@@ -52,8 +52,6 @@ func Register(env *feature.Env, documents *invoices.Service) *Service {
 	env.Core.Changes.Subscribe(s.watchTerminations)
 	loop.Start(env, loop.Loop{Name: "start scheduled billing runs", Every: time.Second,
 		Step: s.scheduleEachMinute(s.Schedule), Next: s.nextSchedule})
-	loop.Start(env, loop.Loop{Name: "tell regions how limits follow due dates", Every: time.Hour, AtOnce: true,
-		RealTime: true, Step: s.repairDueDates})
 	s.runRoutes()
 	s.accountRoutes()
 	s.settingsRoutes()

@@ -22,16 +22,14 @@ func (s *Service) sendDueDates(ctx context.Context, tx store.Tx, set Settings) e
 	return regionsettings.Put(ctx, s.env, tx, ref, rule)
 }
 
-// repairDueDates sends the settings that a server of release 0.5.0 or earlier has saved.
-func (s *Service) repairDueDates(ctx context.Context) error {
-	return s.env.DB.Do(ctx, "billing.due_dates", func(ctx context.Context, tx store.Tx) error {
-		if saved, err := isSaved(ctx, tx, runSettings); err != nil || !saved {
-			return err
-		}
-		set, err := loadSettings(ctx, tx)
-		if err != nil {
-			return err
-		}
-		return s.sendDueDates(ctx, tx, set)
-	})
+// SendSavedDueDates is the upgrade step that sends the settings which a release up to 0.5.0 has saved.
+func (s *Service) SendSavedDueDates(ctx context.Context, tx store.Tx) error {
+	if saved, err := isSaved(ctx, tx, runSettings); err != nil || !saved {
+		return err
+	}
+	set, err := loadSettings(ctx, tx)
+	if err != nil {
+		return err
+	}
+	return s.sendDueDates(ctx, tx, set)
 }

@@ -3,25 +3,20 @@ package records
 import (
 	"context"
 	"slices"
-	"time"
 
 	"meridian/central/api"
 	"meridian/central/base/store"
 	"meridian/central/database/corerows"
 	"meridian/central/database/db"
-	"meridian/central/office/kit/feature"
 	"meridian/central/office/kit/jobs"
 )
 
-// balancesJob compares balance_order with the general ledger. Earlier releases do not write that table, so each server
-// runs the job when it starts. The last server of an upgrade thus corrects what the old ones have changed.
-const balancesJob = "balances.compare"
+// BalancesJob compares balance_order with the general ledger. An upgrade step starts it, because releases up to 0.4.0
+// did not write that table.
+const BalancesJob = "balances.compare"
 
-func scheduleBalanceOrder(env *feature.Env) {
-	started := env.Now()
-	env.Jobs.ScheduleChore(jobs.Kind{Name: balancesJob, Irrevocable: true, Run: func(ctx context.Context, r *jobs.Run) error {
-		return jobs.Steps(compareBalances)(store.WithSnapshot(ctx), r)
-	}}, func(time.Time) (start, end time.Time) { return started, started })
+func compareAllBalances(ctx context.Context, r *jobs.Run) error {
+	return jobs.Steps(compareBalances)(store.WithSnapshot(ctx), r)
 }
 
 func compareBalances(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) error {
@@ -43,10 +38,10 @@ func compareBalances(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Prog
 		db.Column(rows, func(r row) string { return r.Currency }), db.Column(rows, func(r row) int64 { return r.Difference }))
 }
 
-// pageByIndex lists the accounts whose balance comes before zero in the order. It lists none while balancesJob runs.
+// pageByIndex lists the accounts whose balance comes before zero in the order. It lists none while BalancesJob runs.
 func pageByIndex(ctx context.Context, tx store.Tx, accounts source[Account], q *query, o order, l *Listing,
 ) (api.List[Account], error) {
-	if comparing, err := jobs.CountUnfinished(ctx, tx, balancesJob); err != nil || comparing > 0 {
+	if comparing, err := jobs.CountUnfinished(ctx, tx, BalancesJob); err != nil || comparing > 0 {
 		return api.List[Account]{}, err
 	}
 	accounts.from += ` JOIN ` + corerows.BalanceOrder + ` AS o ON o.account = a.id AND o.currency = a.currency`

@@ -198,7 +198,7 @@ func Register(env *feature.Env) *Service {
 		{Name: "ip_addresses", Export: exportAddresses, Own: exportAddresses, Erase: eraseAddresses},
 	}}
 	s.Hold(Holder{Name: "customers", Unlinked: s.similarCustomers})
-	scheduleBalanceOrder(env)
+	env.Jobs.Register(jobs.Kind{Name: BalancesJob, Run: compareAllBalances, Irrevocable: true})
 	env.Jobs.Register(jobs.Kind{Name: responsesJob, Run: s.forgetResponses, Irrevocable: true, AnyOrder: true})
 	env.Jobs.Register(jobs.Kind{Name: basesettings.LabelsJob, Run: jobs.Steps(s.relabel), Irrevocable: true})
 	s.recordRoutes()
@@ -210,14 +210,10 @@ func Register(env *feature.Env) *Service {
 	if env.Core.Imports != nil {
 		env.Core.Imports.Base = importBase{s}
 	}
-	loop.Start(env, loop.Loop{Name: "index customers", RealTime: true, Every: catchUpEvery, AtOnce: true, Step: s.catchUp,
-		When: feature.Probe{Due: []string{`SELECT 1 FROM published.accounts WHERE number IS NULL`, `SELECT 1 FROM customers WHERE name <> indexed_name`}}})
-	loop.Start(env, loop.Loop{Name: "index addresses and the sounds of names", RealTime: true, Every: catchUpEvery, AtOnce: true, Step: s.backfill,
-		When: feature.Probe{Due: []string{
-			`SELECT 1 FROM customers WHERE name <> sounded_name`, `SELECT 1 FROM customer_profiles
-				WHERE NOT addresses_indexed AND $1::BOOL`,
-		},
-			Args: func() []any { return []any{env.DataKey.Err() == nil} }}})
+	if env.DataKey.Err() == nil {
+		loop.Start(env, loop.Loop{Name: "index addresses", RealTime: true, Every: time.Second, Step: loop.Drain(s.indexPending),
+			When: feature.Probe{Due: []string{`SELECT 1 FROM customer_profiles WHERE NOT addresses_indexed`}}})
+	}
 	env.Run(s.keepErasures)
 	return s
 }

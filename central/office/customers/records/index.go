@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"meridian/central/base/observe"
 	"meridian/central/base/store"
@@ -16,6 +15,7 @@ import (
 	"meridian/central/database/corerows"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/records/normal"
+	"meridian/central/office/kit/jobs"
 )
 
 // The first character of a term that is no word of a name.
@@ -33,7 +33,6 @@ const (
 )
 
 const (
-	catchUpEvery = time.Second
 	catchUpBatch = 500
 
 	unindexedSQL   = `SELECT id FROM customers WHERE name <> indexed_name ORDER BY id LIMIT $1`
@@ -281,38 +280,38 @@ func numberAccounts(ctx context.Context, tx store.Tx, ids []string) error {
 	return corerows.NumberAccounts(ctx, tx, ids, numbers)
 }
 
-// catchUp indexes the customers and numbers the accounts that earlier releases have written,
-// before the upgrade or beside this server.
-func (s *Service) catchUp(ctx context.Context) error {
-	if err := s.drain(ctx, `SELECT id FROM published.accounts WHERE number IS NULL LIMIT $1`, numberAccounts); err != nil {
-		return err
-	}
-	return s.drain(ctx, unindexedSQL, indexNames)
+// NumberOldAccounts is the upgrade step that numbers the accounts of 0.1.0.
+func NumberOldAccounts(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) error {
+	return catchUp(ctx, tx, p, `SELECT id FROM published.accounts WHERE number IS NULL LIMIT $1`, numberAccounts)
 }
 
-// backfill adds the sounds of names and the addresses, which earlier releases did not index. It has a loop of its own,
-// so that a large base does not delay catchUp.
-func (s *Service) backfill(ctx context.Context) error {
-	if err := s.drain(ctx, unsoundedSQL, indexNames); err != nil {
-		return err
-	}
-	if usable := s.env.DataKey.Err() == nil; !usable {
-		return nil
-	}
-	return s.drain(ctx, unaddressedSQL, s.indexAddresses)
+// IndexOldNames is the upgrade step that indexes the names that 0.1.0 has written.
+func IndexOldNames(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) error {
+	return catchUp(ctx, tx, p, unindexedSQL, indexNames)
 }
 
-// drain looks for work in a read-only transaction, which conflicts with no writer.
-func (s *Service) drain(ctx context.Context, pending string, work func(context.Context, store.Tx, []string) error) error {
-	for {
-		ids, err := store.Read(ctx, s.env.DB, "customers.pending", func(ctx context.Context, tx store.Tx) ([]string, error) {
-			return db.Values[string](ctx, tx, "find unindexed rows", pending, catchUpBatch)
-		})
-		if err != nil || len(ids) == 0 {
-			return err
-		}
-		if err := s.env.DB.Do(ctx, "customers.catch_up", func(ctx context.Context, tx store.Tx) error { return work(ctx, tx, ids) }); err != nil {
-			return err
-		}
+// IndexOldSounds is the upgrade step that adds the sounds of names, which releases up to 0.2.0 did not index.
+func IndexOldSounds(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) error {
+	return catchUp(ctx, tx, p, unsoundedSQL, indexNames)
+}
+
+// indexPending indexes a batch of the addresses that were stored by an earlier release, or while the data key was missing.
+func (s *Service) indexPending(ctx context.Context) (more bool, _ error) {
+	var p jobs.Progress
+	err := s.env.DB.Do(ctx, "customers.catch_up", func(ctx context.Context, tx store.Tx) error {
+		return catchUp(ctx, tx, &p, unaddressedSQL, s.indexAddresses)
+	})
+	return !p.Finished, err
+}
+
+// catchUp works on a batch of the rows that the query pending finds.
+func catchUp(ctx context.Context, tx store.Tx, p *jobs.Progress, pending string,
+	work func(context.Context, store.Tx, []string) error,
+) error {
+	ids, err := db.Values[string](ctx, tx, "find unindexed rows", pending, catchUpBatch)
+	p.Finished = len(ids) == 0
+	if err != nil || p.Finished {
+		return err
 	}
+	return work(ctx, tx, ids)
 }

@@ -18,7 +18,7 @@ const (
 	maxFound     = 1000   // customers that all its pages return
 	maxExamined  = 10_000 // index rows that it reads
 	maxLeadWords = 4096   // different words that begin with the query's longest word
-	maxUnindexed = 500    // customers of other servers that catchUp has not reached yet
+	maxUnindexed = 500    // customers whom IndexOldNames has not reached yet
 
 	leadWordsAtOnce = 64
 	leadRowsAtOnce  = 500
@@ -266,7 +266,7 @@ func (x *search) scan(ctx context.Context, by string, after term, verify verifie
 	return nil
 }
 
-// byUnindexedName covers the second in which another server's new or renamed customer has no terms.
+// byUnindexedName covers the time after an upgrade in which customers of 0.1.0 have no terms.
 func (x *search) byUnindexedName(ctx context.Context, text string) error {
 	pending, err := db.Values[string](ctx, x.tx, "find unindexed names", unindexedSQL, maxUnindexed)
 	if err != nil || len(pending) == 0 {

@@ -43,7 +43,7 @@ func (s *Service) appendAddresses(terms []term, r *Record) ([]term, error) {
 	return terms, h.err
 }
 
-// indexAddresses indexes the addresses that an earlier release has stored.
+// indexAddresses indexes the addresses of stored profiles.
 func (s *Service) indexAddresses(ctx context.Context, tx store.Tx, ids []string) error {
 	found, err := s.profiles(ctx, tx, ids)
 	if err != nil {

@@ -139,10 +139,10 @@ func TestRowsOfAnEarlierReleaseAreFoundAndNumbered(t *testing.T) {
 	for range 8 {
 		wg.Go(func() { c.Post("/v1/accounts", `{"customer":"new"}`, nil) })
 	}
+	c.Upgrade("accounts.numbers", "customers.names")
 	wg.Wait()
-	c.Await("the old rows are indexed and numbered", func() bool {
-		return len(c.Texts(`SELECT id FROM customers WHERE name <> indexed_name UNION ALL SELECT id FROM accounts WHERE number IS NULL`)) == 0
-	})
+	c.Equal("rows that are not indexed or numbered",
+		len(c.Texts(`SELECT id FROM customers WHERE name <> indexed_name UNION ALL SELECT id FROM accounts WHERE number IS NULL`)), 0)
 	finds(t, c.Client, map[string]string{"haddad om": "old", "orlova": "new", "smirnova": ""})
 	for _, number := range c.Texts(`SELECT number::TEXT FROM accounts`) {
 		if _, ok := normal.AccountNumber(number); !ok || len(number) != 6 {

@@ -58,6 +58,7 @@ func TestSearchBySimilarNameAndAddress(t *testing.T) {
 	c.Exec(`DELETE FROM customer_terms WHERE word LIKE '$%' OR word LIKE '#%'`)
 	c.Exec(`UPDATE customers SET sounded_name = ''`)
 	c.Exec(`UPDATE customer_profiles SET addresses_indexed = false`)
+	c.Upgrade("customers.sounds")
 	c.Await("the index is complete again", func() bool { return strings.Join(c.Texts(terms), " ") == before })
 
 	c.Post("/v1/customers/change", `{"customer":"c4","name":"Ольга Смирнова","addresses":[{"street":"Мира 1"}]}`, nil)

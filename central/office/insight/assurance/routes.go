@@ -124,7 +124,7 @@ func (s *service) owners(ctx context.Context, tx store.Tx) ([]string, error) {
 	}
 	roles = slices.DeleteFunc(slices.Clone(roles), func(r access.RoleDefinition) bool { return !slices.Contains(r.Permissions, access.AssuranceManage) })
 	return db.Values[string](ctx, tx, "list owners", `SELECT login FROM operators
-		WHERE login > '' AND NOT revoked AND regions = '' AND coalesce(nullif(staff_role, ''), role) = ANY($1::TEXT[]) ORDER BY login`, roles.Names())
+		WHERE login > '' AND NOT revoked AND regions = '' AND staff_role = ANY($1::TEXT[]) ORDER BY login`, roles.Names())
 }
 
 func (s *service) checkOwner(ctx context.Context, tx store.Tx, login string) error {

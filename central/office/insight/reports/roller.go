@@ -218,7 +218,7 @@ func (s *Service) rollDays(ctx context.Context, all bool) error {
 	return failed
 }
 
-// RecheckRollUps repairs what a server of an older release has changed without a note: it compares the last days with
+// RecheckRollUps repairs what has changed without a note: it compares the last days with
 // their source, and starts a walk over the accounts. Reports keep using the roll-ups meanwhile.
 func (s *Service) RecheckRollUps(ctx context.Context) error {
 	v, err := store.Read(ctx, s.env.DB, "reports.rollups", rollup.Read)

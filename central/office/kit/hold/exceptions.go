@@ -17,11 +17,10 @@ var exceptions = sync.OnceValue(func() []string {
 
 		// Work that only records or withdraws what the regions do by themselves.
 		"follow mass changes", "hold the mass changes of disabled users", "withdraw held discounts",
-		"adopt the moves of 0.4.0", "sales.prices", "sales.renewals", "tell regions how limits follow due dates",
+		"sales.prices", "sales.renewals",
 		"tell the regions who gets no emergency credit", "take expired vouchers from the regions",
-		"take lost hotspot cards from the regions", "check the regions' staff grants", "branches.keep_logins",
-		"outages.tell", "work out viewers' states", "adopt the handovers of 0.5.0",
-		"give own prices their plans' packages",
+		"take lost hotspot cards from the regions", "branches.keep_logins",
+		"outages.tell", "work out viewers' states",
 
 		// Work that has a hold of its own, or only queues what has one.
 		"start scheduled billing runs", "deliver notifications", "deliver webhooks", "deliver viewers' states",
@@ -30,9 +29,8 @@ var exceptions = sync.OnceValue(func() []string {
 
 		// Books, projections, reports, previews and checks.
 		"book journals", "advance the projections", "projection.rebuild", "subscriptions.sweep", "events.backfill",
-		"bank.review-payers",
-		"labels.backfill", "balances.compare", "derive unpaid spells", "unpaid.backfill", "index customers",
-		"index addresses and the sounds of names", "find duplicate customers", "advance the accounts' checkpoints",
+		"labels.backfill", "balances.compare", "derive unpaid spells", "unpaid.backfill",
+		"index addresses", "find duplicate customers", "advance the accounts' checkpoints",
 		"roll up days for reports", "roll up services for reports", "roll up months for reports",
 		"refresh the months for reports", "check the reports' roll-ups", "sample refused logins",
 		"sample open sessions", "assurance.run", "churn.train", "campaigns.measure", "mass.preview", "mass.forecast",
@@ -49,6 +47,6 @@ var exceptions = sync.OnceValue(func() []string {
 		"read the receivers of alarms", "store the regions' heartbeats", "sample the NAS", "delete expired throttles",
 		"delete old notifications", "archive.run", "archive.restore", "series.years",
 		"store the versions of servers and nodes", "refresh statistics after imports",
-		"summarise the regions' offline periods",
+		"summarise the regions' offline periods", "upgrade.steps",
 	}
 })

@@ -13,13 +13,13 @@ import (
 // A job or a loop that was renamed would be held, so each exception must name one.
 func TestEachExceptionExists(t *testing.T) {
 	var source strings.Builder
-	office := os.DirFS("../..")
-	err := fs.WalkDir(office, ".", func(name string, _ fs.DirEntry, err error) error {
-		own := path.Dir(name) == "kit/hold"
+	centre := os.DirFS("../../..")
+	err := fs.WalkDir(centre, ".", func(name string, _ fs.DirEntry, err error) error {
+		own := path.Dir(name) == "office/kit/hold"
 		if err != nil || path.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go") || own {
 			return err
 		}
-		text, err := fs.ReadFile(office, name)
+		text, err := fs.ReadFile(centre, name)
 		source.Write(text)
 		return err
 	})

@@ -11,7 +11,6 @@ import (
 
 	"meridian/central/core/access"
 	"meridian/central/office/kit/feature"
-	"meridian/central/office/kit/loop"
 	"meridian/central/office/kit/revocation"
 	"meridian/internal/pure/feed"
 	"meridian/internal/setting/grant"
@@ -37,8 +36,6 @@ func Register(env *feature.Env) {
 	env.Core.Access.OnReset(s.endCredentials)
 	env.Core.Recovery.OnLostGrant(s.replaceLost)
 	revocation.On(env.Revocations, revokedCredential, s.endAgain)
-	loop.Start(env, loop.Loop{Name: "check the regions' staff grants", RealTime: true, Every: reconcileEvery, AtOnce: true,
-		Step: s.reconcile})
 	s.routes()
 	s.pages()
 }
@@ -73,7 +70,7 @@ func (s *sent) wanted(user access.Principal) *feed.Operator {
 		g.Expires = s.ExpiresAt.Unix()
 		return g.Row([sha256.Size]byte(s.SecretHash))
 	}
-	if !admitted || !user.HasToken() || user.Classic() { // a classic user's token has a plain operator row
+	if !admitted || !user.HasToken() || user.InFeed() {
 		return nil
 	}
 	if limit, limited := user.Limits[access.BalancesAdjust]; limited {

@@ -2,25 +2,23 @@ package nocaccess
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"slices"
-	"time"
 
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/core/feed"
 	"meridian/central/core/regions"
 	"meridian/central/database/db"
+	"meridian/central/office/kit/feature"
+	"meridian/central/office/kit/jobs"
 	feedrow "meridian/internal/pure/feed"
 	"meridian/internal/setting/grant"
 )
 
-const (
-	// reconcileEvery is how often all grants are checked against their users.
-	reconcileEvery = time.Minute
-	// reconcileBatch is how many users one transaction checks.
-	reconcileBatch = 50
-)
+// reconcileBatch is how many users one transaction checks.
+const reconcileBatch = 50
 
 // usersChanged sends the regions what has changed for these users. It is an access.Watcher.
 func (s *service) usersChanged(ctx context.Context, tx store.Tx, users []access.Principal, newRegion string) error {
@@ -104,26 +102,26 @@ func (s *sent) advance(user access.Principal) (change feed.Change, changed bool,
 	return change, true, nil
 }
 
-// reconcile covers the changes that call no Watcher: those that a server of an earlier release makes during an
-// upgrade, and the permissions that a new release adds to a built-in role.
-func (s *service) reconcile(ctx context.Context) error {
-	all, err := s.env.Core.Access.Operators(ctx)
-	if err != nil {
-		return err
-	}
-	for batch := range slices.Chunk(all, reconcileBatch) {
-		err := s.env.DB.Do(ctx, "nocaccess.reconcile", func(ctx context.Context, tx store.Tx) (err error) {
-			users := make([]access.Principal, len(batch))
-			for i := range batch { // read again, or a user who was revoked meanwhile would be admitted
-				if users[i], err = s.env.Core.Access.PrincipalByIDTx(ctx, tx, batch[i].ID); err != nil {
-					return err
-				}
-			}
-			return s.usersChanged(ctx, tx, users, "")
-		})
+// Reconcile returns the upgrade step that checks all grants against their users. It covers the changes that call no
+// Watcher, such as the permissions that a new release adds to a built-in role.
+func Reconcile(env *feature.Env) jobs.Step {
+	s := &service{env}
+	return func(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) error {
+		all, err := env.DB.Access(tx).Operators(ctx)
 		if err != nil {
 			return err
 		}
+		slices.SortFunc(all, func(a, b access.Operator) int { return cmp.Compare(a.ID, b.ID) })
+		roles, err := env.Core.Access.RolesTx(ctx, tx)
+		if err != nil {
+			return err
+		}
+		left := slices.DeleteFunc(all, func(o access.Operator) bool { return o.ID <= p.Checkpoint })
+		p.Finished = len(left) <= reconcileBatch
+		if !p.Finished {
+			left = left[:reconcileBatch]
+			p.Checkpoint = left[reconcileBatch-1].ID
+		}
+		return s.usersChanged(ctx, tx, db.Column(left, roles.Principal), "")
 	}
-	return nil
 }

@@ -112,9 +112,9 @@ func TestTokensFollowScopeRoleAndRevocation(t *testing.T) {
 	c.Post("/v1/users/fay/disable", nil, nil)
 	expectIn(t, c, fay.Token)
 
-	// A server of the first release revokes a user without withdrawing any grant.
+	// The first release has revoked a user without withdrawing any grant.
 	c.Exec(`UPDATE operators SET revoked = true WHERE id = $1`, lee.Principal.ID)
-	testkit.Serve(t, c.Config)
+	c.Upgrade("staff.grants")
 	testkit.Eventually(t, "the grant is withdrawn", func() bool {
 		_, found := sees(t, c, "south", lee.Token)
 		return !found

@@ -8,21 +8,25 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/records/payref"
+	"meridian/central/office/kit/feature"
 	"meridian/central/office/kit/jobs"
 )
 
 // Releases up to 0.5.0 let every payer decide, and did not store which of them staff had confirmed.
 
-const reviewJob = "bank.review-payers"
-
 // bankName matches the names under which banks and post offices forward their clients' payments.
 var bankName = regexp.MustCompile(`(?i)bank|банк|بنك|مصرف|sparkasse|транзит|transit|по[чш]та|` +
 	`(?:^|\PL)(?:banc[ao]|banque|post[ae]?|poczta|кб|акб)(?:\PL|$)`)
 
+// ReviewPayers returns the upgrade step for known payers.
+func ReviewPayers(env *feature.Env) jobs.Step { return (&service{Env: env}).reviewPayers }
+
 // reviewPayers goes through the payers that have not their customer's name. It forgets banks, and confirms a payer that
-// pays for one account only, if staff have assigned one of its transfers to it.
+// pays for one account only, if staff have assigned one of its transfers to it. It leaves alone a payer that is
+// confirmed for any account, because its other rows say that it pays for several.
 func (s *service) reviewPayers(ctx context.Context, tx store.Tx, _ *jobs.Job, progress *jobs.Progress) error {
-	const unconfirmed = `account <> '' AND payer <> bank_key AND NOT confirmed`
+	const unconfirmed = `account <> '' AND payer <> bank_key AND NOT EXISTS (
+		SELECT 1 FROM bank_payers AS o WHERE o.payer = bank_payers.payer AND o.confirmed)`
 	var payer, account string
 	if err := db.ParseCursor(progress.Checkpoint, &payer, &account); err != nil {
 		return err

@@ -327,7 +327,6 @@ func (s *service) preview(ctx context.Context, tx store.Tx, c *api.Call, in prev
 
 func (s *service) jobs() {
 	s.Jobs.Register(jobs.Kind{Name: importJob, Run: s.runImport, Irrevocable: true})
-	s.Jobs.Schedule(jobs.Kind{Name: reviewJob, Run: jobs.Steps(s.reviewPayers)}, jobs.Once)
 	s.Jobs.ScheduleChore(jobs.Kind{Name: "bank.purge", Run: jobs.Steps(s.purgeDrafts)}, jobs.Every(24*time.Hour))
 }
 

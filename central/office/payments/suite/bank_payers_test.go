@@ -182,12 +182,7 @@ func TestPayersAndTransfersOfEarlierReleases(t *testing.T) {
 	f.Exec(`UPDATE bank_lines SET purpose_checked = false`)
 	f.Exec(`UPDATE bank_payers SET confirmed = false`)
 
-	reviewed := func() bool {
-		return f.Number(`SELECT count(*) FROM jobs WHERE kind = 'bank.review-payers' AND state = 'done'`) == 1
-	}
-	f.Await("the job has run on the empty database", reviewed)
-	f.Exec(`UPDATE jobs SET state = 'queued', finished_at = NULL, checkpoint = '', run_at = now() WHERE kind = 'bank.review-payers'`)
-	f.Await("the payers are reviewed", reviewed)
+	f.Upgrade("bank.payers")
 	f.Equal("the known payers", strings.Join(f.knownPayers("100231"), ", "), "Her Partner, QUILL ANNA")
 	f.Equal("the stored payers, without the bank", f.Number(`SELECT count(*) FROM bank_payers`), "3")
 
@@ -195,4 +190,16 @@ func TestPayersAndTransfersOfEarlierReleases(t *testing.T) {
 	if len(cases) != 1 || cases[0].Subject != wrong.ID || cases[0].Other != "c-100249" || cases[0].Amount != "6.00" {
 		t.Errorf("the misdirected transfers: %+v", cases)
 	}
+}
+
+func TestARepeatedReviewKeepsThatAConfirmedPayerPaysForOthers(t *testing.T) {
+	t.Parallel()
+	f := startBank(t)
+	f.person("100231", "Anna Quill")
+	f.person("100249", "Bob Stone")
+	const day = "2027-02-01"
+	f.assign(f.run(transfer(day, "4.00", "Post Bank", "internet"), "4.00 unidentified/no_match")[0], "100231", true)
+	f.run(transfer(day, "5.00", "Post Bank", "account 100249"), "5.00 credited/account")
+	f.Upgrade("bank.payers")
+	f.Equal("the payer's rows", f.Number(`SELECT count(*) FROM bank_payers`), "2")
 }

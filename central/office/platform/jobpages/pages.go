@@ -62,6 +62,8 @@ func title(ctx context.Context, kind string) string {
 	switch kind {
 	case "jobs.purge":
 		return web.T(ctx, "Delete old jobs")
+	case "upgrade.steps":
+		return web.T(ctx, "Convert data of earlier releases")
 	case "events.backfill":
 		return web.T(ctx, "Fill in customers' earlier history")
 	case "leads.purge":

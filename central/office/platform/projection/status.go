@@ -235,7 +235,8 @@ func insertStatuses(ctx context.Context, tx store.Tx, ids, regions []string, che
 	return err
 }
 
-// sweep is the step of a daily job that gives a row to subscriptions which an older version created.
+// sweep is the step of a daily job that gives a row to subscriptions that lack one: those of an earlier
+// release, and those that a restored centre has adopted from a region.
 func (p *Projector) sweep(ctx context.Context, tx store.Tx, _ *jobs.Job, at *jobs.Progress) error {
 	type subscription struct {
 		ID, Home string

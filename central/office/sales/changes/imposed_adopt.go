@@ -11,30 +11,31 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/orders"
 	"meridian/central/database/db"
+	"meridian/central/office/kit/jobs"
 	"meridian/central/office/sales/changes/moves"
 	"meridian/central/office/sales/mass/placed"
 	"meridian/central/office/sales/termination"
 	"meridian/internal/pure/contract"
 )
 
-// adoptAll adopts the scheduled orders of 0.4.0 ahead of their day, so that pages show what will be charged.
-func (s *service) adoptAll(ctx context.Context) error {
-	ids, err := store.Read(ctx, s.DB, "sales.without_cause", func(ctx context.Context, tx store.Tx) ([]string, error) {
-		return db.Values[string](ctx, tx, "list moves without a cause", `SELECT id FROM sales_orders
-			WHERE state = 'open' AND scheduled_at IS NOT NULL AND cause = '' AND id IN `+placed.Scheduled+`
-			ORDER BY scheduled_at`)
-	})
+// AdoptMoves is the upgrade step that adopts the scheduled orders of 0.4.0 ahead of their day, so that pages show what
+// will be charged.
+func (f *Flows) AdoptMoves(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) error {
+	const batch = 20
+	ids, err := db.Values[string](ctx, tx, "list moves without a cause", `SELECT id FROM sales_orders
+		WHERE id > $1 AND state = 'open' AND scheduled_at IS NOT NULL AND cause = '' AND id IN `+placed.Scheduled+`
+		ORDER BY id LIMIT $2`, p.Checkpoint, batch)
 	if err != nil {
 		return err
 	}
-	var first error
+	p.Finished = len(ids) < batch
 	for _, id := range ids {
-		err := s.DB.Do(ctx, "sales.adopt", func(ctx context.Context, tx store.Tx) error { return s.replan(ctx, tx, id) })
-		if err != nil && first == nil {
-			first = fmt.Errorf("order %s: %w", id, err)
+		if err := f.s.replan(ctx, tx, id); err != nil {
+			return fmt.Errorf("order %s: %w", id, err)
 		}
+		p.Checkpoint = id
 	}
-	return first
+	return nil
 }
 
 // adopt turns a plan change that a mass change or a retirement of release 0.4.0 has placed into a move. It leaves any

@@ -203,9 +203,6 @@ func Register(env *feature.Env, deps Deps) *Flows {
 	env.Core.Changes.Subscribe(s.bindDirectSales)
 	env.Events.Consume("sales.prices", []events.Kind{warnings.PriceChanged}, s.watchPrices)
 	env.Events.Consume("sales.renewals", []events.Kind{events.ServiceResumed, events.PauseEnded}, s.watchRenewals)
-	loop.Start(env, loop.Loop{Name: "adopt the moves of 0.4.0", Every: time.Hour, AtOnce: true, RealTime: true, Step: s.adoptAll})
-	loop.Start(env, loop.Loop{Name: "adopt the handovers of 0.5.0", Every: 24 * time.Hour, AtOnce: true, RealTime: true,
-		Step: s.adoptHandovers})
 	s.Termination.OnInvoiced(s.farewell)
 	env.Holds.Add(restorehold.Kind{Name: restorehold.Background, Waiting: s.countDue})
 	loop.Start(env, loop.Loop{Name: "carry out scheduled orders", Every: scheduleEvery, Step: s.carryOutDue,

@@ -58,7 +58,6 @@ func TestMassChangesOfAnEarlierReleaseBecomeMoves(t *testing.T) {
 	wantMove(due)
 	w.Equal("new terms", w.Number(`SELECT count(term_ends_at) FROM sales_orders WHERE id = $1`, due.Order), int64(0))
 
-	testkit.Serve(t, w.Config) // a server that starts does not wait for the order's day
-	w.Await("the adoption", func() bool { return w.Text(`SELECT cause FROM sales_orders WHERE id = $1`, later.Order) != "" })
+	w.Upgrade("sales.moves") // it does not wait for the order's day
 	wantMove(later)
 }

@@ -84,14 +84,20 @@ func TestAnOwnPriceHasItsPlansPackages(t *testing.T) {
 		"offering": "acme-home"}, nil)
 	payFee(s.World, acme, "acme-home", 30)
 	s.confirms(acme, "true [basic news] 2")
-	s.Await("the regions know the own price", func() (known bool) {
-		s.Tx(func(ctx context.Context, tx store.Tx) error {
-			told, err := regionsettings.Get[entitlement.MediaServer](ctx, tx, regionsettings.Ref{Kind: entitlement.KindServer, Key: server.ID})
-			known = err == nil && len(told.Grants["acme-home"].Packages) == 1
+	ref := regionsettings.Ref{Kind: entitlement.KindServer, Key: server.ID}
+	told := func() (media *entitlement.MediaServer) {
+		s.Tx(func(ctx context.Context, tx store.Tx) (err error) {
+			media, err = regionsettings.Get[entitlement.MediaServer](ctx, tx, ref)
 			return err
 		})
-		return known
-	})
+		return media
+	}
+	media := told()
+	s.Equal("the own price in the regions", media.Grants["acme-home"].Packages, "[basic]")
+	delete(media.Grants, "acme-home") // as 0.5.0 has left it
+	s.Tx(func(ctx context.Context, tx store.Tx) error { return regionsettings.Put(ctx, s.Env, tx, ref, media) })
+	s.Upgrade("partners.own-prices")
+	s.Equal("the own price after the upgrade", told().Grants["acme-home"].Packages, "[basic]")
 	for _, x := range []struct {
 		plan     string
 		packages []string

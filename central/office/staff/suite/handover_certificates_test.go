@@ -35,6 +35,6 @@ func TestRegionsLearnOfAHandover(t *testing.T) {
 	c.Equal("the handover is known", known(), true)
 
 	c.Tx(func(ctx context.Context, tx store.Tx) error { return regionsettings.Delete(ctx, c.Env, tx, ref) })
-	testkit.Serve(t, c.Config)
-	c.Await("a starting server finds the handover of an earlier release", known)
+	c.Upgrade("sales.handovers")
+	c.Equal("the handover of an earlier release is known", known(), true)
 }

@@ -1,6 +1,7 @@
 package suite_test
 
 import (
+	"crypto/sha256"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -173,14 +174,9 @@ func TestEditingRoles(t *testing.T) {
 	}
 }
 
-// An earlier centre admits whoever this statement finds, and an earlier edge whoever has an
-// operator row that is not revoked.
-func TestEarlierReleasesAdmitNoNewRole(t *testing.T) {
+// An edge admits whoever has a plain operator row that is not revoked, and knows no limits for them.
+func TestOnlyFixedRolesOfAllRegionsGetAPlainOperatorRow(t *testing.T) {
 	c := testkit.Start(t)
-	centreAdmits := func(u testkit.User) bool {
-		hash := access.HashToken(u.Token)
-		return len(c.Texts(`SELECT role FROM operators WHERE token_hash = $1 AND NOT revoked`, hash[:])) > 0
-	}
 	edgeAdmits := func(region string, u testkit.User) bool {
 		testkit.Eventually(t, "the feed is numbered", func() bool { return len(c.Texts(`SELECT entity FROM feed_pending WHERE region = $1`, region)) == 0 })
 		rows := c.Texts(`SELECT convert_from(body, 'UTF8') FROM feed_rows
@@ -192,8 +188,8 @@ func TestEarlierReleasesAdmitNoNewRole(t *testing.T) {
 	expect := func(want bool, users ...testkit.User) {
 		t.Helper()
 		for _, u := range users {
-			if centre, edge := centreAdmits(u), edgeAdmits("north", u); centre != want || edge != want {
-				t.Errorf("%s: centre %v, edge %v, want %v", u.Principal.Login, centre, edge, want)
+			if got := edgeAdmits("north", u); got != want {
+				t.Errorf("%s: admitted %v, want %v", u.Principal.Login, got, want)
 			}
 			u.Get("/v1/me", nil)
 		}
@@ -209,16 +205,36 @@ func TestEarlierReleasesAdmitNoNewRole(t *testing.T) {
 	if edgeAdmits("east", clerk) || edgeAdmits("east", noc) || !edgeAdmits("east", limited) {
 		t.Error("a new region is seeded with the wrong users")
 	}
+}
 
-	// An earlier centre revokes a user, and creates them again as an auditor with another token.
+func TestUsersInTheOldColumnsAreReadAndConverted(t *testing.T) {
+	c := testkit.Start(t)
+	noc, clerk := c.User("noc", access.NOC, "north"), c.User("clerk", access.Writer)
+
+	// 0.5.0 saves a user of a fixed role.
+	own := access.HashToken(clerk.Token)
+	c.Exec(`UPDATE operators SET role = 'operator', token_hash = $1, staff_token_hash = NULL WHERE login = 'clerk'`, own[:])
+	// 0.1.0 has revoked a user, and created them again as an auditor with another token.
 	c.Exec(`UPDATE operators SET revoked = true WHERE login = 'noc'`)
 	noc.Refused(401, get, "/v1/me", nil)
 	const token = "a-token-from-an-earlier-release"
 	hash := access.HashToken(token)
 	c.Exec(`UPDATE operators SET revoked = false, role = 'auditor', token_hash = $1 WHERE login = 'noc'`, hash[:])
-	noc.Refused(401, get, "/v1/me", nil)
-	var me roles.Me
-	if testkit.NewClient(t, c.URL, token).Get("/v1/me", &me); me.Role != access.ReadOnly {
-		t.Errorf("the role is %s", me.Role)
+	check := func() {
+		t.Helper()
+		noc.Refused(401, get, "/v1/me", nil)
+		var auditor, operator roles.Me
+		testkit.NewClient(t, c.URL, token).Get("/v1/me", &auditor)
+		clerk.Get("/v1/me", &operator)
+		c.Want("auditor operator", auditor.Role, operator.Role)
 	}
+	check()
+	c.Upgrade("staff.columns")
+	check()
+
+	// 0.5.0 reads these columns if token_hash is 16 zero bytes and the start of the id's SHA-256.
+	c.Equal("the rows", c.Texts(`SELECT login || ':' || staff_role || ':' || regions FROM operators
+		WHERE staff_token_hash IN ($1, $2) ORDER BY login`, own[:], hash[:]), "[clerk:operator: noc:auditor:]")
+	sum := sha256.Sum256([]byte(clerk.Principal.ID))
+	c.Equal("the locked row", c.Text(`SELECT login FROM operators WHERE token_hash = $1`, append(make([]byte, 16), sum[:16]...)), "clerk")
 }

@@ -3,13 +3,14 @@ package partners
 import (
 	"context"
 	"reflect"
+	"slices"
 
 	"meridian/central/base/store"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/feature"
 	"meridian/central/office/kit/jobs"
-	"meridian/central/office/kit/loop"
 	"meridian/central/office/platform/regionsettings"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/setting/entitlement"
 )
 
@@ -38,22 +39,43 @@ func (s *service) applyWithOwnPrices(ctx context.Context, tx store.Tx, offering 
 	return err
 }
 
-// watchOwnPrices passes inherited packages on at the start and after each publication.
-func (s *service) watchOwnPrices() {
-	loop.Start(s.Env, loop.Loop{Name: "give own prices their plans' packages", Every: poll,
-		When: feature.Probe{State: `SELECT count(*)::TEXT FROM published.offerings
-			WHERE id > '' AND EXISTS (SELECT 1 FROM partner_packages WHERE platform > '')`},
-		Step: func(ctx context.Context) error { return s.DB.Do(ctx, "partners.inherit", s.inherit) }})
+// inheritOnPublish gives the own prices that are being published their plans' packages.
+func (s *service) inheritOnPublish(ctx context.Context, tx store.Tx, published []tariff.Offering) error {
+	var prices []ownPrice
+	for i := range published {
+		if o := &published[i]; o.PriceOf != "" {
+			prices = append(prices, ownPrice{o.ID, o.PriceOf})
+		}
+	}
+	return s.inherit(ctx, tx, prices)
 }
 
-// inherit brings the subscribers of own prices and the regions' media servers up to date.
-func (s *service) inherit(ctx context.Context, tx store.Tx) error {
+// InheritPackages returns the upgrade step for the own prices of releases up to 0.5.0, which had no packages.
+func InheritPackages(env *feature.Env) jobs.Step {
+	const batch = 1000
+	s := &service{Env: env}
+	return func(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) error {
+		prices, err := readOwnPrices(ctx, tx)
+		if err != nil {
+			return err
+		}
+		prices = prices[slices.IndexFunc(prices, func(x ownPrice) bool { return x.ID == p.Checkpoint })+1:]
+		p.Finished = len(prices) <= batch
+		if !p.Finished {
+			prices = prices[:batch]
+			p.Checkpoint = prices[batch-1].ID
+		}
+		return s.inherit(ctx, tx, prices)
+	}
+}
+
+// inherit brings the subscribers of some own prices and the regions' media servers up to date.
+func (s *service) inherit(ctx context.Context, tx store.Tx, prices []ownPrice) error {
+	if len(prices) == 0 {
+		return nil
+	}
 	grants, err := readGrants(ctx, tx)
 	if err != nil || len(grants) == 0 {
-		return err
-	}
-	prices, err := readOwnPrices(ctx, tx)
-	if err != nil || len(prices) == 0 {
 		return err
 	}
 	if _, err := s.Jobs.Enqueue(ctx, tx, db.Column(prices, func(p ownPrice) jobs.Request {

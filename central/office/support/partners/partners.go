@@ -52,7 +52,7 @@ func Register(env *feature.Env, projector *projection.Projector) {
 	env.ServiceObserver = s.queueServices
 	loop.Start(env, loop.Loop{Name: "work out viewers' states", Every: poll, Wake: s.changed, Step: loop.Drain(s.refreshQueued),
 		When: feature.Probe{Due: []string{`SELECT 1 FROM partner_changes WHERE id > ''`}}})
-	s.watchOwnPrices()
+	env.Core.Catalog.OnPublish(s.inheritOnPublish)
 	s.startDelivery()
 	s.watchFailures()
 	env.Jobs.Register(jobs.Kind{Name: applyJob, Run: jobs.Steps(s.applyPackages)})

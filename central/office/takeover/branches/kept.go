@@ -15,8 +15,8 @@ import (
 
 // A login that has moved to Meridian stays Meridian's until it is rolled back. See realm.KindKept.
 
-// keepJob keeps the logins of services that ended under release 0.3.0 or before.
-const keepJob = "branches.keep_logins"
+// KeepJob keeps the logins of services that ended under release 0.3.0 or before.
+const KeepJob = "branches.keep_logins"
 
 // keepLeaving keeps a login as soon as its termination or move is ordered, so that the region knows before it forgets.
 func (s *service) keepLeaving(ctx context.Context, tx store.Tx, changes []observe.Change) error {
@@ -66,7 +66,7 @@ func (s *service) keepLogins(ctx context.Context, tx store.Tx, subscriptions []s
 	return err
 }
 
-// keepEnded is a step of keepJob.
+// keepEnded is a step of KeepJob.
 func (s *service) keepEnded(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) error {
 	ids, err := db.Values[string](ctx, tx, "list moved accounts", `SELECT account FROM branch_accounts
 		WHERE account > $1 AND NOT rolled_back ORDER BY account LIMIT $2`, p.Checkpoint, linesAtOnce)
@@ -80,20 +80,6 @@ func (s *service) keepEnded(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jo
 		return err
 	}
 	return s.keepLogins(ctx, tx, ended)
-}
-
-// keepEndedOnce starts keepJob once for a branch that has moved accounts.
-func (s *service) keepEndedOnce(ctx context.Context, tx store.Tx, b *Branch) error {
-	if b.Moved == 0 {
-		return nil
-	}
-	n, err := db.Exec(ctx, tx, "note that logins are kept",
-		`INSERT INTO branch_decisions (branch, kind, key, value, decided_by, decided_at)
-		VALUES ($1, $2, '', 'started', '', $3) ON CONFLICT (branch, kind, key) DO NOTHING`, b.ID, keepJob, s.Now())
-	if n > 0 {
-		_, err = s.Jobs.Enqueue(ctx, tx, jobs.Request{Kind: keepJob})
-	}
-	return err
 }
 
 // returnLogins has the region proxy all logins of the wave at once, before their services have ended.

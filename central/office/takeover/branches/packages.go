@@ -179,9 +179,6 @@ func (s *service) purge(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.P
 	if more, err := purgeAnswers(ctx, tx, &b); more || err != nil {
 		return err
 	}
-	if err := s.keepEndedOnce(ctx, tx, &b); err != nil {
-		return err
-	}
 	var lists []string
 	for i := range b.all {
 		switch r := &b.all[i]; {

@@ -46,7 +46,7 @@ func (s *service) register() {
 	env.Jobs.Register(jobs.Kind{Name: handBackJob, Run: jobs.Steps(s.handBackLate)})
 	env.Jobs.ScheduleChore(jobs.Kind{Name: purgeJob, Run: jobs.Steps(s.purge)}, jobs.Every(24*time.Hour))
 	loop.Start(env, loop.Loop{Name: "collect proxied logins for shadow mode", RealTime: true, Every: shadowEvery, Step: s.collectAll})
-	env.Jobs.Register(jobs.Kind{Name: keepJob, Run: jobs.Steps(s.keepEnded)})
+	env.Jobs.Register(jobs.Kind{Name: KeepJob, Run: jobs.Steps(s.keepEnded)})
 	env.Core.Changes.Subscribe(s.resumePaid)
 	env.Core.Changes.Subscribe(s.keepLeaving)
 	base.Hold(records.Holder{Name: "imported_history", Export: exportCustomer, Erase: eraseCustomer})

@@ -23,7 +23,8 @@ import (
 )
 
 const (
-	backfillJob = "unpaid.backfill"
+	// BackfillJob reviews the unpaid spells of all accounts.
+	BackfillJob = "unpaid.backfill"
 	endJob      = "collections.end-unpaid"
 )
 
@@ -45,9 +46,7 @@ func Register(env *feature.Env, projector *projection.Projector, bills *runs.Ser
 	loop.Start(env, loop.Loop{Name: "derive unpaid spells", Every: time.Second, FirstOnly: true, Step: loop.Drain(s.reviewDue),
 		When: feature.Probe{Due: []string{`SELECT 1 FROM unpaid_reviews WHERE due_at <= $1`},
 			Args: func() []any { return []any{env.Now().UnixMicro()} }}})
-	// It is repeated, because servers of an earlier release request no reviews.
-	env.Jobs.ScheduleChore(jobs.Kind{Name: backfillJob, Run: jobs.Steps(s.backfill), Irrevocable: true},
-		jobs.Every(30*24*time.Hour))
+	env.Jobs.Register(jobs.Kind{Name: BackfillJob, Run: jobs.Steps(s.backfill), Irrevocable: true})
 	env.Jobs.Register(jobs.Kind{Name: endJob, Run: s.endUnpaid, Irrevocable: true})
 	env.Holds.Add(hold.Kind{Name: hold.Collections, Jobs: []string{endJob}})
 
@@ -85,7 +84,7 @@ func (s *service) change(
 
 	var work []jobs.Request
 	if set.UnpaidDays != before.UnpaidDays {
-		work = append(work, jobs.Request{Kind: backfillJob})
+		work = append(work, jobs.Request{Kind: BackfillJob})
 	}
 	if set.Town != before.Town || set.Tags != before.Tags {
 		work = append(work, jobs.Request{Kind: basesettings.LabelsJob})

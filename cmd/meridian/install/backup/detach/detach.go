@@ -19,6 +19,7 @@ import (
 	"meridian/central/core/feed"
 	"meridian/central/core/regions"
 	"meridian/central/database/cockroach"
+	"meridian/central/database/corerows"
 	feedrow "meridian/internal/pure/feed"
 )
 
@@ -60,7 +61,12 @@ func (c *Copy) ReplaceToken(ctx context.Context, login, prefix string, hash [32]
 
 // ReleaseStaff admits the users who waited after a restore of production. A sandbox has no hold that could be released.
 func (c *Copy) ReleaseStaff(ctx context.Context) error {
-	return c.db.Do(ctx, "detach.staff", c.services.Access.ReleaseUsersTx)
+	return c.db.Do(ctx, "detach.staff", func(ctx context.Context, tx store.Tx) error {
+		if err := c.services.Access.ReleaseUsersTx(ctx, tx); err != nil {
+			return err
+		}
+		return corerows.RepeatUpgradeSteps(ctx, tx) // no office runs here, so the step staff.grants tells the regions
+	})
 }
 
 // ForgetServers removes production's servers, and the copy of its regions' keys.
