@@ -23,6 +23,20 @@ func TestSignedHeadsOfConnectedRegions(t *testing.T) {
 	}
 }
 
+func TestOnlyAFeedThatStaysHeldIsAnAlarm(t *testing.T) {
+	now := time.Now()
+	sessions := []link.SessionInfo{
+		{Region: "healthy", Since: now.Add(-time.Hour)},
+		{Region: "rising", Since: now.Add(-time.Second), FeedHeld: true},
+	}
+	if err := heldFeeds(sessions, now); err != nil {
+		t.Error(err)
+	}
+	if err := heldFeeds(sessions, now.Add(heldGrace)); err == nil || !strings.Contains(err.Error(), "level 9: rising;") {
+		t.Errorf("after the grace: %v", err)
+	}
+}
+
 // Each look finds its problem, names the cause, and finds nothing once it is over.
 func TestLooksFindTheirProblemAndItsEnd(t *testing.T) {
 	lc := link.DefaultServerConfig()

@@ -312,6 +312,7 @@ func (s *Server) serveLink(ctx context.Context, tlsConfig *tls.Config) (err erro
 	revoked := &revocationList{db: s.db}
 	s.watcher.Add(live.RevocationsChanged(), func() { revoked.changes.Add(1) })
 	cfg.Queries, cfg.Revoked = s.services.Regions, revoked
+	cfg.Gate = levelGate()
 	if s.link, err = link.NewServer(cfg, s.services.Recovery); err != nil {
 		return err
 	}

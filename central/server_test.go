@@ -22,6 +22,7 @@ import (
 	"meridian/central/database/storetest"
 	"meridian/central/database/testdb"
 	"meridian/internal/pure/feed"
+	"meridian/internal/setting/fleet"
 	"meridian/ops/metrics"
 	"meridian/replication/identity"
 	"meridian/replication/link"
@@ -47,7 +48,10 @@ func (e *edge) Hello() link.Hello {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	last := uint64(len(e.Raw))
-	return link.Hello{Node: "n1", Epoch: 1, Term: 3, LastSeq: last, HeadHash: e.Hashes[last][:], AckedSeq: e.acked, FeedVersion: uint64(len(e.rows))}
+	return link.Hello{
+		Node: "n1", Epoch: 1, Term: 3, LastSeq: last, HeadHash: e.Hashes[last][:], AckedSeq: e.acked,
+		FeedVersion: uint64(len(e.rows)), Level: fleet.MinLevel,
+	}
 }
 
 func (e *edge) Entries(ctx context.Context, after uint64, most, _ int) (link.Batch, error) {

@@ -7,7 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/edge/settings"
 	"meridian/internal/setting/fleet"
@@ -87,7 +86,7 @@ func (n *Node) ownProcess() *fleet.Process {
 	return p
 }
 
-// answerFleet responds to fleet.Query. Of a node of 0.4.0 it knows only the version and the level.
+// answerFleet responds to fleet.Query.
 func (n *Node) answerFleet() []byte {
 	members, err := n.Membership(context.Background())
 	if err != nil {
@@ -114,22 +113,5 @@ func (n *Node) fleetSamples(a *adder) {
 	a.count("feature_level_offered", n.offeredLevel())
 	if lasts := n.endurance(); lasts != nil {
 		a.add("offline_endurance_seconds", float64(lasts.Seconds))
-	}
-}
-
-// firstRiseWait bounds awaitFirstRise, because the level does not rise while a founder is away.
-const firstRiseWait = 30 * time.Second
-
-// awaitFirstRise keeps a region that was just founded from taking its feed at the lowest level. That level ignores credit
-// limits, pauses and the history of fees, which a rebuilt region is sent only once.
-func (n *Node) awaitFirstRise(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, firstRiseWait)
-	defer cancel()
-	for ; ctx.Err() == nil && n.offeredLevel() > command.FirstLevel; n.pause(ctx, retryPause) {
-		var founding bool
-		if n.store.View(func(s *fsm.State) { founding = s.Epoch == 0 && s.Level == command.FirstLevel }); !founding {
-			return
-		}
-		n.tickSoon()
 	}
 }

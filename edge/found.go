@@ -17,6 +17,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
+	"meridian/internal/setting/fleet"
 	"meridian/replication/disk"
 	"meridian/replication/forward"
 	"meridian/replication/gossip"
@@ -337,7 +338,11 @@ func (n *Node) found(ctx context.Context) {
 		if configured {
 			return
 		}
-		_, err := n.store.Do(ctx, &command.Configure{Meta: n.meta(), Region: n.cfg.Region, Policy: n.cfg.Policy})
+		level := n.foundingLevel(ctx)
+		if ctx.Err() != nil {
+			return
+		}
+		_, err := n.store.Do(ctx, &command.Configure{Meta: n.meta(), Region: n.cfg.Region, Policy: n.cfg.Policy, Level: level})
 		if err == nil {
 			_, err = n.store.Do(ctx, &command.SetPolicy{Meta: n.meta(), Policy: n.foundingPolicy()})
 		}
@@ -346,4 +351,27 @@ func (n *Node) found(ctx context.Context) {
 			n.pause(ctx, n.cfg.TickEach)
 		}
 	}
+}
+
+// foundersWait bounds how long a new region waits to hear which feature levels its founders offer.
+const foundersWait = 30 * time.Second
+
+// foundingLevel is the highest feature level that all founders offer. A rebuilt region is sent its past only once, so
+// it must not begin lower and rise later. A founder that stays silent may be of the previous release.
+func (n *Node) foundingLevel(ctx context.Context) uint64 {
+	ctx, cancel := context.WithTimeout(ctx, foundersWait)
+	defer cancel()
+	level := n.offeredLevel()
+	for ; ctx.Err() == nil; n.pause(ctx, retryPause) {
+		members, err := n.store.Raft().Servers()
+		if err != nil {
+			continue
+		}
+		offered, all := n.commonLevel(members, n.see(ctx, members, atLast))
+		if all {
+			return offered
+		}
+		level = min(level, offered)
+	}
+	return min(level, fleet.MinLevel)
 }

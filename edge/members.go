@@ -91,13 +91,7 @@ func (n *Node) tend(ctx context.Context, members []raftnode.Server, seen map[str
 		}
 		return // one change at a time
 	}
-	can, all := n.offeredLevel(), true
-	for _, m := range members {
-		st, answers := seen[m.ID]
-		if m.Voter {
-			all, can = all && answers, min(can, st.Level)
-		}
-	}
+	can, all := n.commonLevel(members, seen)
 	if !all || level == 0 || can <= level {
 		return
 	}
@@ -106,6 +100,22 @@ func (n *Node) tend(ctx context.Context, members []raftnode.Server, seen map[str
 	} else if err == nil {
 		n.logger.Info("feature level raised: every voter can do it", "from", level, "to", can)
 	}
+}
+
+// commonLevel returns the highest feature level that the responding voters offer, and whether all voters responded.
+func (n *Node) commonLevel(members []raftnode.Server, seen map[string]forward.Status) (level uint64, all bool) {
+	level, all = n.offeredLevel(), true
+	for _, m := range members {
+		if !m.Voter {
+			continue
+		}
+		if st, responds := seen[m.ID]; responds {
+			level = min(level, st.Level)
+		} else {
+			all = false
+		}
+	}
+	return level, all
 }
 
 // quorumWith tells why the voters that would be left, with one more or without one,

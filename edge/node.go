@@ -463,7 +463,6 @@ func (n *Node) catchUp(ctx context.Context) {
 const retryPause = 20 * time.Millisecond
 
 func (n *Node) runLink(ctx context.Context) {
-	n.awaitFirstRise(ctx)
 	if err := n.link.Run(ctx); err != nil && ctx.Err() == nil {
 		n.logger.Error("link ended", "error", err)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
@@ -98,4 +99,27 @@ func TestOneNodeHoldsTheLevel(t *testing.T) {
 	r.until("the level rises", func() bool { return r.leader().regionLevel() == command.Level })
 	r.goesOn(tr, "the level rose")
 	r.check(tr)
+}
+
+func TestARegionIsFoundedAtTheLevelThatItsFoundersOffer(t *testing.T) {
+	for hold, want := range map[uint64]uint64{0: command.Level, fleet.MinLevel: fleet.MinLevel} {
+		r := bareRegion(t, 3)
+		r.cfgs[2].HoldLevel = hold
+		for i := range r.cfgs {
+			r.cfgs[i].TickEach = time.Hour // the level cannot rise after the founding
+			r.start(i)
+		}
+		r.until("the region is founded", func() bool { return r.leader().regionLevel() != 0 })
+		if got := r.leader().regionLevel(); got != want {
+			t.Errorf("with hold_level %d it is founded at level %d, want %d", hold, got, want)
+		}
+	}
+}
+
+func TestAHoldBelowTheGateIsRefused(t *testing.T) {
+	cfg := testConfig(t)
+	cfg.HoldLevel = fleet.MinLevel - 1
+	if err := cfg.Validate(); err == nil || !strings.Contains(err.Error(), "hold_level 8") {
+		t.Errorf("got %v", err)
+	}
 }

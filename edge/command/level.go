@@ -1,10 +1,5 @@
 package command
 
-import (
-	"meridian/internal/pure/feed"
-	"meridian/internal/pure/tariff"
-)
-
 // A feature level says what the commands of a region's log do, and what may stand in its log
 // and snapshots. Nodes of two versions apply one log while a region is upgraded, and each
 // applies again what it had applied before: a command that did something else then would
@@ -19,7 +14,7 @@ import (
 //
 // Level 1 was that of builds before 2026-12-23, whose commands did one thing and then another.
 const (
-	FirstLevel = 2  // the lowest that this version does: regions are founded with it
+	FirstLevel = 2  // the lowest that this version does: releases up to 0.5.0 founded regions with it
 	Level      = 10 // the highest
 )
 
@@ -112,9 +107,6 @@ func LevelOf(c Command) uint64 {
 	}
 	return FirstLevel
 }
-
-// LevelOfOffering is the level that a region must have before the offering enters its log.
-func LevelOfOffering(o *tariff.Offering) uint64 { return max(feed.LevelOfOffering(o), FirstLevel) }
 
 func (d *Details) level() uint64 {
 	switch {

@@ -3,7 +3,6 @@ package fsm
 import (
 	"testing"
 
-	"meridian/edge/command"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/tariff"
@@ -22,8 +21,5 @@ func TestEntriesOfABundleSayWhatWasPaidBefore(t *testing.T) {
 			}
 		}
 		o.Recurring[0].Parts = []tariff.BundlePart{{Name: "a", Service: o.Service, Percent: 500_000}, {Name: "b", Service: o.Service, Percent: 500_000}}
-	}
-	if level := command.LevelOfOffering(o); level != command.LevelBundles {
-		t.Errorf("a bundle needs level %d", level)
 	}
 }

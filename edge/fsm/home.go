@@ -285,15 +285,6 @@ func CheckHome(h *feed.Home) error {
 	return err
 }
 
-// LevelOfHome is the feature level that a region must have before a readable row of Home enters its log.
-func LevelOfHome(h *feed.Home) uint64 {
-	subs, _, _ := readServiceState(h, &texts{}) // CheckHome reports an error
-	if slices.ContainsFunc(subs, func(sub *Subscription) bool { return sub != nil && sub.Contract.Extended() }) {
-		return command.LevelPaidDays
-	}
-	return command.FirstLevel
-}
-
 func appendNames(w *canon.Writer, names []string) {
 	w.Uvarint(uint64(len(names)))
 	for _, name := range names {

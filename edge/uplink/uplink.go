@@ -101,7 +101,7 @@ func (u *Uplink) Hello() link.Hello {
 	h := link.Hello{Region: u.region, Node: u.node, Term: u.term(), SoftwareVersion: u.version}
 	u.log.View(func(s *fsm.State) {
 		h.Epoch, h.LastSeq, h.AckedSeq, h.FeedVersion = s.Epoch, s.Seq, s.Acked, s.FeedVersion
-		h.HeadHash = bytes.Clone(s.Head[:])
+		h.HeadHash, h.Level = bytes.Clone(s.Head[:]), s.Level
 	})
 	u.mu.Lock()
 	u.hello = h
@@ -285,14 +285,11 @@ func (u *Uplink) lacks(row *feed.Row, entity any, before []feed.Row) error {
 		if err := fsm.CheckHome(h); err != nil {
 			return fmt.Errorf("%w: row %d (%s %s): %w", feed.ErrRow, row.Number, row.Kind, row.ID, err)
 		}
-		return u.checkLevel(row, fsm.LevelOfHome(h))
+		return nil
 	}
 	o, ok := entity.(*tariff.Offering)
 	if !ok {
 		return nil
-	}
-	if err := u.checkLevel(row, command.LevelOfOffering(o)); err != nil {
-		return err
 	}
 	var lacks []string
 	u.log.View(func(s *fsm.State) { lacks = s.Lacks(o) })
@@ -450,9 +447,6 @@ const maxWanted = 1000
 func (u *Uplink) Wanted(ctx context.Context) (link.Wanted, error) {
 	for {
 		changed := u.log.Changed()
-		if u.levelRose() {
-			return link.Wanted{}, errLevelRose
-		}
 		if w := u.untold(); len(w.Items) > 0 {
 			return w, nil
 		}

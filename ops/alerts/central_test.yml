@@ -19,6 +19,17 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: c1, alarm: entries_suspended}
             exp_annotations: {summary: "centre server c1: entries_suspended", runbook: ops/runbooks/entries_suspended.md}
+  - name: a held feed is critical
+    interval: 15s
+    input_series:
+      - series: 'meridian_central_alarm{instance="c1",alarm="feed_held",severity="critical"}'
+        values: '1x20'
+    alert_rule_test:
+      - eval_time: 60s
+        alertname: MeridianCentralAlarmCritical
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: c1, alarm: feed_held}
+            exp_annotations: {summary: "centre server c1: feed_held", runbook: ops/runbooks/feed_held.md}
   - name: a region that moved to another server is not away, one that went is
     interval: 1m
     input_series:

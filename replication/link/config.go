@@ -118,6 +118,7 @@ type ServerConfig struct {
 
 	Queries Queries        // that regions are asked; nil: none
 	Revoked RevocationList // nil: no certificate is revoked
+	Gate    Gate           // the zero value holds no feed
 
 	Credit     int // unacknowledged batches that a region may have on the way
 	MaxEntries int // in a batch

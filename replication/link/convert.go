@@ -7,7 +7,7 @@ func helloToWire(h Hello) *pb.Hello {
 		Region: h.Region, Node: h.Node, Epoch: h.Epoch, RaftTerm: h.Term, LastSeq: h.LastSeq, HeadHash: h.HeadHash,
 		AckedSeq: h.AckedSeq, FeedVersion: h.FeedVersion, ProtocolVersion: h.ProtocolVersion, MinProtocolVersion: h.MinProtocolVersion,
 		SoftwareVersion: h.SoftwareVersion, Cluster: h.Cluster, TakesNewest: true, TellsApplied: true, Answers: h.answers,
-		HasInventory: h.HasInventory,
+		HasInventory: h.HasInventory, FeatureLevel: h.Level,
 	}
 }
 
@@ -17,7 +17,7 @@ func helloFromWire(h *pb.Hello) Hello {
 		HeadHash: h.GetHeadHash(), AckedSeq: h.GetAckedSeq(), FeedVersion: h.GetFeedVersion(),
 		ProtocolVersion: h.GetProtocolVersion(), MinProtocolVersion: h.GetMinProtocolVersion(),
 		SoftwareVersion: h.GetSoftwareVersion(), Cluster: h.GetCluster(), takesNewest: h.GetTakesNewest(), tellsApplied: h.GetTellsApplied(), answers: h.GetAnswers(),
-		HasInventory: h.GetHasInventory(),
+		HasInventory: h.GetHasInventory(), Level: h.GetFeatureLevel(),
 	}
 }
 

@@ -474,14 +474,15 @@ func (r *raw) beat() (stop func()) {
 	return func() { cancel(); <-done }
 }
 
-// A centre takes regions of protocol 1; a region asks for 2 at least, so that a centre which could not read
-// its entries refuses it.
-func TestTheCentreIsUpgradedFirst(t *testing.T) {
+// Both sides insist on protocol 2, because a centre of protocol 1 could not read a region's entries.
+func TestProtocolOneIsRefused(t *testing.T) {
 	ca, sink, l := testCA(t), newBooks(), newLedger(1)
 	srv := startCentre(t, ca, sink, nil)
 	old := openRaw(t, ca, "south", "n1", srv.addr)
 	old.hello(Hello{Region: "south", Node: "n1", Epoch: 1, Term: 1, ProtocolVersion: 1})
-	old.welcome()
+	if r := old.next().GetRefused(); Code(r.GetCode()) != CodeVersion {
+		t.Errorf("protocol 1: %v", r)
+	}
 	runClient(t, quickClient(t, ca, "north", "n1", srv.addr), l)
 	eventually(t, "acknowledged", func() bool { return l.ackedSeq() == 1 })
 	sink.mu.Lock()

@@ -65,6 +65,10 @@ func (ss *serverSession) rest(d time.Duration) {
 
 // takeAnswer leaves an answer for passAnswers.
 func (ss *serverSession) takeAnswer(a *pb.Answer) {
+	if a.GetId() == gateQueryID {
+		ss.takeLevel(a.GetBody())
+		return
+	}
 	if ss.srv.cfg.Queries == nil || len(a.GetBody()) > MaxAnswerBytes {
 		return
 	}

@@ -25,6 +25,7 @@ type SessionInfo struct {
 	Epoch, Term  uint64
 	Since        time.Time
 	Software     string
+	FeedHeld     bool // the region has not shown the feature level of the Gate
 }
 
 // ServerStats only rise.
@@ -98,7 +99,7 @@ func (s *Server) Sessions() []SessionInfo {
 		if l := sl.live; l != nil {
 			out = append(out, SessionInfo{
 				Region: region, Node: l.hello.Node, Epoch: l.hello.Epoch, Term: l.hello.Term,
-				Since: l.since, Software: l.hello.SoftwareVersion,
+				Since: l.since, Software: l.hello.SoftwareVersion, FeedHeld: l.held.Load(),
 			})
 		}
 	}

@@ -36,7 +36,9 @@ type serverSession struct {
 	wanted  *wantedQueue
 	heads   chan [][]byte
 	answers chan Answer
+	levels  chan []byte // responses to the Gate's query
 
+	held     atomic.Bool   // the feed waits at the Gate
 	kept     atomic.Uint64 // Place of what is wanted that the Sink has taken
 	refusing atomic.Bool
 }
@@ -49,6 +51,7 @@ func newServerSession(
 		srv: srv, stream: stream, ctx: ctx, cancel: cancel, who: who, quiet: newSilence(in), region: who.Region, since: time.Now(),
 		done: make(chan struct{}), batches: make(chan Batch, srv.cfg.Credit), out: make(chan *pb.Down, srv.cfg.Credit), rows: make(chan *pb.Down), applied: make(chan uint64, 1),
 		wanted: newWantedQueue(srv.cfg.MaxWanted), heads: make(chan [][]byte, maxHeadMessages), answers: make(chan Answer, maxQueries),
+		levels: make(chan []byte, 1),
 	}
 }
 
@@ -109,7 +112,7 @@ func (ss *serverSession) receiveHello(ctx context.Context) (*pb.Up, error) {
 func (ss *serverSession) checkHello() *Refused {
 	h := ss.hello
 	cfg := ss.srv.cfg
-	ours := identity.Party{Cluster: cfg.Cluster, Min: MinProtocolVersion, Max: ProtocolVersion, Software: cfg.SoftwareVersion}
+	ours := identity.Party{Cluster: cfg.Cluster, Min: ProtocolVersion, Max: ProtocolVersion, Software: cfg.SoftwareVersion}
 	theirs := identity.Party{Cluster: h.Cluster, Min: h.MinProtocolVersion, Max: h.ProtocolVersion, Software: h.SoftwareVersion}
 	if theirs.Min == 0 || theirs.Min > theirs.Max {
 		theirs.Min = theirs.Max
@@ -280,6 +283,7 @@ func (ss *serverSession) passWanted() error {
 
 // feed sends rows from where the region is, and on as they come.
 func (ss *serverSession) feed() error {
+	ss.awaitLevel()
 	after := ss.hello.FeedVersion
 	if ss.welcome.Epoch > ss.hello.Epoch { // a new epoch begins with the first row
 		after = 0

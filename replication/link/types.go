@@ -5,14 +5,9 @@ import (
 	"sync/atomic"
 )
 
-// ProtocolVersion is what this package speaks; MinProtocolVersion is the oldest
-// that the server still understands. A client asks for its own: a server that does not know it may not
-// be able to read what the batches hold, and would acknowledge them all the same. Version 2 has the
-// messages of version 1, and entries of a format more.
-const (
-	ProtocolVersion    = 2
-	MinProtocolVersion = 1
-)
+// ProtocolVersion is the version that both sides must speak. A server of another version may be unable to read the
+// entries in a batch, and would acknowledge them all the same.
+const ProtocolVersion = 2
 
 // Hello says who opens a stream and what it has. Region and Node must be those
 // of the certificate.
@@ -25,6 +20,7 @@ type Hello struct {
 	HeadHash    []byte // its chained hash
 	AckedSeq    uint64 // last entry known to be acknowledged
 	FeedVersion uint64 // number of the last feed row applied
+	Level       uint64 // the region's feature level; 0 from releases up to 0.5.0
 
 	Cluster            string // this and what follows is set by the client
 	ProtocolVersion    uint32 // newest that it speaks

@@ -19,7 +19,6 @@ import (
 	"meridian/cmd/meridian/cli/exitcode"
 	"meridian/cmd/meridian/config"
 	"meridian/edge"
-	"meridian/edge/command"
 	"meridian/replication/raftnode"
 )
 
@@ -315,12 +314,6 @@ func (s *supervisor) nodeServes(ctx context.Context, url string, founding bool) 
 	}
 	if founding && s.Sandbox && status.Fenced {
 		return errors.New("the region is still reading its subscribers from the centre")
-	}
-	// A region begins at the lowest level, whose rules would apply to the first sessions.
-	if founding && status.Members == 1 && status.Level < command.Level {
-		if node, err := s.NodeSettings(); err != nil || node.HoldLevel == 0 || status.Level < node.HoldLevel {
-			return errors.Join(fmt.Errorf("the region is still at feature level %d", status.Level), err)
-		}
 	}
 	return nil
 }

@@ -8,7 +8,7 @@ import (
 	"meridian/internal/pure/feed"
 )
 
-// Query asks a region's leader for a Region. A leader of 0.4.0 does not know it.
+// Query asks a region's leader for a Region.
 const Query = "fleet"
 
 // The region setting whose value is the highest feature level that the centre allows, as a number.

@@ -448,7 +448,9 @@ type Hello struct {
 	// Queries are answered.
 	Answers bool `protobuf:"varint,15,opt,name=answers,proto3" json:"answers,omitempty"`
 	// The region can send an Inventory.
-	HasInventory  bool `protobuf:"varint,16,opt,name=has_inventory,json=hasInventory,proto3" json:"has_inventory,omitempty"`
+	HasInventory bool `protobuf:"varint,16,opt,name=has_inventory,json=hasInventory,proto3" json:"has_inventory,omitempty"`
+	// The region's feature level. Releases up to 0.5.0 do not send it.
+	FeatureLevel  uint64 `protobuf:"varint,17,opt,name=feature_level,json=featureLevel,proto3" json:"feature_level,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -593,6 +595,13 @@ func (x *Hello) GetHasInventory() bool {
 		return x.HasInventory
 	}
 	return false
+}
+
+func (x *Hello) GetFeatureLevel() uint64 {
+	if x != nil {
+		return x.FeatureLevel
+	}
+	return 0
 }
 
 // Inventory is one page of what the region holds of the centre's data. It is sent
@@ -1516,7 +1525,7 @@ const file_meridian_v1_link_proto_rawDesc = "" +
 	"\x06credit\x18\x04 \x01(\v2\x13.meridian.v1.CreditH\x00R\x06credit\x120\n" +
 	"\arefused\x18\x05 \x01(\v2\x14.meridian.v1.RefusedH\x00R\arefused\x12*\n" +
 	"\x05query\x18\x06 \x01(\v2\x12.meridian.v1.QueryH\x00R\x05queryB\t\n" +
-	"\amessage\"\x87\x04\n" +
+	"\amessage\"\xac\x04\n" +
 	"\x05Hello\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x12\n" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x14\n" +
@@ -1534,7 +1543,8 @@ const file_meridian_v1_link_proto_rawDesc = "" +
 	"\ftakes_newest\x18\r \x01(\bR\vtakesNewest\x12#\n" +
 	"\rtells_applied\x18\x0e \x01(\bR\ftellsApplied\x12\x18\n" +
 	"\aanswers\x18\x0f \x01(\bR\aanswers\x12#\n" +
-	"\rhas_inventory\x18\x10 \x01(\bR\fhasInventory\"3\n" +
+	"\rhas_inventory\x18\x10 \x01(\bR\fhasInventory\x12#\n" +
+	"\rfeature_level\x18\x11 \x01(\x04R\ffeatureLevel\"3\n" +
 	"\tInventory\x12\x12\n" +
 	"\x04page\x18\x01 \x01(\fR\x04page\x12\x12\n" +
 	"\x04last\x18\x02 \x01(\bR\x04last\"\x8e\x01\n" +

@@ -44,6 +44,10 @@ func mayRise(region fleet.Region, level uint64) error {
 	refuse := func(message, remedy string) error {
 		return fault.New(fault.Conflict, "level", strconv.FormatUint(level, 10), message, remedy)
 	}
+	if region.Level < fleet.MinLevel { // the raise would wait in the feed
+		return refuse(fmt.Sprintf("the region is at level %d, so its feed is held and cannot carry the raise", region.Level),
+			"remove hold_level from its nodes, and restart them one at a time")
+	}
 	if level < region.Level {
 		return refuse(fmt.Sprintf("the region is already at level %d, and a level never falls", region.Level),
 			"name a higher level")

@@ -12,6 +12,7 @@ import (
 	"meridian/central/core/regions"
 	"meridian/central/database/db"
 	"meridian/internal/pure/feed"
+	"meridian/internal/setting/fleet"
 )
 
 const (
@@ -130,6 +131,8 @@ type RegionStatus struct {
 // RegionDetails is the response for one region.
 type RegionDetails struct {
 	RegionStatus
+	FeedHeld bool `doc:"Its feature level is too low, so the centre sends it no changes." json:"feed_held,omitempty"`
+
 	Revoked []RevokedCertificates `json:"revoked_certificates,omitempty"`
 
 	DiameterPeers []string          `doc:"The ids of the NAS that are Diameter peers." json:"diameter_peers,omitempty"`
@@ -175,7 +178,8 @@ type regionRequest struct {
 func (s service) getRegion(ctx context.Context, c *api.Call, in regionRequest) (RegionDetails, error) {
 	type status struct {
 		LeaderStatus
-		Live struct{ Subscriptions, Open int } `json:"live"`
+		Level uint64                            `json:"feature_level"`
+		Live  struct{ Subscriptions, Open int } `json:"live"`
 	}
 	states, err := s.states(ctx, c.User, in.Name)
 	if err != nil {
@@ -192,11 +196,16 @@ func (s service) getRegion(ctx context.Context, c *api.Call, in regionRequest) (
 		return out, err
 	}
 	got, gap, err := ask[status](ctx, s.Core.Regions, states[0], feed.QueryStatus, "")
-	if out.Gap = gap; gap == nil {
-		got.Subscriptions, got.OpenSessions = got.Live.Subscriptions, got.Live.Open
-		out.Live = &got.LeaderStatus
+	if err != nil {
+		return out, err
 	}
-	return out, err
+	if gap != nil {
+		out.Gap, out.FeedHeld = gap, gap.Reason == GapOldVersion
+		return out, nil
+	}
+	got.Subscriptions, got.OpenSessions = got.Live.Subscriptions, got.Live.Open
+	out.Live, out.FeedHeld = &got.LeaderStatus, got.Level < fleet.MinLevel
+	return out, nil
 }
 
 // NAS is a registered NAS, as in GET /v1/nas. Its secret is never returned.
