@@ -3,6 +3,18 @@
 #
 #   ansible-playbook -i inventory.yml upgrade.yml -e meridian_package=$PWD/meridian.deb -e meridian_hold_level=9
 
+- name: Check the regions before anything is changed
+  hosts: centre:nodes
+  any_errors_fatal: true
+  gather_facts: false
+  tasks:
+    - name: Check the feature levels
+      run_once: true
+      delegate_to: localhost
+      become: false
+      block:
+        - ansible.builtin.import_tasks: tasks/levels.yml
+
 - name: Upgrade the centre
   hosts: centre
   serial: 1
@@ -53,7 +65,13 @@
 
     - ansible.builtin.import_tasks: tasks/install.yml
 
-    # The key follows the program, because 0.4.0 does not start with a key that it does not know.
+    # An earlier upgrade may have left it. The region has risen since, so the hold keeps its meaning.
+    - name: Raise a hold that the new release refuses
+      ansible.builtin.replace:
+        path: "{{ config }}"
+        regexp: '^hold_level: *[1-8]\b'
+        replace: "hold_level: 9"
+
     - name: Hold the feature level
       when: meridian_hold_level is defined and meridian_back_to_level is not defined
       ansible.builtin.lineinfile:

@@ -41,6 +41,15 @@ const readFacts = `SELECT d.datcollate::TEXT AS collation, pg_is_in_recovery() A
 
 // Examine returns a finding for each check.
 func Examine(ctx context.Context, database *cockroach.DB) ([]Finding, error) {
+	findings, err := examineServer(ctx, database)
+	if err != nil {
+		return nil, err
+	}
+	regions, err := store.Read(ctx, database, "doctor", examineRegions)
+	return append(findings, regions...), err
+}
+
+func examineServer(ctx context.Context, database *cockroach.DB) ([]Finding, error) {
 	ask := func(sql string) (string, error) { // in its own transaction, because the user may lack the privilege
 		return store.Read(ctx, database, "doctor", func(ctx context.Context, tx store.Tx) (string, error) {
 			return db.Value[string](ctx, tx, "examine the database", sql)
