@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/edge/fsm"
 	"meridian/internal/pure/region/local"
 )
 
@@ -20,11 +19,6 @@ const actTimeout = 10 * time.Second
 // act has the region do an action, and returns nil if it is done, now or before. A refusal is a local.Refusal. After
 // any other error the outcome is unknown.
 func (n *Node) act(ctx context.Context, a local.Action) error {
-	var level uint64
-	n.store.View(func(s *fsm.State) { level = s.Level })
-	if level < command.LevelActions { // a node of an older version would stop at the command
-		return local.NeedsLevel
-	}
 	if a.ID == "" {
 		a.ID = rand.Text()
 	}
@@ -76,7 +70,6 @@ func (n *Node) actAsStaff(w http.ResponseWriter, r *http.Request, a local.Action
 func commonRefusals() refusalWords {
 	return refusalWords{
 		local.Invalid:     {"a value is too long or is not valid", "check the values"},
-		local.NeedsLevel:  {fmt.Sprintf("this needs feature level %d", command.LevelActions), "upgrade every node of the region"},
 		local.NotServed:   {"the subscription has ended, is moving, or is not served by this region", "ask its home region"},
 		local.BacklogFull: {"the region's backlog is full", "restore the link to the centre"},
 	}

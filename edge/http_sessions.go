@@ -212,12 +212,11 @@ func (n *Node) sessionToEnd(req EndRequest, clearIt bool) (SessionView, error) {
 			req.NAS = found[0].MovedTo
 		}
 	}
-	var level uint64
 	var reachable bool
 	n.store.View(func(s *fsm.State) {
 		nas, _ := s.NAS(req.NAS)
 		_, diameter := s.Setting(peer.Kind, req.NAS)
-		level, reachable = s.Level, nas.CoA != "" || diameter
+		reachable = nas.CoA != "" || diameter
 	})
 	switch {
 	case len(found) == 0:
@@ -225,10 +224,6 @@ func (n *Node) sessionToEnd(req EndRequest, clearIt bool) (SessionView, error) {
 	case len(found) > 1:
 		return SessionView{}, &refusal{status: http.StatusConflict, code: "ambiguous",
 			message: fmt.Sprintf("NAS %q has %d open sessions with the id %q", req.NAS, len(found), req.ID), remedy: "add since, as GET /v1/sessions lists it"}
-	case level < command.LevelEndSession:
-		return found[0], &refusal{status: http.StatusConflict, code: "feature_level",
-			message: fmt.Sprintf("ending a session needs feature level %d, and the region is at %d",
-				command.LevelEndSession, level), remedy: "upgrade every node of the region"}
 	case !clearIt && !reachable:
 		return found[0], &refusal{status: http.StatusConflict, code: "no_coa",
 			message: fmt.Sprintf("NAS %q has no CoA address, so it cannot be sent a Disconnect", req.NAS),

@@ -3,14 +3,12 @@ package edge
 import (
 	"cmp"
 	"encoding/json"
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
 	"time"
 	"unicode"
 
-	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/pure/region/local"
 	"meridian/internal/pure/region/uptime"
@@ -121,13 +119,6 @@ func (n *Node) postOutageEnd(w http.ResponseWriter, r *http.Request) {
 
 // actOnOutage does an action, and responds with its outage once this node lists it.
 func (n *Node) actOnOutage(w http.ResponseWriter, r *http.Request, a local.Action, o uptime.Outage) {
-	var level uint64
-	n.store.View(func(s *fsm.State) { level = s.Level })
-	if level < command.LevelOutages {
-		problem := fmt.Sprintf("this needs feature level %d", command.LevelOutages)
-		n.refuse(w, http.StatusConflict, httpError{string(local.NeedsLevel), problem, "upgrade every node of the region"})
-		return
-	}
 	a.Target = o.ID
 	words := refusalWords{
 		uptime.TooMany:    {"200 outages wait for the centre", "restore the link to the centre"},

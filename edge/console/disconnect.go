@@ -37,8 +37,6 @@ func endPage(r *request) error {
 			return gone()
 		case "no_coa":
 			f.Fail("", web.T(ctx, "This NAS has no CoA address, so it cannot be sent a Disconnect. End the session on the NAS."))
-		case "feature_level":
-			f.Fail("", web.T(ctx, "Sessions can be ended here once every node of the region is upgraded."))
 		case "unavailable", "busy":
 			f.Fail("", web.T(ctx, "The region did not confirm the request. Check its alarms and try again."))
 		default:

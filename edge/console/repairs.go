@@ -224,8 +224,6 @@ func repairProblem(ctx context.Context, err error) (field, message string) {
 		return "coa", coaHint(ctx)
 	case "invalid", "invalid_reason":
 		return "reason", web.T(ctx, "Keep it short, and leave out the password or secret.")
-	case "feature_level":
-		return "", web.T(ctx, "Repairs work once every node of the region is upgraded.")
 	case "unavailable":
 		return "", web.T(ctx, "The region did not confirm the request. Check its alarms and try again.")
 	}

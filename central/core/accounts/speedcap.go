@@ -17,7 +17,7 @@ type SpeedCapStore interface {
 }
 
 // SetSpeedCapTx limits the speed of a subscription's main service in both directions, in bits per second. Zero lifts
-// the limit. The region applies it to open sessions by CoA. A region below feature level 6 ignores it.
+// the limit. The region applies it to open sessions by CoA.
 func (s *Service) SetSpeedCapTx(ctx context.Context, tx store.Tx, subscription string, bps int64) error {
 	if bps < 0 || bps > feed.MaxSpeedCap {
 		return fault.Bad("speed", fmt.Sprint(bps), "the speed is out of range", fmt.Sprintf("give 0 to %d bits per second", int64(feed.MaxSpeedCap)))

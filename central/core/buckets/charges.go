@@ -75,8 +75,7 @@ func (s *State) withheld() int64 {
 	return min(free, s.Fees.Charges)
 }
 
-// SetOverdue sets whether the account is late with a payment. With announce, the next Rebalance tells its home.
-func (s *State) SetOverdue(overdue, announce bool) {
-	s.Fees.Overdue = overdue
-	s.termsChanged = s.termsChanged || announce
+// SetOverdue sets whether the account is late with a payment. The next Rebalance tells its home.
+func (s *State) SetOverdue(overdue bool) {
+	s.Fees.Overdue, s.termsChanged = overdue, true
 }

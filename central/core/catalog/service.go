@@ -52,7 +52,6 @@ type Service struct {
 	now     func() time.Time
 
 	leadTime *atomic.Int64 // a time.Duration
-	guard    func(ctx context.Context, tx store.Tx, published []tariff.Offering) error
 
 	staffPlans func(ctx context.Context, tx store.Tx) ([]string, error)
 	onPublish  func(ctx context.Context, tx store.Tx, published []tariff.Offering) error
@@ -70,11 +69,6 @@ func (s *Service) Publish(ctx context.Context, drafts []tariff.Offering) ([]tari
 	return store.Run(ctx, s.runner, "catalog.publish", func(ctx context.Context, tx store.Tx) ([]tariff.Offering, error) {
 		return s.PublishTx(ctx, tx, drafts)
 	})
-}
-
-// Guard sets a further check of what is published. Call it before the service is used.
-func (s *Service) Guard(check func(ctx context.Context, tx store.Tx, published []tariff.Offering) error) {
-	s.guard = check
 }
 
 // LeadTime is the least time from publishing to valid-from.
@@ -150,9 +144,6 @@ func (s *Service) numberTx(ctx context.Context, tx store.Tx, drafts []tariff.Off
 	published, versions, err := number(drafts, known, tables, s.now())
 	if err == nil {
 		err = s.taxes.CheckTaxesTx(ctx, tx, published)
-	}
-	if err == nil && s.guard != nil {
-		err = s.guard(ctx, tx, published)
 	}
 	return published, versions, err
 }

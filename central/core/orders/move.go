@@ -22,11 +22,6 @@ func (s *Service) checkMove(ctx context.Context, tx store.Tx, to string, sub *ac
 	if err := s.Serves(ctx, tx, "to", to); err != nil {
 		return err
 	}
-	if s.MayMove != nil {
-		if err := s.MayMove(ctx, tx, sub.Home, to); err != nil {
-			return err
-		}
-	}
 	all, err := accounts.Served(ctx, s.Accounts(tx), sub.Account)
 	if err != nil {
 		return err

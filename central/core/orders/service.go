@@ -54,8 +54,6 @@ type Deps struct {
 	Withdraw func(ctx context.Context, tx store.Tx, account string) error
 	// Promote is accounts.Service.SellPromotionTx. It may be nil.
 	Promote func(ctx context.Context, tx store.Tx, sale accounts.Sale, subscription, command string) (string, error)
-	// MayMove is a fault if one region cannot take accounts from another. It may be nil.
-	MayMove func(ctx context.Context, tx store.Tx, from, to string) error
 	// CheckAliases is accounts.Service.CheckAliasesTx. It may be nil.
 	CheckAliases func(ctx context.Context, tx store.Tx, field string, logins ...accounts.RegionLogin) error
 }

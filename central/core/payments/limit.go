@@ -44,9 +44,8 @@ func (s *Service) SetPromisedTx(ctx context.Context, tx store.Tx, account string
 	return s.setCredit(ctx, tx, account, func(c *buckets.Credit) { c.Promised = int64(amount) })
 }
 
-// SetOverdueTx sets whether an account with a usage limit is late with a payment. Announce that it is late only to a
-// home with feature level 9: an older region takes every lease row as a sign that the service may resume.
-func (s *Service) SetOverdueTx(ctx context.Context, tx store.Tx, account string, overdue, announce bool) error {
+// SetOverdueTx sets whether an account with a usage limit is late with a payment.
+func (s *Service) SetOverdueTx(ctx context.Context, tx store.Tx, account string, overdue bool) error {
 	w, err := s.open(ctx, tx, []string{account})
 	if err != nil {
 		return err
@@ -55,7 +54,7 @@ func (s *Service) SetOverdueTx(ctx context.Context, tx store.Tx, account string,
 	if state == nil {
 		return missingAccount(account)
 	}
-	state.SetOverdue(overdue, announce)
+	state.SetOverdue(overdue)
 	return s.commit(ctx, tx, "overdue/"+account, w)
 }
 

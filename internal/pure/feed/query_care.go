@@ -2,7 +2,7 @@ package feed
 
 import "meridian/internal/pure/contract"
 
-// Queries of the customer page. A region of an older version responds to them with an empty body.
+// Queries of the customer page.
 const (
 	// QueryQuote asks what an order would charge. The subject is a QuoteRequest and the response a
 	// contract.Quote, both in JSON.

@@ -2,7 +2,7 @@ package feed
 
 import "meridian/internal/pure/journal"
 
-// Queries of the centre's projections. A region of an older version responds with an empty body.
+// Queries of the centre's projections.
 const (
 	// QueryFees asks whether subscriptions have paid their fees. The subject is a JSON array of their
 	// ids, and the response is a FeeStatuses in JSON.

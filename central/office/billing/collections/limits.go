@@ -12,7 +12,6 @@ import (
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/kit/events"
 	"meridian/central/office/kit/jobs"
-	"meridian/central/office/kit/regionlevel"
 	"meridian/internal/pure/money"
 )
 
@@ -41,7 +40,7 @@ func (d *debtor) late(today time.Time) (sum money.Amount) {
 // flag is a row of overdue_limits.
 type flag struct {
 	Payer, Account string
-	Told           string // the region that was sent the flag; empty until the account's home has the feature level
+	Told           string // the region that was sent the flag
 }
 
 // flagChange is the work on one paying account: to clear its flags if nothing is late, or else to set some.
@@ -52,25 +51,18 @@ type flagChange struct {
 	set   []flag
 }
 
-// flagger is one run over the flags.
-type flagger struct {
-	*Service
-	upgraded map[string]bool // by region
-}
-
 // flagLimits finds the work by reading, so that it holds up no payment, and commits each paying account by itself.
 func (s *Service) flagLimits(ctx context.Context, r *jobs.Run) error {
-	f := flagger{s, map[string]bool{}}
 	for after := ""; ; {
 		next, err := store.Read(ctx, s.env.DB, "collections.flags", func(ctx context.Context, tx store.Tx) (picked, error) {
-			return f.pickPayers(ctx, tx, after)
+			return s.pickPayers(ctx, tx, after)
 		})
 		if err != nil {
 			return err
 		}
 		for _, payer := range next.work {
 			update := func(ctx context.Context, tx store.Tx, _ *jobs.Job, _ *jobs.Progress) error {
-				return f.update(ctx, tx, payer)
+				return s.updateFlags(ctx, tx, payer)
 			}
 			if err := r.Commit(ctx, update); err != nil {
 				return err
@@ -87,13 +79,13 @@ func (s *Service) flagLimits(ctx context.Context, r *jobs.Run) error {
 }
 
 // pickPayers looks at the next accounts that are late or have flags.
-func (f flagger) pickPayers(ctx context.Context, tx store.Tx, after string) (out picked, _ error) {
+func (s *Service) pickPayers(ctx context.Context, tx store.Tx, after string) (out picked, _ error) {
 	flagged, err := db.Values[string](ctx, tx, "list flagged payers",
 		`SELECT DISTINCT payer FROM overdue_limits WHERE payer > $1 ORDER BY payer LIMIT $2`, after, batch)
 	if err != nil {
 		return out, err
 	}
-	late, err := dueAccounts(ctx, tx, f.invoices.Today().AddDate(0, 0, -graceDays), after, nil)
+	late, err := dueAccounts(ctx, tx, s.invoices.Today().AddDate(0, 0, -graceDays), after, nil)
 	if err != nil {
 		return out, err
 	}
@@ -104,15 +96,15 @@ func (f flagger) pickPayers(ctx context.Context, tx store.Tx, after string) (out
 	if len(ids) >= batch {
 		ids, out.last = ids[:batch], ids[batch-1]
 	}
-	changes, err := f.changes(ctx, tx, ids)
+	changes, err := s.flagChanges(ctx, tx, ids)
 	out.work = db.Column(changes, func(c flagChange) string { return c.payer.Account })
 	return out, err
 }
 
-// changes compares the flags of paying accounts with their debts.
-func (f flagger) changes(ctx context.Context, tx store.Tx, payers []string) (out []flagChange, _ error) {
-	r := rules{moment: moment{clock: f.wallClock(f.env.Now())}, zone: f.zone, picking: true}
-	debtors, err := f.load(ctx, tx, r, payers)
+// flagChanges compares the flags of paying accounts with their debts.
+func (s *Service) flagChanges(ctx context.Context, tx store.Tx, payers []string) (out []flagChange, _ error) {
+	r := rules{moment: moment{clock: s.wallClock(s.env.Now())}, zone: s.zone, picking: true}
+	debtors, err := s.load(ctx, tx, r, payers)
 	if err != nil {
 		return nil, err
 	}
@@ -125,7 +117,7 @@ func (f flagger) changes(ctx context.Context, tx store.Tx, payers []string) (out
 	for _, row := range rows {
 		stored[row], flagged[row.Payer] = true, true
 	}
-	wanted, err := f.wanted(ctx, tx, debtors)
+	wanted, err := s.wantedFlags(ctx, tx, debtors)
 	if err != nil {
 		return nil, err
 	}
@@ -139,15 +131,15 @@ func (f flagger) changes(ctx context.Context, tx store.Tx, payers []string) (out
 	return out, nil
 }
 
-// wanted returns the flags that each debtor should have if it is late. They are for the accounts with a usage limit and a
+// wantedFlags returns the flags that each debtor should have if it is late. They are for the accounts with a usage limit and a
 // home, among its own and those on its due invoices.
-func (f flagger) wanted(ctx context.Context, tx store.Tx, debtors []*debtor) (map[string][]flag, error) {
+func (s *Service) wantedFlags(ctx context.Context, tx store.Tx, debtors []*debtor) (map[string][]flag, error) {
 	payers, err := payersByAccount(ctx, tx, debtors)
 	if err != nil {
 		return nil, err
 	}
 	ids := db.Column(slices.Sorted(maps.Keys(payers)), buckets.CashID)
-	cash, err := buckets.Read(ctx, f.env.DB.Buckets(tx), ids)
+	cash, err := buckets.Read(ctx, s.env.DB.Buckets(tx), ids)
 	if err != nil {
 		return nil, err
 	}
@@ -157,12 +149,8 @@ func (f flagger) wanted(ctx context.Context, tx store.Tx, debtors []*debtor) (ma
 		if !b.Terms.UsageOnly || b.Home == "" {
 			continue
 		}
-		told, err := f.toTell(ctx, tx, b.Home)
-		if err != nil {
-			return nil, err
-		}
 		for _, payer := range payers[b.Account] {
-			out[payer] = append(out[payer], flag{payer, b.Account, told})
+			out[payer] = append(out[payer], flag{payer, b.Account, b.Home})
 		}
 	}
 	return out, nil
@@ -198,24 +186,9 @@ func payersByAccount(ctx context.Context, tx store.Tx, debtors []*debtor) (map[s
 	return out, nil
 }
 
-// toTell returns the region if it knows the flag, or else "". The flag is therefore sent when its level has risen.
-func (f flagger) toTell(ctx context.Context, tx store.Tx, region string) (string, error) {
-	if _, known := f.upgraded[region]; !known {
-		reached, err := regionlevel.Reached(ctx, tx, f.env, region, regionlevel.DueDates)
-		if err != nil {
-			return "", err
-		}
-		f.upgraded[region] = reached
-	}
-	if !f.upgraded[region] {
-		return "", nil
-	}
-	return region, nil
-}
-
-// update sets or clears the flags of a paying account.
-func (f flagger) update(ctx context.Context, tx store.Tx, payer string) error {
-	changes, err := f.changes(ctx, tx, []string{payer})
+// updateFlags sets or clears the flags of a paying account.
+func (s *Service) updateFlags(ctx context.Context, tx store.Tx, payer string) error {
+	changes, err := s.flagChanges(ctx, tx, []string{payer})
 	if err != nil {
 		return err
 	}
@@ -224,7 +197,7 @@ func (f flagger) update(ctx context.Context, tx store.Tx, payer string) error {
 	}
 	c := changes[0]
 	if c.late == 0 {
-		return f.clearFlags(ctx, tx, payer)
+		return s.clearFlags(ctx, tx, payer)
 	}
 	for _, x := range c.set {
 		_, err := db.Exec(ctx, tx, "flag a limit", `INSERT INTO overdue_limits (payer, account, told) VALUES ($1, $2, $3)
@@ -232,15 +205,15 @@ func (f flagger) update(ctx context.Context, tx store.Tx, payer string) error {
 		if err != nil {
 			return err
 		}
-		if err := f.env.Core.Payments.SetOverdueTx(ctx, tx, x.Account, true, x.Told != ""); err != nil {
+		if err := s.env.Core.Payments.SetOverdueTx(ctx, tx, x.Account, true); err != nil {
 			return err
 		}
 	}
 	if !c.first {
 		return nil
 	}
-	return f.env.Events.Emit(ctx, tx, events.Event{
-		Kind: eventFlagged, At: f.env.Now(), Customer: c.payer.Customer, Account: payer,
+	return s.env.Events.Emit(ctx, tx, events.Event{
+		Kind: eventFlagged, At: s.env.Now(), Customer: c.payer.Customer, Account: payer,
 		Amount: c.late, Currency: c.payer.Currency,
 	})
 }
@@ -257,7 +230,7 @@ func (s *Service) clearFlags(ctx context.Context, tx store.Tx, payer string) err
 		return err
 	}
 	for _, account := range cleared {
-		if err := s.env.Core.Payments.SetOverdueTx(ctx, tx, account, false, true); err != nil {
+		if err := s.env.Core.Payments.SetOverdueTx(ctx, tx, account, false); err != nil {
 			return err
 		}
 	}

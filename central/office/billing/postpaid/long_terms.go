@@ -30,9 +30,8 @@ func (s service) warnOfLongTerms(ctx context.Context, tx store.Tx, account strin
 	if err != nil {
 		return "", err
 	}
-	level := uint64(regionlevel.DueDates)
-	if sent == nil {
-		level = regionlevel.Punctual
+	if sent != nil {
+		return "", nil
 	}
 	cash, err := buckets.Read(ctx, s.DB.Buckets(tx), []string{buckets.CashID(account)})
 	if err != nil {
@@ -41,7 +40,7 @@ func (s service) warnOfLongTerms(ctx context.Context, tx store.Tx, account strin
 	if len(cash) == 0 || cash[0].Home == "" {
 		return "", nil
 	}
-	upgraded, err := regionlevel.Reached(ctx, tx, s.Env, cash[0].Home, level)
+	upgraded, err := regionlevel.Reached(ctx, tx, s.Env, cash[0].Home, regionlevel.Punctual)
 	if err != nil {
 		return "", err
 	}

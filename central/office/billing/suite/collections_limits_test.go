@@ -3,13 +3,13 @@ package suite_test
 import (
 	"bytes"
 	"testing"
-	"time"
 
 	"meridian/central/office/testkit"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 )
 
-func TestARegionBelowLevelNine(t *testing.T) {
+func TestAnOverdueLimitIsSentToItsRegionOnce(t *testing.T) {
 	t.Parallel()
 	f := startCollections(t, "2027-03-01")
 	s := f.Subscriber("Lena Late", "lena", "north", "")
@@ -24,62 +24,23 @@ func TestARegionBelowLevelNine(t *testing.T) {
 		rows := testkit.Values[[]byte](t, f.Env.DB, `SELECT body FROM feed_pending UNION SELECT body FROM feed_rows`)
 		return bytes.Count(bytes.Join(rows, nil), []byte(`"overdue":true`))
 	}
-	f.Contains(warning(), "Upgrade the region")
+	f.Equal("the warning", warning(), "")
 	f.bill(s.Account, s.Subscription, "30")
 	f.run("2027-03-08")
-	f.Equal("flags sent to the old region", flagsSent(), 0)
-
-	f.Exec(`UPDATE subscriptions SET barred = true, cut_over = 1 WHERE id = $1`, s.Subscription)
-	change := body{"subscription": s.Subscription, "action": "change_offering", "offering": "home"}
-	f.Contains(f.Refused(409, post, "/v1/orders", change).Remedy, "lift the bar first")
-
-	mark := testkit.Watermark(noon(t, "2027-03-07"))
-	mark.Detail = journal.LevelDetail(9)
-	f.Settle("north", mark)
-	f.run("2027-03-08")
 	f.run("2027-03-09")
-	f.Equal("flags sent after the upgrade", flagsSent(), 1)
+	f.Equal("flags sent", flagsSent(), 1)
 	f.Equal("notices", f.Number(`SELECT count(*) FROM events WHERE kind = 'account.overdue'`), int64(1))
-	f.Equal("the warning", warning(), "")
-	f.Post("/v1/orders", change, nil)
-}
 
-func TestAnOldRegionChangesNoBarredServiceThatNeverBegan(t *testing.T) {
-	t.Parallel()
-	f := startCollections(t, "2027-03-01")
-	const fee = ", name: Plan, currency: EUR, recurring: [{name: fee, price: 10.00, every: month}]}"
-	f.Post("/v1/offerings", "{id: tv, requires: [home]"+fee, nil)
-	f.Post("/v1/offerings", "{id: other"+fee, nil)
-	barred := func(subscription string, at time.Time) body {
-		f.Post("/v1/orders", body{"subscription": subscription, "action": "bar"}, nil)
-		f.Exec(`UPDATE orders SET status = 'executed', done_at = $2 WHERE subscription = $1`, subscription, at.UnixMicro())
-		f.Exec(`UPDATE subscriptions SET barred = true WHERE id = $1`, subscription)
-		return body{"subscription": subscription, "action": "change_offering", "offering": "other"}
-	}
-	refused := func(change body) {
-		t.Helper()
-		f.Contains(f.Refused(409, post, "/v1/orders", change).Remedy, "lift the bar first")
-	}
-	begun := barred(f.Subscriber("Bea Begun", "bea", "north", "").Subscription, f.Now())
-	f.Post("/v1/orders", begun, nil)
+	f.Exec(`UPDATE overdue_limits SET told = ''`) // as 0.5.0 stored it for a region below level 9
+	f.run("2027-03-10")
+	f.Equal("flags that wait", f.Number(`SELECT count(*) FROM overdue_limits WHERE told <> 'north'`), int64(0))
 
-	beforeThePlan := noon(t, "2000-01-01")
-	refused(barred(f.Subscriber("Al Ahead", "al", "north", "").Subscription, beforeThePlan))
-
-	var addOn struct{ ID string }
-	f.Post("/v1/subscriptions", body{"account": f.Subscriber("Wim Waits", "wim", "north", "").Account,
-		"home": "north", "offering": "tv", "login": "wim-tv", "password": "secret"}, &addOn)
-	refused(barred(addOn.ID, f.Now()))
-
-	imported := f.Subscriber("Ida Import", "ida", "north", "").Subscription
-	f.Exec(`UPDATE subscriptions SET barred = true, cut_over = $2 WHERE id = $1`, imported, f.Now().Unix())
-	refused(barred(imported, f.Now()))
-	f.Post("/v1/orders", body{"subscription": imported, "action": "bar", "not_before": f.Now().Add(time.Hour)}, nil)
-	refused(barred(imported, f.Now().Add(time.Hour)))
-
-	rebuilt := barred(f.Subscriber("Eve Epoch", "eve", "north", "").Subscription, f.Now())
-	f.Exec(`UPDATE regions SET epoch = epoch + 1 WHERE name = 'north'`)
-	refused(rebuilt)
+	f.Exec(`DELETE FROM region_settings WHERE kind = $1`, feed.SettingDueDates) // as while billing is run by hand
+	f.Contains(warning(), "Upgrade the region")
+	mark := testkit.Watermark(noon(t, "2027-03-07"))
+	mark.Detail = journal.LevelDetail(10)
+	f.Settle("north", mark)
+	f.Equal("the warning at level 10", warning(), "")
 }
 
 func TestAMissedInvoiceIsACase(t *testing.T) {

@@ -163,13 +163,10 @@ func (s *service) disconnect(ctx context.Context, tx store.Tx, c *api.Call, in s
 	defer cancel()
 	body, err := s.Core.Regions.Ask(limited, sub.Home, feed.QueryDisconnect, sub.ID)
 	switch {
-	case errors.Is(err, regions.ErrNoAnswer) || err != nil && limited.Err() != nil:
+	case errors.Is(err, regions.ErrNoAnswer), err != nil && limited.Err() != nil, err == nil && len(body) == 0:
 		return Disconnection{}, fault.New(fault.Unavailable, "region", sub.Home, "the region did not respond", remedy)
 	case err != nil:
 		return Disconnection{}, err
-	case len(body) == 0:
-		return Disconnection{}, fault.New(fault.Conflict, "region", sub.Home,
-			"the region's version cannot disconnect on the centre's request", "upgrade the region")
 	}
 	var done feed.Disconnected
 	if err := json.Unmarshal(body, &done); err != nil {

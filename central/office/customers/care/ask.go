@@ -41,7 +41,7 @@ type reply int
 
 const (
 	noReply  reply = iota // it is offline or slow
-	unknown               // it does not know the subject, or its version does not know the question
+	unknown               // it does not know the subject
 	answered              // the response was decoded
 )
 

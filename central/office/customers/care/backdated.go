@@ -11,7 +11,6 @@ import (
 	"meridian/central/core/accounts"
 	"meridian/central/office/customers/timeline"
 	"meridian/central/office/kit/feature"
-	"meridian/central/office/kit/regionlevel"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/rating"
@@ -54,13 +53,6 @@ func (s *service) startsInRegion(ctx context.Context, tx store.Tx, b *backdated)
 	if b.since.Before(s.Now().AddDate(0, -4, 0)) {
 		return false, fault.Bad("since", b.since.Format(time.RFC3339), "the day is too long ago", "choose a later day")
 	}
-	upgraded, err := regionlevel.Reached(ctx, tx, s.Env, b.region(), regionlevel.FirstDay)
-	if err != nil {
-		return false, err
-	}
-	if !upgraded {
-		return false, nil
-	}
 	var catalog timeline.Catalog
 	if err := catalog.Read(ctx, tx, b.offering); err != nil {
 		return false, err
@@ -83,14 +75,6 @@ func (s *service) startsInRegion(ctx context.Context, tx store.Tx, b *backdated)
 		return false, nil
 	}
 	return refusal == nil, refusal
-}
-
-// region is where the service will be.
-func (b *backdated) region() string {
-	if b.buyer.Home == "" && len(b.funds.buckets) > 0 {
-		return b.funds.buckets[0].Home
-	}
-	return b.buyer.Home
 }
 
 // versionsBetween lists the versions that were on sale from one instant to another.

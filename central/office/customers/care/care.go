@@ -27,7 +27,7 @@ type service struct {
 	*feature.Env
 	customers *records.Service
 	asker     *asker
-	levels    sync.Map    // a regionLevel by region
+	responded sync.Map    // by region, when it last did: see checkRegion
 	check     changeCheck // may be nil
 
 	assumed []contract.Discount // not given yet, but counted in estimates
@@ -42,7 +42,6 @@ func Register(env *feature.Env, base *records.Service, check changeCheck) {
 	base.Hold(records.Holder{Name: "notes", Export: s.exportNotes, Erase: eraseNotes, Tables: []string{"customer_notes"}})
 	env.Run(s.asker.probe)
 	s.registerDiscounts()
-	env.Core.Changes.Subscribe(s.guardChanges)
 	env.API.OrderWarnings = s.warningsWithAddOns
 
 	op := func(path, id, summary string, need access.Permission, refs api.Refs) api.Op {

@@ -138,10 +138,6 @@ func (x *serviceFacts) diagnose(account *accountFacts, now time.Time) (status.Se
 	if account.waitsForSuspense(out.Cause) {
 		out.Cause = status.InSuspense
 	}
-	if out.Cause == feed.BlockedUnpaid && standing.Resume.Short == 0 && out.Live {
-		// Below feature level 9, only a payment makes the region try again.
-		standing.Resume.Short = 1
-	}
 	if out.State == status.Limited {
 		out.DownBps = standing.DownBps
 	}
@@ -205,7 +201,7 @@ func (x *serviceFacts) stillFailing(out *status.Service) bool {
 	return last.At.After(x.fixedAt) && !slices.ContainsFunc(out.Sessions, func(s status.Session) bool { return !s.Since.Before(last.At) })
 }
 
-// estimatedStanding stands in for a region that is offline, or too old to report the standing.
+// estimatedStanding stands in for a region that is offline.
 func (x *serviceFacts) estimatedStanding() *feed.Standing {
 	out := &feed.Standing{Resume: x.estimate}
 	if x.known.PaidUntil != nil {

@@ -60,12 +60,7 @@ func (c ComingDiscounts) EndSetUp(ctx context.Context, tx store.Tx, sub *account
 	return c.s.saveDiscounts(ctx, tx, sub, list)
 }
 
-// CheckRegion refuses a region that is offline, or too old to apply discounts.
+// CheckRegion refuses a region that is offline.
 func (c ComingDiscounts) CheckRegion(ctx context.Context, region string) error {
 	return c.s.checkRegion(ctx, region)
-}
-
-// CheckPlacing refuses a plan change as guardChanges would once its order is placed.
-func (c ComingDiscounts) CheckPlacing(ctx context.Context, tx store.Tx, sub *accounts.Subscription) error {
-	return c.s.checkBegun(ctx, tx, sub)
 }

@@ -21,9 +21,8 @@ import (
 // back from the region. Ended ones stay, because a fee in arrears that began in their time is charged later.
 
 const (
-	discountLevel = 8 // the feature level from which a region applies them
-	maxDiscounts  = 36
-	levelLife     = 2 * time.Second // for how long a region's response counts
+	maxDiscounts = 36
+	responseLife = 2 * time.Second // for how long a region's response counts
 )
 
 type storedDiscount struct {
@@ -139,25 +138,16 @@ func (s *service) sendDiscountsAhead(ctx context.Context, tx store.Tx, changes [
 	return nil
 }
 
-type regionLevel struct {
-	Level int `json:"feature_level"`
-	at    time.Time
-}
-
-// checkRegion refuses a region that would go on charging the full fee: one that is offline, or not upgraded.
+// checkRegion refuses a region that is offline, because it would go on charging the full fee.
 func (s *service) checkRegion(ctx context.Context, region string) error {
-	value, _ := s.levels.Load(region)
-	known, _ := value.(regionLevel)
-	if time.Since(known.at) > levelLife { //meridian:wallclock
-		if s.asker.ask(ctx, region, feed.QueryStatus, "", &known) == noReply {
-			return fault.New(fault.Unavailable, "region", region, "the region did not respond", "try again when it is online")
-		}
-		known.at = time.Now() //meridian:wallclock
-		s.levels.Store(region, known)
+	value, _ := s.responded.Load(region)
+	last, _ := value.(time.Time)
+	if time.Since(last) <= responseLife { //meridian:wallclock
+		return nil
 	}
-	if known.Level < discountLevel {
-		return fault.New(fault.Conflict, "region", region, "the region's version has no personal discounts",
-			"upgrade the region")
+	if s.asker.ask(ctx, region, feed.QueryStatus, "", &struct{}{}) == noReply {
+		return fault.New(fault.Unavailable, "region", region, "the region did not respond", "try again when it is online")
 	}
+	s.responded.Store(region, time.Now()) //meridian:wallclock
 	return nil
 }

@@ -220,9 +220,6 @@ func (s *service) mayChange(ctx context.Context, tx store.Tx, f *orderFacts, cha
 	if f.onSale.ValidFrom > s.Now().Unix() {
 		return fault.Bad("offering", f.to.ID, "the offering is not in force yet", "wait until "+unix(f.onSale.ValidFrom).Format(time.RFC3339))
 	}
-	if err := s.checkBegun(ctx, tx, &f.sub); err != nil {
-		return err
-	}
 	buyer, err := accounts.BuyerTx(ctx, tx, s.DB.Accounts(tx), &offeringCache{Catalog: s.Core.Catalog}, f.sub.Account, f.sub.Home, channel, f.sub.ID)
 	if err != nil {
 		return err

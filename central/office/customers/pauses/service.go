@@ -201,12 +201,9 @@ func (s *Service) observe(ctx context.Context, tx store.Tx, changes []observe.Ch
 
 // refusal puts a region's refusal into words for staff.
 func refusal(detail string) string {
-	switch text := strings.TrimPrefix(detail, "refused: "); {
-	case strings.HasSuffix(text, "is not known here"):
-		return "the region must be upgraded first"
-	case text == "expired":
+	text := strings.TrimPrefix(detail, "refused: ")
+	if text == "expired" {
 		return "the region received the pause after its end"
-	default:
-		return text
 	}
+	return text
 }

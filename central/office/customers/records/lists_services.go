@@ -144,7 +144,7 @@ func (s *Service) askOnline(ctx context.Context, user access.Principal, byRegion
 			subject, _ := json.Marshal(ids) // strings always encode
 			body, err := s.env.Core.Regions.Ask(ctx, region.Name, feed.QueryOnline, string(subject))
 			var found []string
-			if err != nil || json.Unmarshal(body, &found) != nil { // an older version responds with nothing
+			if err != nil || json.Unmarshal(body, &found) != nil {
 				return
 			}
 			mu.Lock()

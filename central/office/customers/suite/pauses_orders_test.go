@@ -126,8 +126,8 @@ func TestPauses(t *testing.T) {
 	c.wantState(s, orders.PauseEnded)
 
 	c.Post(route, pauses.Request{Until: c.day(9)}, nil)
-	c.report(s, func(o *orders.Order) string { return "refused: action " + string(o.Action) + " is not known here" })
-	c.Contains(c.Page(admin, page).Text(), "Refused", "the region must be upgraded first")
+	c.report(s, func(*orders.Order) string { return "refused: expired" })
+	c.Contains(c.Page(admin, page).Text(), "Refused", "the region received the pause after its end")
 	if got := c.Do(http.MethodPost, "/v1/orders", "direct", map[string]string{"subscription": s.Subscription, "action": "pause"}); got.Status/100 != 4 {
 		t.Errorf("a pause was ordered directly: %+v", got)
 	}

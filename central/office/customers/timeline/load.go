@@ -314,5 +314,6 @@ func (l *loader) recoverContracts(ctx context.Context, lines map[string]*Line) e
 			line.Unreported = b.Available - line.present.Money
 		}
 	}
-	return l.expectRestarts(ctx, due, balances)
+	expectRestarts(due, balances)
+	return nil
 }

@@ -1,11 +1,9 @@
 package timeline
 
 import (
-	"context"
 	"time"
 
 	"meridian/central/core/payments"
-	"meridian/central/office/kit/regionlevel"
 	"meridian/internal/pure/contract"
 )
 
@@ -20,23 +18,11 @@ func (l *Line) earlierStart() (*contract.EarlierStart, error) {
 }
 
 // expectRestarts gives unpaid lines the money with which their regions will try to restart them.
-func (l *loader) expectRestarts(ctx context.Context, lines []*Line, balances map[string]payments.Balance) error {
-	retries := map[string]bool{} // by region
+func expectRestarts(lines []*Line, balances map[string]payments.Balance) {
 	for _, line := range lines {
 		b := balances[line.Account]
-		if !line.present.Unpaid || b.Postpaid || b.Available <= 0 {
-			continue
-		}
-		if _, known := retries[line.Home]; !known {
-			reached, err := regionlevel.Reached(ctx, l.tx, l.env, line.Home, regionlevel.Retry)
-			if err != nil {
-				return err
-			}
-			retries[line.Home] = reached
-		}
-		if retries[line.Home] {
+		if line.present.Unpaid && !b.Postpaid && b.Available > 0 {
 			line.present.Retry = line.present.Money
 		}
 	}
-	return nil
 }

@@ -180,7 +180,7 @@ func (p *finder) lookup(ctx context.Context, ip netip.Addr, port int, at time.Ti
 	return out, err
 }
 
-// askHolders asks regions at once. One that is offline or too old has no entry in the result.
+// askHolders asks regions at once. One that is offline has no entry in the result.
 func (p *finder) askHolders(ctx context.Context, regions []string, ip netip.Addr) map[string]*feed.AddressHolders {
 	out := map[string]*feed.AddressHolders{}
 	var mu sync.Mutex

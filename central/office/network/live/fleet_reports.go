@@ -10,7 +10,6 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/database/db"
-	"meridian/internal/pure/feed"
 	"meridian/internal/setting/fleet"
 )
 
@@ -111,29 +110,5 @@ func (s service) askRegion(ctx context.Context, region RegionState) (report flee
 	ctx, cancel := context.WithTimeout(ctx, reportWait)
 	defer cancel()
 	report, gap, err := ask[fleet.Region](ctx, s.Core.Regions, region, fleet.Query, "")
-	if gap == nil || gap.Reason != GapOldVersion {
-		return report, gap == nil && err == nil
-	}
-	old, gap, err := ask[oldLeader](ctx, s.Core.Regions, region, feed.QueryStatus, "")
-	return old.report(), gap == nil && err == nil
-}
-
-// oldLeader is the status of a leader that does not know fleet.Query.
-type oldLeader struct {
-	Node            string       `json:"node"`
-	Level           uint64       `json:"feature_level"`
-	CertificateEnds time.Time    `json:"certificate_ends"`
-	Nodes           []RegionNode `json:"nodes"`
-}
-
-func (o oldLeader) report() fleet.Region {
-	out := fleet.Region{Level: o.Level}
-	for _, n := range o.Nodes {
-		p := fleet.Process{Name: n.Node, Responds: n.Alive, Version: n.Version}
-		if n.Node == o.Node {
-			p.CertificateEnds = o.CertificateEnds
-		}
-		out.Nodes = append(out.Nodes, p)
-	}
-	return out
+	return report, gap == nil && err == nil
 }

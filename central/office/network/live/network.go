@@ -31,7 +31,6 @@ func Register(env *feature.Env) {
 	s.dailyLoginRoutes()
 	s.fleetRoutes()
 	s.offlineRoutes()
-	s.guardLevels()
 	s.watchAway()
 
 	pages := env.Console.Pages(textContext)

@@ -37,7 +37,7 @@ func columns(r *console.Request) []web.Column[RegionalAccess] {
 			case Pending:
 				return web.Tag(web.Info, web.T(r, "On its way to the region"))
 			case Unconfirmed:
-				return web.Tag(web.Warn, web.T(r, "Not confirmed")).WithNote(web.T(r, "The region is offline or not upgraded"))
+				return web.Tag(web.Warn, web.T(r, "Not confirmed")).WithNote(web.T(r, "The region did not respond"))
 			case Expired:
 				return web.Tag(web.Bad, web.T(r, "Expired"))
 			}

@@ -31,14 +31,14 @@ const (
 	None        = "none"        // there is none
 	Active      = "active"      // the region has it
 	Pending     = "pending"     // the region responds, and does not have it yet
-	Unconfirmed = "unconfirmed" // the region is offline, or its leader is not upgraded
+	Unconfirmed = "unconfirmed" // the region is offline
 	Expired     = "expired"
 )
 
 // RegionalAccess is a user's access to the consoles of one region.
 type RegionalAccess struct {
 	Region    string     `json:"region"`
-	State     string     `doc:"active: the region has the credential. pending: not yet. unconfirmed: the region is offline or not upgraded." enum:"none,active,pending,unconfirmed,expired" json:"state"`
+	State     string     `doc:"active: the region has the credential. pending: not yet. unconfirmed: the region is offline." enum:"none,active,pending,unconfirmed,expired" json:"state"`
 	IssuedAt  *time.Time `json:"issued_at,omitempty"`
 	ExpiresAt *time.Time `json:"expires_at,omitempty"`
 	Consoles  []string   `doc:"The addresses of the nodes' consoles, as far as they are known." json:"consoles" nullable:"false"`

@@ -33,12 +33,10 @@ func (s service) testLogin(ctx context.Context, _ *api.Call, in reply.TestLogin)
 	}
 	body, err := s.Core.Regions.Ask(ctx, region, reply.TestQuery, in.Encode())
 	switch {
-	case errors.Is(err, regions.ErrNoAnswer):
+	case errors.Is(err, regions.ErrNoAnswer), err == nil && len(body) == 0:
 		return out, offline
 	case err != nil:
 		return out, err
-	case len(body) == 0:
-		return out, fault.New(fault.Conflict, "nas", in.NAS, "the region of this NAS cannot test logins", "upgrade its nodes")
 	}
 	if err := json.Unmarshal(body, &out); err != nil {
 		return out, fmt.Errorf("read the response of region %s: %w", region, err)

@@ -29,7 +29,7 @@ const (
 	linkHeardLast = 3 * time.Second
 )
 
-// errSilent means that a region is too old to know the query, or is still starting its epoch.
+// errSilent means that a region is still starting its epoch.
 var errSilent = errors.New("the region does not report fees")
 
 // checksDue is the probe of checker. Both asking and deriving concern only statuses whose check is due.

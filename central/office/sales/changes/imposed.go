@@ -65,7 +65,7 @@ func (f *Flows) Move(ctx context.Context, tx store.Tx, in moves.Request) (out mo
 		}
 	}
 	if in.Trial {
-		err = s.tryPlacing(ctx, tx, o, &sub, &out)
+		err = s.tryPlacing(ctx, tx, o, &out)
 		return out, err
 	}
 	o.move.Rise, out.Taper = out.Rise, o.move.Taper
@@ -136,15 +136,12 @@ func (s *service) placeMove(ctx context.Context, tx store.Tx, o *record, planned
 }
 
 // tryPlacing makes the checks of placeMove, and writes nothing.
-func (s *service) tryPlacing(ctx context.Context, tx store.Tx, o *record, sub *accounts.Subscription, planned *moves.Result) error {
+func (s *service) tryPlacing(ctx context.Context, tx store.Tx, o *record, planned *moves.Result) error {
 	if !o.move.At.IsZero() {
 		planned.ScheduledAt = sendTime(planned)
 		return nil
 	}
-	if err := s.carryOut(readahead.Trial(ctx), tx, o, ""); err != nil {
-		return err
-	}
-	return s.planner.Discounts.CheckPlacing(ctx, tx, sub)
+	return s.carryOut(readahead.Trial(ctx), tx, o, "")
 }
 
 // sendTime returns when a move goes to its region.

@@ -173,7 +173,7 @@ func (s *service) collect(ctx context.Context, b *Branch, commit committer) (com
 			return false, err
 		}
 		if json.Unmarshal(body, &page) != nil {
-			return false, nil //nolint:nilerr // the region is offline, or of an older version
+			return false, nil //nolint:nilerr // the region is offline
 		}
 		var answers []parity.Old
 		for _, a := range page.Answers {

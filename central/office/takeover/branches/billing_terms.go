@@ -10,7 +10,6 @@ import (
 	"meridian/central/core/accounts/imports"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/billing/runs"
-	"meridian/central/office/kit/regionlevel"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/takeover/pack"
@@ -27,13 +26,7 @@ func isPostpaid(a *pack.Account) bool {
 }
 
 func (l *loader) readBillingRules(ctx context.Context, tx store.Tx) (err error) {
-	if l.taxes, err = l.readTaxes(ctx, tx, l.branch.Region); err != nil {
-		return err
-	}
-	if l.discounts, err = regionlevel.Reached(ctx, tx, l.Env, l.branch.Region, discountLevel); err != nil {
-		return err
-	}
-	l.backdates, err = regionlevel.Reached(ctx, tx, l.Env, l.branch.Region, regionlevel.FirstDay)
+	l.taxes, err = l.readTaxes(ctx, tx, l.branch.Region)
 	return err
 }
 
@@ -67,7 +60,7 @@ func (l *loader) keepPeriods(u *unit, sub *oldSubscription, out *imports.Migrate
 	running := statusOf(&sub.Subscription) == "active" && (sub.EndsAt.IsZero() || sub.EndsAt.After(l.Now()))
 	switch {
 	case !sub.Terms.Arrears:
-		if running && l.backdates && len(o.OneTime) == 0 && !next.Before(extracted) {
+		if running && len(o.OneTime) == 0 && !next.Before(extracted) {
 			out.FirstDay = out.PaidUntil
 		}
 	case !running:
@@ -81,9 +74,6 @@ func (l *loader) keepPeriods(u *unit, sub *oldSubscription, out *imports.Migrate
 	case len(o.OneTime) > 0:
 		u.note(Error, sub.Origin, "the fee is in arrears, and its offering has a set-up charge",
 			"map the plan to an offering without one, or grandfather it")
-	case !l.backdates:
-		u.note(Error, sub.Origin, "the fee is in arrears, and the region has not confirmed that it can charge earlier days",
-			"upgrade the region and connect it")
 	default:
 		out.FirstDay = out.PaidUntil
 	}

@@ -119,7 +119,7 @@ func (w *worker) rollBack(ctx context.Context) error {
 	if err := w.restart(ctx); err != nil {
 		return err
 	}
-	_, online := w.regionLevel(ctx) // before the orders keep it busy
+	online := w.regionResponds(ctx) // before the orders keep it busy
 	if err := w.fenced(ctx, w.returnLogins); err != nil {
 		return err
 	}

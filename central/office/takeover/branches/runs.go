@@ -171,8 +171,8 @@ type worker struct {
 	run       Run
 	pack      *pack.Package
 	spellings map[string]bool // see readSpellings; nil if the region tells letter case apart
-	level     int             // the feature level that the region has confirmed to a wave, or 0
-	pending   []line          // stored by the next commit
+
+	pending []line // stored by the next commit
 
 	mu          sync.Mutex // of job
 	job         *jobs.Run

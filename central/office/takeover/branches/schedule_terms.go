@@ -15,10 +15,7 @@ import (
 	"meridian/internal/pure/tariff"
 )
 
-const (
-	discountLevel = 8   // the feature level from which a region applies personal discounts
-	maxTermMonths = 120 // as in a contract
-)
+const maxTermMonths = 120 // as in a contract
 
 // scheduleDiscount keeps a discount that reduces a coming fee, or has reduced the paid period.
 func (l *loader) scheduleDiscount(u *unit, sub *oldSubscription, paidUntil int64, o *tariff.Offering, now time.Time) {
@@ -43,21 +40,7 @@ func (l *loader) scheduleDiscount(u *unit, sub *oldSubscription, paidUntil int64
 	case d.Percent > 0 || d.Amount > 0:
 		d.From = min(d.From, d.Until-1)
 		sub.Steps.Discounts = []contract.Discount{d}
-		l.checkDiscountLevel(u, sub)
 	}
-}
-
-// checkDiscountLevel keeps a discount from a region that may ignore it. At a dry run, the region may not exist yet.
-func (l *loader) checkDiscountLevel(u *unit, sub *oldSubscription) {
-	if l.discounts || l.level >= discountLevel {
-		return
-	}
-	severity := Warning
-	if l.run.Kind == KindWave {
-		severity = Error
-	}
-	u.note(severity, sub.Origin, "the region has not confirmed a version with personal discounts",
-		"upgrade the region, and connect it before the wave")
 }
 
 // fitDiscount makes a discount either a percentage or an amount, and reports whether it can. An old system rounds the

@@ -156,10 +156,8 @@ type loader struct {
 	customerOf map[string]string           // the customer in Meridian of a root of sameAs
 	undecided  map[string]bool
 	apart      map[string][]*Duplicate // by old customer, the pairs that are different people
-	discounts  bool                    // the region is known to apply personal discounts
 	closedRows map[[2]string]closedRow
 	taxes      *taxes
-	backdates  bool // the region can charge the days before a cut-over
 	forecast   *billForecast
 }
 

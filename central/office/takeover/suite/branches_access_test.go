@@ -26,11 +26,11 @@ func (f *branch) proxyLogins(answers ...shadow.Answer) {
 	f.Post(realms.Path+"/north/proxy-routes", body{
 		"name": "old", "unknown": true, "servers": []body{{"auth": "192.0.2.9", "secret": "the-old-server's-secret"}},
 	}, nil)
-	f.respondAtLevel(7, answers...)
+	f.respond(answers...)
 }
 
-// respondAtLevel stands in for a region of a feature level.
-func (f *branch) respondAtLevel(level int, answers ...shadow.Answer) {
+// respond stands in for a region that is online.
+func (f *branch) respond(answers ...shadow.Answer) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
 	f.T.Cleanup(func() { cancel(); wg.Wait() })
@@ -39,7 +39,7 @@ func (f *branch) respondAtLevel(level int, answers ...shadow.Answer) {
 			queries, _ := f.Env.Core.Regions.Next(ctx, "north") // it fails when the test ends
 			for _, q := range queries {
 				var cursor shadow.Cursor
-				var response any = body{"feature_level": level}
+				var response any = body{}
 				if q.Kind == shadow.Query && json.Unmarshal([]byte(q.Subject), &cursor) == nil {
 					rest := slices.DeleteFunc(slices.Clone(answers), func(a shadow.Answer) bool { return a.At <= cursor[a.Node] })
 					response = shadow.Page{Answers: rest[:min(len(rest), 1)], More: len(rest) > 1}

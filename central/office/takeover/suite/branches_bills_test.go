@@ -8,7 +8,6 @@ import (
 
 	"meridian/central/office/takeover/branches"
 	"meridian/central/office/testkit"
-	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/takeover/pack"
 )
@@ -44,9 +43,6 @@ func (b *billed) inArrears(status string, month time.Month) {
 // billedBranch is extracted on 14 March and grandfathered on the 16th. The plan cheap is mapped to home.
 func billedBranch(t *testing.T, rows ...[]any) *branch {
 	w := testkit.StartAt(t, nextYear(3, 16))
-	level := testkit.Watermark(time.Now().Add(-time.Hour))
-	level.Detail = journal.LevelDetail(9)
-	w.Settle("north", level)
 	f := newBranch(t, w.Centre, "bills")
 	f.uploadRows(nextYear(3, 14), append(rows, []any{
 		pack.Plan{ID: "cheap", Price: 15 * eur},

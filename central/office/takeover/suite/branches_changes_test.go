@@ -21,7 +21,7 @@ func TestAfterTheCutOver(t *testing.T) {
 	t.Parallel()
 	w := testkit.Start(t)
 	for id, run := range map[string]func(*branch){
-		"later": laterChanges, "older": movedByAnOldRelease, "letters": waveLetters, "level": discountNeedsLevel,
+		"later": laterChanges, "older": movedByAnOldRelease, "letters": waveLetters,
 	} {
 		t.Run(id, func(t *testing.T) { run(newBranch(t, w.Centre, id)) })
 	}
@@ -173,13 +173,4 @@ func waveLetters(f *branch) {
 	letters := f.Texts(`SELECT body FROM notifications WHERE topic = 'account.moved'`)
 	f.Equal("letters", len(letters), 1)
 	f.Contains(fmt.Sprint(letters), number("reached"), "Buyer, DE89370400440532013000", "Your next bill")
-}
-
-func discountNeedsLevel(f *branch) {
-	sub := service("reduced")
-	sub.DiscountPercent = "50"
-	f.take(time.Now(), append(subscriber("reduced", 0)[:2], sub))
-	refused := f.try("/waves", everyone)
-	f.Equal("a wave into an offline region", refused.State, branches.Failed)
-	f.Contains(fmt.Sprint(f.problems(refused)), "has not confirmed a version with personal discounts")
 }

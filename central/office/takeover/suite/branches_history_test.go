@@ -27,7 +27,7 @@ func TestHistoryForTheReports(t *testing.T) {
 		{"sample", leaversOfTheSample}, {"file", fileImports},
 		{"discounts", func(f *branch) { // last, because a roll-back would wait for a region that responds
 			w.Settle("north", testkit.Watermark(time.Now().Add(-time.Hour)))
-			f.respondAtLevel(8)
+			f.respond()
 			importedDiscounts(f)
 		}},
 	} {
@@ -149,7 +149,7 @@ func coveredDays(f *branch) {
 	add := func(id, plan string, paidUntil time.Time, covered string, more ...any) {
 		sub := pack.Subscription{ID: id, Plan: plan, PaidUntil: paidUntil}
 		if plan == "late" {
-			sub.Status = "closed" // a running one needs a region that can charge earlier days
+			sub.Status = "closed"
 		}
 		rows, want[id] = append(rows, openAccount(id, append(more, sub)...)...), covered
 	}

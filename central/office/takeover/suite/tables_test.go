@@ -45,7 +45,7 @@ func TestStatementOfTheLiveBranchHasDiscountsAndTax(t *testing.T) {
 	f.Post("/v1/billing/tax/default", `{"country":"GB","percent":"20","existing":true}`, nil)
 	f.Post("/v1/billing/tax/net-prices", body{"offering": list[branches.Plan](f, f.path+"/plans")[0].Offering, "net": true}, nil)
 	f.run("/waves", everyone)
-	f.respondAtLevel(8)
+	f.respond()
 	f.Post("/v1/subscriptions/"+f.Text(`SELECT id FROM subscriptions WHERE login = 'half'`)+"/discounts",
 		body{"percent": "50", "until": time.Now().AddDate(0, 6, 0).Format(time.DateOnly), "reason": "loyal"}, nil)
 	live := f.run("/statements", "{}").Result.Statements[1].Values

@@ -1,6 +1,6 @@
 package uptime
 
-// Queries of the centre to a region. Subjects and responses are JSON. An older region responds with an empty body.
+// Queries of the centre to a region. Subjects and responses are JSON.
 const (
 	QueryLines = "uptime-lines" // LinesRequest, Lines
 	QueryNAS   = "uptime-nas"   // a list of ids, a list of NAS
