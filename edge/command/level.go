@@ -24,7 +24,7 @@ const (
 	LevelCalled          = 3 // sessions and their records keep the number that is called, whether or not it is priced
 	LevelUnpaid          = 3 // a report that nothing pays is acted on whatever is left of the quota
 	LevelQuarantinedStop = 3 // a Stop that goes to quarantine leaves a tombstone
-	LevelTurns           = 4 // who pays for usage does not hang on when it is reported: see charging.Wallet.LongTurns
+	LevelTurns           = 4 // who pays for usage does not hang on when it is reported: see rating.Before.LongTurns
 	LevelReopened        = 4 // a session that reports after it was taken for lost holds money again at once
 	LevelCountKept       = 4 // a period's count, and each session's part of it, goes on where reports of two versions come by turns
 	LevelUntimedStop     = 4 // a Stop in quarantine leaves a tombstone also without Acct-Session-Time

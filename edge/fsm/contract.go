@@ -16,15 +16,14 @@ func (v *version) contract() *contract.Plan {
 // fees is the version's contract with the rules of the region's feature level. Use it wherever an amount is worked out.
 func (s *State) fees(v *version) *contract.Plan {
 	p := v.contract()
-	p.Unrounded, p.Legacy = s.Level < command.LevelWholeFees, s.Level < command.LevelPaidDays
-	p.BeforeLevel9 = s.Level < command.LevelKeptValue
+	p.Before = command.Before(s.Level)
 	return p
 }
 
 // follow links the version in force to the one that a contract is still on. k is the subscription's contract, or a
 // copy of it.
 func (s *State) follow(sub *Subscription, k *contract.State, p *contract.Plan) {
-	if p.Legacy || k.Activated == 0 || k.Ended != 0 {
+	if p.Before.Unversioned || k.Activated == 0 || k.Ended != 0 {
 		return
 	}
 	now := s.seconds()
@@ -46,7 +45,7 @@ func (s *State) follow(sub *Subscription, k *contract.State, p *contract.Plan) {
 
 // announce tells a forecast of the versions that replace the plan after an instant, for a subscriber who holds a version.
 func (s *State) announce(p *contract.Plan, held uint32, after int64) *contract.Plan {
-	if p.Legacy {
+	if p.Before.Unversioned {
 		return p
 	}
 	var instants []int64

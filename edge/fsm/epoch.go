@@ -155,8 +155,9 @@ func (s *State) goOn(sub *Subscription, e *feed.Service, now int64) {
 		return
 	}
 	p := o.contract()
-	p.AnchorByDay = s.Level < command.LevelAnniversary
-	p.BeforeLevel9 = s.Level < command.LevelKeptValue
+	// No release has restored a contract by the rules that levels 7 and 8 replaced.
+	p.Before = command.Before(max(s.Level, command.LevelPaidDays))
+	p.Before.AnchorByDay = command.Before(s.Level).AnchorByDay
 	list := make([]contract.Charged, len(e.Charged))
 	for i, c := range e.Charged {
 		list[i] = contract.Charged(c)

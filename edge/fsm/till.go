@@ -38,7 +38,7 @@ func (s *State) fill(sub *Subscription, o *version, hold []verify.Part, given []
 	t := &s.till
 	all := s.bucketsOf(sub.Account)
 	t.wallet.Buckets, t.buckets, t.limits = t.wallet.Buckets[:0], t.buckets[:0], t.limits[:0]
-	t.wallet.Promotions, t.wallet.LongTurns = nil, s.Level < command.LevelTurns
+	t.wallet.Promotions, t.wallet.Before = nil, command.Before(s.Level)
 	t.wallet.At(s.seconds())
 	own := s.own[sub.ID]
 	t.buckets = slices.Grow(t.buckets, 2*(len(all)+len(own))+1) // pointers into it are kept

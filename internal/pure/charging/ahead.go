@@ -10,7 +10,7 @@ import (
 // that, as it pays a fee.
 func (d *debit) ahead() error {
 	n := d.left - d.s.State.Unpaid(d.left)
-	if n == 0 && d.left > 0 && (d.w.LongTurns || !d.plan.Opens(d.s.Context, &d.s.State)) {
+	if n == 0 && d.left > 0 && (d.w.Before.LongTurns || !d.plan.Opens(d.s.Context, &d.s.State)) {
 		return nil
 	}
 	list, state, err := d.plan.Rate(d.r.Slices, d.s.Context, d.s.State, d.part(n))

@@ -14,6 +14,7 @@ import (
 	"slices"
 
 	"meridian/internal/pure/invariant"
+	"meridian/internal/pure/rating"
 	"meridian/internal/pure/tariff"
 )
 
@@ -71,9 +72,7 @@ type Wallet struct {
 	Buckets    []*Bucket
 	Promotions []Promotion // that pay a part of the usage at hand, in their order
 
-	// LongTurns has it pay as regions below feature level 4 do: a payer goes on to the end of a report where
-	// another could take over, and an allowance pays again for the rest of a step that money has begun.
-	LongTurns bool
+	Before rating.Before // the old rules that apply
 
 	now int64
 }
@@ -129,7 +128,7 @@ func (w *Wallet) Bucket(id string) *Bucket {
 
 // Clone copies the wallet: what is tried on the copy leaves the original as it is.
 func (w *Wallet) Clone() *Wallet {
-	out := &Wallet{Buckets: make([]*Bucket, len(w.Buckets)), Promotions: clonePromotions(w.Promotions), LongTurns: w.LongTurns, now: w.now}
+	out := &Wallet{Buckets: make([]*Bucket, len(w.Buckets)), Promotions: clonePromotions(w.Promotions), Before: w.Before, now: w.now}
 	copies := make([]Bucket, len(w.Buckets))
 	for i, b := range w.Buckets {
 		copies[i] = *b

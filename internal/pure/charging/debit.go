@@ -88,7 +88,7 @@ func Debit(p *rating.Plan, s *Session, w *Wallet, u rating.Use, mode Mode, r *Re
 	if err := d.run(); err != nil {
 		return err
 	}
-	if !d.keeps && !w.LongTurns {
+	if !d.keeps && !w.Before.LongTurns {
 		r.Slices = gather(r.Slices)
 		s.Draws = slices.DeleteFunc(s.Draws, onlyAsked)
 	}
@@ -213,7 +213,7 @@ func (d *debit) walk() error {
 		if err == nil && (!progress || blocked) {
 			progress, err = d.beyond()
 		}
-		if err == nil && progress && d.left > 0 && d.s.State.Ahead() > 0 && !d.w.LongTurns {
+		if err == nil && progress && d.left > 0 && d.s.State.Ahead() > 0 && !d.w.Before.LongTurns {
 			err = d.ahead() // a turn has ended within a step
 		}
 		if err != nil || !progress {
@@ -264,7 +264,7 @@ func (d *debit) round() (progress, blocked bool, err error) {
 		until = min(until, horizon)
 		left, cost, whole := d.left, d.r.Cost, false
 		switch {
-		case b.RatedBy > 0 && d.w.LongTurns:
+		case b.RatedBy > 0 && d.w.Before.LongTurns:
 			err = d.rated(b, until-t)
 		case b.RatedBy > 0: // buckets behind it may pay its price
 			err = d.rated(b, d.lasting())
@@ -279,7 +279,7 @@ func (d *debit) round() (progress, blocked bool, err error) {
 		}
 		paid := d.left < left
 		if paid || d.r.Cost > cost { // what stands before may pay for what comes now
-			return true, d.w.LongTurns && b.Blocking && d.left > 0 && !whole && (until == math.MaxInt64 || !paid), nil
+			return true, d.w.Before.LongTurns && b.Blocking && d.left > 0 && !whole && (until == math.MaxInt64 || !paid), nil
 		}
 		if d.fellShort(b); b.Blocking {
 			return false, true, nil
@@ -443,7 +443,7 @@ func (d *debit) note(b *Bucket, amount int64) {
 // free uses what costs nothing, or what promotions pay in full, and needs no bucket.
 func (d *debit) free(most int64) error {
 	slices, state, n, err := d.plan.Fit(d.r.Slices, d.s.Context, d.s.State, d.part(most), d.gross(0))
-	if err == nil && 0 < n && n < most && !d.keeps && !d.w.LongTurns {
+	if err == nil && 0 < n && n < most && !d.keeps && !d.w.Before.LongTurns {
 		return d.free(n) // without what is due with the count behind them
 	}
 	if err != nil || n == 0 {

@@ -23,7 +23,7 @@ func (d *debit) money(b *Bucket, seconds int64, short bool) (whole bool, err err
 			slices, state, n, err = d.plan.Fit(d.r.Slices, d.s.Context, d.s.State, d.part(want), budget)
 		}
 	}
-	if err == nil && n > 0 && !d.keeps && !d.w.LongTurns {
+	if err == nil && n > 0 && !d.keeps && !d.w.Before.LongTurns {
 		if has := money.Amount(b.Available()); has > 0 && d.net(state.Charged-before) == has { // an empty bucket has no turn, also at price 0
 			n, want = max(d.costing(n, d.gross(has-1)+1), 1), 0
 		}
@@ -37,7 +37,7 @@ func (d *debit) money(b *Bucket, seconds int64, short bool) (whole bool, err err
 	if n == 0 && state.Charged == before {
 		return false, nil
 	}
-	if n == 0 && !d.w.LongTurns && len(slices) > len(d.r.Slices) && slices[len(slices)-1].Kind == rating.KindFee { // no tier is entered by that
+	if n == 0 && !d.w.Before.LongTurns && len(slices) > len(d.r.Slices) && slices[len(slices)-1].Kind == rating.KindFee { // no tier is entered by that
 		state.FlatTo = d.s.State.FlatTo
 	}
 	d.r.Slices, d.s.State = slices, state

@@ -97,7 +97,7 @@ func (d *debit) rated(b *Bucket, seconds int64) error {
 		d.pay(b, cost)
 	} else {
 		_, take := d.draw(b, ahead, 1)
-		if d.w.LongTurns {
+		if d.w.Before.LongTurns {
 			at = d.now()
 		}
 		d.spread(cost, at)
@@ -132,10 +132,10 @@ func (d *debit) aside(b *Bucket, want int64, f fee) (a Aside, next Other, ahead 
 	}
 	has := money.Amount(budget)
 	at := func(n int64) (Aside, Other, int64, error) {
-		return x.At(d.plan, d.s.State, d.s.Context, d.part(n), d.gross(has), d.w.LongTurns)
+		return x.At(d.plan, d.s.State, d.s.Context, d.part(n), d.gross(has), d.w.Before.LongTurns)
 	}
 	a, next, ahead, err = at(want)
-	if n := a.Use.Quantity; err == nil && n > 0 && !d.w.LongTurns {
+	if n := a.Use.Quantity; err == nil && n > 0 && !d.w.Before.LongTurns {
 		spent := func(y Other) bool { return d.net(y.State.Charged-x.State.Charged) == has }
 		if b.Unit == tariff.Money && has > 0 && spent(next) { // an empty bucket has no turn, also at price 0
 			n = 1 + int64(sort.Search(int(n-1), func(k int) bool {
@@ -252,7 +252,7 @@ func (d *debit) ownFee() bool {
 	}
 	rise := f.state.Charged - d.s.State.Charged
 	d.r.Slices, d.s.State = f.slices, f.state
-	d.s.State.Started = d.s.State.Started || !d.w.LongTurns // what begins at a time without a rate has no fee
+	d.s.State.Started = d.s.State.Started || !d.w.Before.LongTurns // what begins at a time without a rate has no fee
 	d.r.Cost += rise
 	d.lessen(rise)
 	return true

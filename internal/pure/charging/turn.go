@@ -25,7 +25,7 @@ func (d *debit) lasting() int64 {
 // fellShort ends the turn of whoever pays instead of a bucket where prices change: it may have enough for
 // what comes then.
 func (d *debit) fellShort(b *Bucket) {
-	if d.w.LongTurns || d.keeps || b.RatedBy == 0 && b.Unit != tariff.Money {
+	if d.w.Before.LongTurns || d.keeps || b.RatedBy == 0 && b.Unit != tariff.Money {
 		return
 	}
 	d.endTurn(d.s.Context)
@@ -84,13 +84,13 @@ func (d *debit) covering(seconds int64) int64 {
 // back pays for what follows it.
 func (d *debit) beyond() (progress bool, err error) {
 	left, n := d.left, d.rising()
-	if !d.w.LongTurns {
+	if !d.w.Before.LongTurns {
 		n = d.within(n, d.lasting())
 	}
 	if n == 0 {
 		return false, nil
 	}
-	if err := d.free(n); err != nil || d.w.LongTurns && !d.falls {
+	if err := d.free(n); err != nil || d.w.Before.LongTurns && !d.falls {
 		return false, err
 	}
 	if d.left < left || d.mode != Owe {

@@ -10,7 +10,7 @@ func TestABarredServiceThatChangesAtItsPeriodsEndGetsNothingBack(t *testing.T) {
 	for _, fee := range []string{"fee 31.00 month calendar days unused", "fee 31.00 month"} {
 		for beforeLevel9, want := range map[bool]int{false: 0, true: 1} {
 			s := subscriber{t: t, plan: offering(t, "old", 1, fee)}
-			s.plan.BeforeLevel9 = beforeLevel9
+			s.plan.Before.RefundsLastBarredDay = beforeLevel9
 			s.plan.Activate(&s.state, berlin(t, "01-01"))
 			s.renew(berlin(t, "01-01"))
 			s.state.Pause(berlin(t, "01-10"))

@@ -11,8 +11,8 @@ import (
 // day of the change belongs to the new plan. Unused days are refunded if their fee is refundable. Otherwise they run on
 // in place of the new plan's fees or, if those are higher, are carried over. See docs/office/plan-changes.md.
 func Change(from, to *Plan, s *State, f *Facts, at int64) ([]Charge, error) {
-	if from.legacy() {
-		return legacyChange(from, to, s, f, at)
+	if from.Before.ChangeWithoutCarry {
+		return changeWithoutCarry(from, to, s, f, at)
 	}
 	earlier, err := from.Finish(s, f)
 	if err != nil {
@@ -67,7 +67,7 @@ func (p *Plan) nearPeriodEnd(s *State, now int64) int64 {
 		if l.fee.Due == tariff.Arrears && end <= now {
 			end = p.span(l.fee, l.Part).until
 		}
-		outlastsBar := !p.BeforeLevel9 && !s.suspended() && l.fee.Due != tariff.Arrears
+		outlastsBar := !p.Before.RefundsLastBarredDay && !s.suspended() && l.fee.Due != tariff.Arrears
 		if (s.Paused == 0 || outlastsBar) && now < end && end <= now+endMargin {
 			return end
 		}

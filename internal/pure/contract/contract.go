@@ -20,23 +20,12 @@ type Plan struct {
 	*tariff.Offering
 	Rating *rating.Plan
 
-	// AnchorByDay has Restore do as regions below feature level 4: it takes an anniversary on the right day
-	// whatever its time of day, so that the next period may be short.
-	AnchorByDay bool
-	// Unrounded keeps charges in micro-units, as regions below feature level 7 do. Their fees in arrears also end at
-	// the instant of a change, not with the last day that is charged.
-	Unrounded bool
-	// Legacy keeps the rules of regions below feature level 8 for new versions, changes of offering and promotions.
-	Legacy bool
-	// BeforeLevel9 lets carried value pay fees in the offering's order, and has Recover forget what a pause has settled.
-	// It also gives a barred service its last paid day back when its plan changes at the period's end, and has Recover
-	// forget the promotions of earlier plans and of one-time charges.
-	BeforeLevel9 bool
+	Before rating.Before // the old rules that apply
 
 	Since  int64 // from when this version is in force; read only of Coming
 	Coming *Plan // the version that will replace this one, for forecasts; nil = none is known
 
-	before    *Plan // see Follow
+	previous  *Plan // see Follow
 	successor *Plan // of a version that has been replaced
 }
 

@@ -234,7 +234,10 @@ func TestContract(t *testing.T) {
 			c.name == "also when there is none between"
 		for _, legacy := range []bool{true, legacyOnly} {
 			for _, p := range plans {
-				p.Legacy = legacy
+				p.Before = rating.Before{}
+				if legacy {
+					p.Before = BeforeLevel8
+				}
 			}
 			if got := play(t, nil, c.script, plans...); got != c.want {
 				t.Errorf("%s, legacy %t:\n%s\nwant\n%s", c.name, legacy, got, c.want)

@@ -63,7 +63,7 @@ func (p *Plan) precedes(s *State, r, earlier *tariff.Recurring) bool {
 	if earlier.Due == tariff.Arrears {
 		return false
 	}
-	return r.Due == tariff.Arrears || s.Carry > 0 && !p.BeforeLevel9 && refundable(earlier) && !refundable(r)
+	return r.Due == tariff.Arrears || s.Carry > 0 && !p.Before.CarryInListedOrder && refundable(earlier) && !refundable(r)
 }
 
 // Used counts the charges at the head of a bill that are for service which was used:

@@ -77,7 +77,7 @@ func (p *Plan) forecast(q *Quote, s *State, f *Facts, opening []Charge, now int6
 func (p *Plan) nextRenewal(s *State) (_ *Plan, at int64, ok bool) {
 	p = p.Synced(s)
 	at, ok = p.Due(s)
-	for p.Coming != nil && p.before == nil && s.Ended == 0 && (!ok || p.Coming.Since <= at) {
+	for p.Coming != nil && p.previous == nil && s.Ended == 0 && (!ok || p.Coming.Since <= at) {
 		p = p.Coming.Follow(p, p.Coming.Since).Synced(s)
 		at, ok = p.Due(s)
 	}

@@ -20,7 +20,7 @@ func (p *Plan) ImportedValue(f *Facts, fee *tariff.Recurring, days, of int64) (m
 	if err != nil {
 		return 0, err
 	}
-	if f == nil || p.BeforeLevel9 {
+	if f == nil || p.Before.ImportedAtListPrice {
 		return price, nil
 	}
 	for _, d := range f.Discounts {

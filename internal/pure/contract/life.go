@@ -24,7 +24,7 @@ func (p *Plan) Sync(s *State, at int64) {
 	if p.succeed(s); p.current(s) != p {
 		return
 	}
-	if !p.legacy() {
+	if !p.Before.Unversioned {
 		s.Version = p.Version
 	}
 	same := len(s.Parts) == len(p.Recurring)
@@ -123,54 +123,6 @@ func (p *Plan) Cancel(s *State, f *Facts, at int64) ([]Charge, error) {
 	return slices.Concat(out, closing, forfeited), nil
 }
 
-// legacyChange is Change below feature level 8. Of
-// components that charge parts of periods
-// the unused days are given back, the day of the change among them, for the new
-// plan charges it. Components that do not go on to the end of what is paid, and
-// what comes in their place begins there. The new plan's one-time charges are due.
-func legacyChange(from, to *Plan, s *State, f *Facts, at int64) ([]Charge, error) {
-	out, err := from.close(s, f, at, byChange)
-	if err != nil {
-		return nil, err
-	}
-	paid := map[string]int64{}
-	rest := s.Rest
-	for i := range from.Recurring {
-		r := &from.Recurring[i]
-		x := s.part(r.Name)
-		if x == nil || prorates(r) || r.Due == tariff.Arrears || x.To <= at {
-			continue
-		}
-		if to.recurring(r.Name) != nil {
-			paid[r.Name] = x.To
-		} else {
-			rest = max(rest, x.To)
-		}
-	}
-	parts := make([]Part, 0, len(to.Recurring))
-	for i := range to.Recurring {
-		r := &to.Recurring[i]
-		start := at
-		if r.Due != tariff.Arrears {
-			start = max(at, rest)
-			if until, known := paid[r.Name]; known {
-				start = until
-			}
-		}
-		x := begin(s, r, start)
-		if start > at {
-			x.From, x.To = at, start
-			if _, goesOn := paid[r.Name]; goesOn {
-				old := s.part(r.Name)
-				x.Anchor, x.From, x.Paid = old.Anchor, old.From, old.Paid
-			}
-		}
-		parts = append(parts, x)
-	}
-	s.Parts, s.Bought, s.Once, s.Rest = parts, at, 0, rest
-	return out, nil
-}
-
 // maxOwed bounds the periods in arrears that an end or a change charges; what is
 // taken as it falls due leaves one.
 const maxOwed = 400
@@ -193,7 +145,7 @@ func (p *Plan) close(s *State, f *Facts, at int64, why closedBy) ([]Charge, erro
 	}
 	for _, l := range p.terms(s) {
 		r, x := l.rule(l.fee), l.Part
-		toEnd := !p.legacy() && !prorates(l.fee) && why != bySuspension && s.Paused == 0
+		toEnd := !p.Before.ArrearsByUsedDays && !prorates(l.fee) && why != bySuspension && s.Paused == 0
 		for range maxOwed {
 			var c Charge
 			var err error
@@ -244,7 +196,8 @@ func (p *Plan) arrears(
 	if c.Price, c.Days, c.Of, err = p.price(r, &w); err != nil {
 		return c, err
 	}
-	if !cancel && !toEnd && prorates(r) && !p.Unrounded { // the day of a change is not charged here, so no invoice may print it
+	// The day of a change is not charged here, so no invoice may print it.
+	if !cancel && !toEnd && prorates(r) && !p.Before.ArrearsEndAtChange {
 		c.To = p.clock(r, x.Anchor).instant(w.to)
 	}
 	x.Next = w.until
@@ -269,7 +222,7 @@ func (p *Plan) credit(r *tariff.Recurring, x *Part, at int64, cancel bool) (c Ch
 	unused, whole := max(w.days(r, day, to), 0), max(w.days(r, from, to), 1)
 	unused = min(unused, whole)
 	switch {
-	case day == to && !p.legacy(): // the period was used to its end
+	case day == to && !p.Before.RefundsUsedPeriod: // the period was used to its end
 		return c, nil
 	case cancel && r.Cancel == tariff.FullCredit:
 		unused = whole

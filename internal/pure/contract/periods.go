@@ -16,7 +16,7 @@ type period struct {
 // ends returns the end of a promotion's last period for a fee. The first fee that the promotion is there for fixes it.
 // calendar is false where the promotion's periods are not counted by the calendar.
 func (p *Plan) ends(s *State, x *tariff.Promotion, c *Charge) (ends int64, calendar bool) {
-	if p.legacy() || x.Periods == 0 || c.Kind != Fee {
+	if p.Before.PromotionsByCharges || x.Periods == 0 || c.Kind != Fee {
 		return 0, false
 	}
 	left := int64(x.Periods)

@@ -89,9 +89,9 @@ func (x Position) Change(to *Plan) (Quote, error) {
 		}
 		q.close(closing)
 		q.Carried, s.Promotion = s.Carry, x.Sold
-	} else if !to.legacy() && to.Version == x.Plan.Version {
+	} else if !to.Before.Unversioned && to.Version == x.Plan.Version {
 		to = x.Plan
-	} else if !to.legacy() {
+	} else if !to.Before.Unversioned {
 		to = to.Follow(x.Plan, x.Now)
 	}
 	if x.stopped() {

@@ -80,10 +80,10 @@ func (p *Plan) Recover(from *Recovery) State {
 			x.Interrupted.ByDays = w.from != w.begin && r.Due == tariff.Arrears
 		}
 	}
-	if from.Paused != 0 && !p.BeforeLevel9 {
+	if from.Paused != 0 && !p.Before.ForgetsPause {
 		p.recoverPause(&s, from)
 	}
-	if !p.BeforeLevel9 {
+	if !p.Before.ForgetsPromotions {
 		p.recallEarlierPlans(&s, from)
 	}
 	p.recall(&s, from.History.Discounts)

@@ -42,7 +42,7 @@ func (p *Plan) recall(s *State, discounts []Discounted) {
 			if u.Times = d.Times; x.Most > 0 {
 				u.Given = d.Given
 			}
-			if d.First == 0 && x.Periods > 0 && !p.BeforeLevel9 { // each one-time charge counts as a period
+			if d.First == 0 && x.Periods > 0 && !p.Before.ForgetsPromotions { // each one-time charge counts as a period
 				u.Periods = d.Times
 			}
 		}

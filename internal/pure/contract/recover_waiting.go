@@ -14,7 +14,10 @@ const longestWait = 2 * 24 * 3600
 
 // recent reports whether a fee may still be waiting for its hour after a period that ended at an instant.
 func (p *Plan) recent(end int64, from *Recovery) bool {
-	return !p.BeforeLevel9 && from.Paused == 0 && from.Changed <= end && end <= from.Now && from.Now < end+longestWait
+	if p.Before.ForgetsWaitingFee {
+		return false
+	}
+	return from.Paused == 0 && from.Changed <= end && end <= from.Now && from.Now < end+longestWait
 }
 
 // justEnded returns the end of the last period of a fee that the plan does not have, if it ran out recently, or else 0.

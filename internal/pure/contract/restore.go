@@ -94,7 +94,8 @@ func (p *Plan) anchor(r *tariff.Recurring, activated int64, c Charged) int64 {
 	}
 	for _, at := range [...]int64{c.First, c.Last} { // it was paused: counted from where it went on
 		x := Part{Anchor: at, Next: next}
-		if w := p.span(r, &x); w.from == w.begin && (c.Until == 0 || p.AnchorByDay || p.clock(r, at).instant(w.from) == next) {
+		w := p.span(r, &x)
+		if w.from == w.begin && (c.Until == 0 || p.Before.AnchorByDay || p.clock(r, at).instant(w.from) == next) {
 			return at
 		}
 	}

@@ -34,7 +34,7 @@ func planOf(t *testing.T, id string, fee tariff.Recurring) *contract.Plan {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &contract.Plan{Offering: o, Rating: p, Legacy: true}
+	return &contract.Plan{Offering: o, Rating: p, Before: contract.BeforeLevel8}
 }
 
 // books takes what is due and keeps what the ledger has of it: nothing of what costs

@@ -7,7 +7,7 @@ import (
 
 // unit is the amount of which every charge is a multiple.
 func (p *Plan) unit() money.Amount {
-	if p.Unrounded {
+	if p.Before.Unrounded {
 		return 1
 	}
 	return p.Currency.MinorUnit()
@@ -15,7 +15,7 @@ func (p *Plan) unit() money.Amount {
 
 // rounding is the direction in which charges are rounded to the unit.
 func (p *Plan) rounding() money.Rounding {
-	if p.Unrounded {
+	if p.Before.Unrounded {
 		return money.HalfEven
 	}
 	rule := p.Rounds()
@@ -33,7 +33,7 @@ func (p *Plan) Prorate(price money.Amount, days, of int64) (money.Amount, error)
 // Refund returns what is given back for the unused ones of the days that were paid. It never exceeds the payment, which
 // has fractions of a minor unit if it was made below feature level 7.
 func (p *Plan) Refund(paid money.Amount, unused, of int64) (money.Amount, error) {
-	if p.Unrounded {
+	if p.Before.Unrounded {
 		used, err := p.Prorate(paid, of-unused, of)
 		return paid - used, err
 	}
@@ -51,7 +51,7 @@ func (p *Plan) share(booked money.Amount, days, of int64) (money.Amount, error) 
 
 // price returns the price of a span, which is days out of the period's of days.
 func (p *Plan) price(r *tariff.Recurring, w *span) (amount money.Amount, days, of int64, err error) {
-	if amount, days, of, err = w.price(r); err != nil || p.Unrounded {
+	if amount, days, of, err = w.price(r); err != nil || p.Before.Unrounded {
 		return amount, days, of, err
 	}
 	if days == of {

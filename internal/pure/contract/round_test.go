@@ -35,7 +35,8 @@ func TestFeesAreWholeMinorUnits(t *testing.T) {
 			Recurring: []tariff.Recurring{fee(c.price)}, Promotions: c.promotions,
 			Rounding: &tariff.Rounding{Mode: c.mode, Places: 6},
 		})
-		p.Currency, p.Unrounded = c.currency, c.unrounded
+		p.Currency = c.currency
+		p.Before.Unrounded, p.Before.ArrearsEndAtChange = c.unrounded, c.unrounded
 		if got := play(t, nil, c.script, p); got != c.want {
 			t.Errorf("%s: %s, want %s", c.name, got, c.want)
 		}
@@ -75,7 +76,7 @@ func TestARefundNeverExceedsTheFee(t *testing.T) {
 func TestRecallCountsAsTheRegionDid(t *testing.T) {
 	for rule, want := range map[tariff.PartPeriod]int64{tariff.PartCounts: 2, tariff.PartExtra: 1} {
 		p := halfPrice(t, fee("31.00"), rule)
-		p.Legacy = true
+		p.Before = BeforeLevel8
 		s := &State{}
 		p.Activate(s, instant(t, "2026-12-28T10:00Z"))
 		for _, from := range []string{"2026-12-28T10:00Z", "2027-01-01T00:00Z"} {
@@ -85,4 +86,9 @@ func TestRecallCountsAsTheRegionDid(t *testing.T) {
 			t.Errorf("%s: %+v, want %d periods", rule, s.Uses, want)
 		}
 	}
+}
+
+// BeforeLevel8 has the rules that level 8 replaced.
+var BeforeLevel8 = rating.Before{
+	Unversioned: true, ChangeWithoutCarry: true, ArrearsByUsedDays: true, RefundsUsedPeriod: true, PromotionsByCharges: true,
 }

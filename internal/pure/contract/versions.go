@@ -9,32 +9,30 @@ import (
 // A contract moves to a new version of its offering in two steps. The old version first charges what belongs to the
 // days before. Then the new version's fees take the place of the old ones. See docs/office/plan-changes.md.
 
-func (p *Plan) legacy() bool { return p.Legacy || p.Unrounded }
-
 // Follow returns the plan for a contract that may still be on an earlier version, which it replaced at since. Call Sync
 // with it before anything else.
 func (p *Plan) Follow(before *Plan, since int64) *Plan {
 	next, old := *p, *before
-	next.Since, next.before = since, &old
-	old.before, old.successor = nil, &next
+	next.Since, next.previous = since, &old
+	old.previous, old.successor = nil, &next
 	return &next
 }
 
 // Synced moves a contract to the plan's version, unless the version before still has a fee to charge. It returns the
 // plan, without the version before once that is done.
 func (p *Plan) Synced(s *State) *Plan {
-	if p.succeed(s); p.before == nil || p.current(s) != p {
+	if p.succeed(s); p.previous == nil || p.current(s) != p {
 		return p
 	}
 	alone := *p
-	alone.before = nil
+	alone.previous = nil
 	return &alone
 }
 
 // current returns the version whose charges come next.
 func (p *Plan) current(s *State) *Plan {
-	if p.before != nil && s.Version == p.before.Version && s.Version != p.Version {
-		return p.before
+	if p.previous != nil && s.Version == p.previous.Version && s.Version != p.Version {
+		return p.previous
 	}
 	return p
 }

@@ -36,7 +36,7 @@ type guide struct {
 // manner is how a guide goes.
 type manner struct {
 	atOnce    bool // a run of counts is priced at once, whoever paid
-	longTurns bool // see charging.Wallet.LongTurns
+	longTurns bool // see rating.Before.LongTurns
 }
 
 // gathers tells whether a report's slices are the same whoever paid: what a minimum adds comes last.

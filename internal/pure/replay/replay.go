@@ -95,7 +95,7 @@ func (v *Version) Record(start int64, u *journal.UsageRecord, paid []Paid) (r Re
 	return r, exact, err
 }
 
-// inParts is Record by one way of paying: see charging.Wallet.LongTurns.
+// inParts is Record by one way of paying: see rating.Before.LongTurns.
 func (v *Version) inParts(u *journal.UsageRecord, paid []Paid, longTurns bool) (r Result, exact bool, err error) {
 	for try := range 3 {
 		list, err := v.jobs(u.Parts)
@@ -106,7 +106,7 @@ func (v *Version) inParts(u *journal.UsageRecord, paid []Paid, longTurns bool) (
 			r, err = v.follow(list, cashOf(u, paid), manner{longTurns: longTurns})
 		} else {
 			w := v.wallet(u, paid, try == 0)
-			w.LongTurns = longTurns
+			w.Before.LongTurns = longTurns
 			r, err = v.run(list, w)
 		}
 		if err != nil && try != 1 {

@@ -187,7 +187,7 @@ func (x *explain) byVersion(c *charged, s *Charge, price money.Amount) {
 		if said = fmt.Sprintf("%s version %d has the price %s", v.ID, v.Version, amount); amount != price {
 			continue
 		}
-		if x.priced(v); !p.Unrounded {
+		if x.priced(v); !p.Before.Unrounded {
 			x.a.Rounding.Charge = "minor units"
 		}
 		s.Kind, s.Whole, s.From = kind, whole, day(v, c.from)
@@ -209,7 +209,8 @@ func (x *explain) byVersion(c *charged, s *Charge, price money.Amount) {
 }
 
 func planOf(v *replay.Version, unrounded bool) *contract.Plan {
-	return &contract.Plan{Offering: v.Offering, Rating: v.Plan, Unrounded: unrounded}
+	before := rating.Before{Unrounded: unrounded, Unversioned: unrounded, PromotionsByCharges: unrounded}
+	return &contract.Plan{Offering: v.Offering, Rating: v.Plan, Before: before}
 }
 
 // priceOf is what a component costs by a version for what a charge is for.
@@ -227,7 +228,7 @@ func priceOf(v *contract.Plan, c *charged) (amount, whole money.Amount, to int64
 		}
 		alone := *v.Offering
 		alone.OneTime, alone.Promotions, alone.Recurring = nil, nil, []tariff.Recurring{r}
-		p := contract.Plan{Offering: &alone, Rating: v.Rating, Unrounded: v.Unrounded}
+		p := contract.Plan{Offering: &alone, Rating: v.Rating, Before: v.Before}
 		s := contract.State{Activated: c.from, Bought: c.from, Parts: []contract.Part{{Component: r.Name, Anchor: c.from, Next: c.from}}}
 		x, due, err := p.Next(&s, nil, math.MaxInt64/4)
 		if err == nil && due && (c.of == 0 && x.Days == x.Of || x.Days == c.days && x.Of == c.of) {
@@ -325,7 +326,7 @@ func (x *explain) credit() {
 // either the rule without rounding or that of a version.
 func (x *explain) refund(paid money.Amount, c *charged) (money.Amount, error) {
 	e := x.q.Entry
-	back, err := (&contract.Plan{Unrounded: true}).Refund(paid, c.days, c.of)
+	back, err := (&contract.Plan{Before: rating.Before{Unrounded: true}}).Refund(paid, c.days, c.of)
 	for _, v := range x.q.Versions {
 		if err == nil && back != money.Amount(e.Amount) && v.ID == e.Offering && v.Version == e.Version {
 			return planOf(v, false).Refund(paid, c.days, c.of)
