@@ -132,6 +132,7 @@ type catalogUpload struct {
 }
 
 type tableUpload struct {
-	File []byte `upload:"text/csv"`
-	ID   string `query:"id" required:"true"`
+	Encoding string `doc:"Of the file. The default is UTF-8." query:"encoding"`
+	File     []byte `upload:"text/csv"`
+	ID       string `query:"id" required:"true"`
 }

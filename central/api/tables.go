@@ -28,7 +28,7 @@ func tableOf(v catalog.Table) tableBody {
 // publishTable takes a table of destinations as CSV, under ?id=. It changes no price
 // before an offering that names it is published.
 func (a *API) publishTable(ctx context.Context, tx store.Tx, c *Call, in tableUpload) (tableBody, error) {
-	destinations, err := catalog.ParseTable("request", in.File)
+	destinations, err := catalog.ParseTable("request", in.File, in.Encoding)
 	if err != nil {
 		return tableBody{}, err
 	}

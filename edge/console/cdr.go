@@ -3,8 +3,8 @@ package console
 import (
 	"cmp"
 	"context"
-	"io"
 	"net/http"
+	"strings"
 
 	"meridian/internal/format/cdr"
 	"meridian/internal/web"
@@ -39,18 +39,18 @@ func cdrPage(r *request) error {
 }
 
 func (r *request) uploadCDR(f *web.Form) (out cdr.File) {
-	file, header, err := r.http.FormFile("file")
-	if err != nil {
+	file := f.File(r.http, "file")
+	if file == nil {
 		f.Fail("file", web.T(r.ctx, "Choose a file."))
 		return out
 	}
-	defer func() { _ = file.Close() }()
-	in := cdr.Upload{NAS: f.Get("nas"), Name: header.Filename}
-	if in.Content, err = io.ReadAll(file); err == nil {
-		err = r.call(http.MethodPost, "/v1/cdr/files", in, &out)
-	}
-	if err != nil {
-		f.Fail("file", err.Error())
+	in := cdr.Upload{NAS: f.Get("nas"), Name: file.Name, Content: file.Data, Encoding: f.Get(web.EncodingField)}
+	if err := r.call(http.MethodPost, "/v1/cdr/files", in, &out); err != nil {
+		field := "file"
+		if strings.Contains(err.Error(), cdr.EncodingRemedy) {
+			field = web.EncodingField
+		}
+		f.Fail(field, err.Error())
 	}
 	return out
 }

@@ -110,7 +110,7 @@ func cdrView(r *request, f *web.Form, all cdr.Status, sources []web.Option) temp
 						if templ_7745c5c3_Err != nil {
 							return templ_7745c5c3_Err
 						}
-						templ_7745c5c3_Err = f.Input(web.Field{Name: "file", Label: web.T(ctx, "File"), Type: "file", Required: true,
+						templ_7745c5c3_Err = f.FileInput(web.Field{Name: "file", Label: web.T(ctx, "File"), Required: true,
 							Hint: web.T(ctx, "Up to 4 MiB. Put a larger file into the watched folder.")}).Render(ctx, templ_7745c5c3_Buffer)
 						if templ_7745c5c3_Err != nil {
 							return templ_7745c5c3_Err

@@ -31,6 +31,7 @@ type watched struct {
 	Offset   int64     `json:"offset"`
 	Line     int       `json:"line"`
 	Mark     string    `json:"mark"`
+	Encoding string    `json:"encoding,omitempty"` // the source's, when the file was read
 }
 
 // Scan reads what is new in the sources' folders. It changes no file there. Problem and Status tell of failures.
@@ -95,6 +96,9 @@ func (m *Importer) follow(ctx context.Context, l *cdr.Layout, dir string, e fs.D
 		return false, err
 	}
 	size := info.Size()
+	if w.Encoding != l.Encoding && w.Errors > 0 { // its bad rows may be valid now
+		w.Size, w.Offset = 0, 0
+	}
 	switch {
 	case !info.Mode().IsRegular():
 		return false, errors.New("it is not a regular file: copy the file here, or link the whole folder")
@@ -124,6 +128,7 @@ func (m *Importer) follow(ctx context.Context, l *cdr.Layout, dir string, e fs.D
 		w.Charged += part.Charged
 		return true, err
 	}
+	w.Encoding = l.Encoding
 	if w.Add(part.Counts); part.TooOld > 0 {
 		m.change(func(s *state) { s.LastTooOld = w.At })
 	}

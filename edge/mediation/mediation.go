@@ -120,6 +120,14 @@ func (m *Importer) Upload(ctx context.Context, in cdr.Upload, by string) (cdr.Fi
 	if err != nil {
 		return file, err
 	}
+	if in.Encoding != "" {
+		source := l.Source
+		source.Encoding = in.Encoding
+		var p *cdr.Problem
+		if l, p = source.Layout(); p != nil {
+			return file, p
+		}
+	}
 	err = m.exclusively(func() error {
 		_, err := m.read(ctx, l, &file, bytes.NewReader(in.Content), 0)
 		m.change(func(s *state) { s.Uploads = append(s.Uploads[max(len(s.Uploads)-filesListed+1, 0):], file) })

@@ -30,7 +30,10 @@ type Form struct {
 	ID     string // tells apart the fields of two forms on one page
 	Asking bool   // its marked fields are questions, so no error is shown above them
 
+	Sealer Sealer // of the file that FileInput keeps; nil if it has no secrets
+
 	problems []problem
+	file     *File
 }
 
 type problem struct {

@@ -16,8 +16,8 @@ import (
 
 // ParseTable reads a table of destinations: CSV with the columns prefix and zone. It
 // reports every fault at once.
-func ParseTable(name string, data []byte) ([]tariff.Destination, error) {
-	list, wrong := sheet.ReadPrefixes(name, data)
+func ParseTable(name string, data []byte, encoding string) ([]tariff.Destination, error) {
+	list, wrong := sheet.ReadPrefixes(name, data, encoding)
 	var faults fault.Collector
 	for _, f := range wrong {
 		faults.Add(fault.Bad(f.Where(), f.Value, f.What, f.Remedy))

@@ -17,7 +17,7 @@ func AddTableFlags(cmd *cobra.Command, o *tabular.Options) {
 		to         *string
 		name, help string
 	}{
-		{&o.Encoding, "encoding", "`name` of the file's encoding, such as utf-8 or windows-1251 (default: detected)"},
+		{&o.Encoding, "encoding", "`name` of the file's encoding, such as windows-1251 (default: UTF-8)"},
 		{&o.Separator, "separator", "`character` between cells, or comma, semicolon, tab, pipe (default: detected)"},
 		{&o.Decimal, "decimal", "decimal `mark`: point or comma (default: detected)"},
 		{&o.DateOrder, "date-order", "`order` in dates such as 05/03/2026: dmy, mdy or ymd (default: detected)"},

@@ -50,6 +50,9 @@ func (c *ctl) bankImport() *cobra.Command {
 		if err != nil {
 			return err
 		}
+		if in.Mapping != "" { // the flag overrides the saved mapping's encoding
+			in.Encoding, table.Encoding = table.Encoding, ""
+		}
 		if table != (bankfile.Mapping{}) {
 			in.Table = &table
 		}

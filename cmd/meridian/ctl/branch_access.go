@@ -17,6 +17,7 @@ import (
 	"meridian/cmd/meridian/client/branchclient"
 	"meridian/cmd/meridian/ctl/oldserver"
 	"meridian/cmd/meridian/tools"
+	"meridian/internal/format/charset"
 	"meridian/internal/pure/zones"
 	"meridian/radius/proxy"
 )
@@ -76,7 +77,11 @@ func (s *answerSender) flush() error {
 	return s.client.Post(s.cmd.Context(), "/answers", batch, nil)
 }
 
-func (s *answerSender) readLog(name, zoneName string) error {
+func (s *answerSender) readLog(name, encodingName, zoneName string) error {
+	encoding, err := charset.Named(encodingName)
+	if err != nil {
+		return exitcode.Misuse("--encoding is %q: %w", encodingName, err)
+	}
 	zone, err := zones.Load(zones.Latest, zoneName)
 	if err != nil {
 		return exitcode.Misuse("--zone is %q: use a name such as Europe/Berlin", zoneName)
@@ -86,7 +91,7 @@ func (s *answerSender) readLog(name, zoneName string) error {
 		return exitcode.Misuse("%w", err)
 	}
 	defer func() { _ = file.Close() }()
-	answers, err := oldserver.ReadLog(s.cmd.Context(), name, file, zone)
+	answers, err := oldserver.ReadLog(s.cmd.Context(), name, file, encoding, zone)
 	if err != nil {
 		return exitcode.Check("%w", err)
 	}
@@ -125,7 +130,7 @@ func (s *answerSender) ask(server, nas, file string, rate int) (skipped int, err
 }
 
 func (c *ctl) branchAnswers() *cobra.Command {
-	var log, zone, server, nas, file string
+	var log, encoding, zone, server, nas, file string
 	var rate int
 	var tables *tools.ExportedFlags
 	cmd := c.onBranch("answers BRANCH", "Add the old RADIUS server's answers, for the dry run to compare",
@@ -140,7 +145,7 @@ func (c *ctl) branchAnswers() *cobra.Command {
 			case branch.Package == nil || branch.Package.State != branches.Ready:
 				err = exitcode.Check("the branch has no package: upload one first")
 			case log != "":
-				err = s.readLog(log, zone)
+				err = s.readLog(log, encoding, zone)
 			default:
 				s.request.Source = "asked"
 				skipped, err = s.ask(server, nas, file, rate)
@@ -159,6 +164,7 @@ func (c *ctl) branchAnswers() *cobra.Command {
 	tables = tools.AddExportedFlags(cmd)
 	f := cmd.Flags()
 	f.StringVar(&log, "log", "", "the `file` with FreeRADIUS's radius.log, or with an export of radpostauth")
+	f.StringVar(&encoding, "encoding", "", "the `name` of the log's encoding, such as windows-1251 (default: UTF-8)")
 	f.StringVar(&zone, "zone", "", "the time `zone` of the log, such as Europe/Berlin")
 	f.StringVar(&server, "ask", "", "the old server's IP `address`, with a port unless it is 1812")
 	f.StringVar(&file, "package", "", "the package `file` with the logins to ask about")

@@ -22,13 +22,14 @@ import (
 
 func (c *ctl) branchUpload() *cobra.Command {
 	var tables *tools.ExportedFlags
+	var encoding string
 	upload := func(cmd *cobra.Command, b branchclient.Client, args []string) error {
 		if info, err := os.Stat(args[0]); err != nil {
 			return exitcode.Misuse("%w", err)
 		} else if info.Size() > branches.MaxPackage {
 			return exitcode.Misuse("%s is larger than %d GiB: extract less history", args[0], branches.MaxPackage>>30)
 		}
-		in := branches.Upload{Name: filepath.Base(args[0]), ExportedAt: tables.AsOf}
+		in := branches.Upload{Name: filepath.Base(args[0]), ExportedAt: tables.AsOf, Encoding: encoding}
 		if m, err := tools.ReadMappingFile(tables.Mapping); err != nil {
 			return err
 		} else if tables.Mapping != "" {
@@ -53,6 +54,8 @@ func (c *ctl) branchUpload() *cobra.Command {
 	}
 	cmd := c.onBranch("upload BRANCH FILE",
 		"Step 1: upload a migration package, or a folder, ZIP or workbook of exported tables", "", upload)
+	cmd.Flags().StringVar(&encoding, "encoding", "",
+		"the `name` of the files' encoding, unless branch.csv or the mapping has one (default: the branch's last one, or UTF-8)")
 	tables = tools.AddExportedFlags(cmd)
 	return cmd
 }

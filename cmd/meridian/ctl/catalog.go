@@ -76,13 +76,14 @@ func (c *ctl) publish() *cobra.Command {
 		}
 		return c.print(cmd, answer, err)
 	}
+	tools.AddTableEncoding(cmd)
 	return withoutFields(cmd, "hash action proposed_at decided_by decided_at")
 }
 
 // catalogText reads a catalog file, or standard input for "-".
 func catalogText(cmd *cobra.Command, file string) ([]byte, error) {
 	if file != "-" {
-		return withPrefixes(file)
+		return withPrefixes(file, tools.TableEncoding(cmd))
 	}
 	text, err := io.ReadAll(io.LimitReader(cmd.InOrStdin(), api.MaxCatalog+1)) // the centre refuses a longer one
 	if err != nil {
@@ -105,7 +106,7 @@ func (c *ctl) listOfferings() *cobra.Command {
 }
 
 // withPrefixes reads a sheet with the prefix files that lie beside it.
-func withPrefixes(file string) ([]byte, error) {
+func withPrefixes(file, encoding string) ([]byte, error) {
 	data, err := tools.ReadCatalogFile(file)
 	if err != nil {
 		return nil, err
@@ -115,7 +116,7 @@ func withPrefixes(file string) ([]byte, error) {
 		return nil, exitcode.Misuse("cannot read the catalog file: %w", err)
 	}
 	defer root.Close()
-	if data, err = sheet.Inline(data, root.FS()); err != nil {
+	if data, err = sheet.Inline(data, sheet.Folder{FS: root.FS(), Encoding: encoding}); err != nil {
 		return nil, exitcode.Misuse("catalog file %s: %w", file, err)
 	}
 	return data, nil
@@ -132,7 +133,7 @@ func (c *ctl) publishTable() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&key, "key", "", keyUsage)
 	var format tabular.Options
-	cmd.Flags().StringVar(&format.Encoding, "encoding", "", "the file's text `encoding`, such as windows-1251 (default: detected)")
+	cmd.Flags().StringVar(&format.Encoding, "encoding", "", "the file's text `encoding`, such as windows-1251 (default: UTF-8)")
 	cmd.Flags().StringVar(&format.Separator, "separator", "", "the `character` between columns (default: detected)")
 	cmd.Flags().StringVar(&format.Sheet, "sheet", "", "`name` or number of the worksheet in an XLSX file")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

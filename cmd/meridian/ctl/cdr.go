@@ -30,6 +30,7 @@ func (c *ctl) cdrSources() *cobra.Command {
 	f.StringToStringVar(&in.Columns, "columns", nil, "`field=column` pairs, by header or by number; the fields are "+strings.Join(cdr.Fields(), ", "))
 	f.StringSliceVar(&in.Only, "only", nil, "charge only rows whose context or filter column has one of these `values`")
 	f.StringVar(&in.Separator, "separator", "", "the `separator`: comma, semicolon, tab or pipe")
+	f.StringVar(&in.Encoding, "encoding", "", "`name` of the files' encoding, such as windows-1251 (default: UTF-8)")
 	f.StringVar(&in.DateOrder, "date-order", "", "`order` of dates such as 01/02/2027: dmy, mdy or ymd")
 	f.StringVar(&in.From, "from", "", "skip records that began before this `day`")
 	f.IntVar(&in.MaxAgeDays, "max-age-days", cdr.DefaultMaxAgeDays, "records that are more `days` old are not charged")
@@ -84,6 +85,7 @@ func (c *ctl) uploadCDR() *cobra.Command {
 		Long:    "Prints how many records were charged, and how many went to the node's error queue. A file that is sent again charges nothing twice.",
 		Example: cli.Examples("ctl edge cdr upload FILE --dir .demo --nas NAS_ID")}
 	nas := cmd.Flags().String("nas", "", "`id` of the NAS whose usage the file holds")
+	encoding := cmd.Flags().String("encoding", "", "`name` of the file's encoding (default: the source's)")
 	cli.MustMark(cmd, "nas")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		file, err := os.Open(args[0])
@@ -98,7 +100,7 @@ func (c *ctl) uploadCDR() *cobra.Command {
 		if len(content) > cdr.MaxUpload {
 			return exitcode.Misuse("%s is larger than %d MiB: put it into the watched folder", args[0], cdr.MaxUpload>>20)
 		}
-		return c.postCDR(cmd, "files", cdr.Upload{NAS: *nas, Name: filepath.Base(args[0]), Content: content})
+		return c.postCDR(cmd, "files", cdr.Upload{NAS: *nas, Name: filepath.Base(args[0]), Content: content, Encoding: *encoding})
 	}
 	return cmd
 }

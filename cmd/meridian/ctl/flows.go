@@ -80,7 +80,7 @@ func (c *ctl) trafficClasses() *cobra.Command {
 	}
 	f := load.Flags()
 	f.StringVar(&in.Default, "default", "", "`class` of all other addresses (default: "+flowrule.DefaultClass+")")
-	f.StringVar(&in.Encoding, "encoding", "", "`name` of the file's encoding (default: detected)")
+	f.StringVar(&in.Encoding, "encoding", "", "`name` of the file's encoding (default: UTF-8)")
 	f.StringVar(&in.Separator, "separator", "", "`character` between cells, or comma, semicolon, tab, pipe (default: detected)")
 	f.StringVar(&in.Sheet, "sheet", "", "`name` or number of the XLSX worksheet (default: the one that has the columns)")
 	f.StringVar(&when, "from", "", "day or `time` from which it applies (default: now)")

@@ -92,7 +92,7 @@ func (c *ctl) importSubscribers(cmd *cobra.Command, file string, cfg importer.Co
 	}
 
 	_, _ = fmt.Fprintf(stderr, "reading %s: %s\n", cfg.File, table.Format())
-	early := table.Warnings() // about the encoding and the columns: shown while there is time to stop
+	early := table.Warnings() // about the columns: shown while there is time to stop
 	cli.PrintTableWarnings(stderr, early)
 	lastProgress := time.Now()
 	cfg.Centre = client

@@ -71,7 +71,7 @@ func MappingFlags(cmd *cobra.Command) func() (bankfile.Mapping, error) {
 	}
 	f := cmd.Flags()
 	f.StringArrayVar(&pairs, "column", nil, "a table's column as `role=header`; the roles are "+strings.Join(roles, ", "))
-	f.StringVar(&m.Encoding, "encoding", "", "the `name` of the file's encoding, such as windows-1251 (default: detected)")
+	f.StringVar(&m.Encoding, "encoding", "", "the `name` of the file's encoding, such as windows-1251 (default: what the file declares, or UTF-8)")
 	f.StringVar(&m.Separator, "separator", "", "the `character` between cells (default: detected)")
 	f.StringVar(&m.Decimal, "decimal", "", "the decimal `mark`: point or comma (default: detected)")
 	f.StringVar(&m.DateOrder, "date-order", "", "the `order` of a date's parts: dmy, mdy or ymd (default: detected)")

@@ -101,7 +101,7 @@ func QuestionsOf(found *survey.TableSurvey) string {
 }
 
 func branchMappingCommand() *cobra.Command {
-	var earlier, currency, zone, out string
+	var earlier, currency, zone, encoding, out string
 	cmd := &cobra.Command{
 		Use: "mapping TABLES", Short: "Propose which exported table and column is which", Args: cobra.ExactArgs(1),
 		Long: "TABLES is a folder, a ZIP file or a workbook from a system that has no reader. Check the file that this writes, and\n" +
@@ -112,6 +112,7 @@ func branchMappingCommand() *cobra.Command {
 	f.StringVar(&earlier, "mapping", "", "an earlier mapping `file`, whose answers are kept")
 	f.StringVar(&currency, "currency", "", "the currency `code` of the amounts")
 	f.StringVar(&zone, "zone", "", "the time `zone` of the tables' times")
+	f.StringVar(&encoding, "encoding", "", "the `name` of the tables' encoding, such as windows-1251 (default: UTF-8)")
 	f.StringVar(&out, "out", "", "the `file` to write")
 	cli.MustMark(cmd, "out")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -120,6 +121,7 @@ func branchMappingCommand() *cobra.Command {
 			return err
 		}
 		m.Currency, m.Zone = cmp.Or(currency, m.Currency), cmp.Or(zone, m.Zone)
+		m.Encoding = cmp.Or(encoding, m.Encoding)
 		tables, found, err := surveyTables(cmd, args[0], m)
 		if err != nil {
 			return err

@@ -38,7 +38,7 @@ const tableHelp = "a shared prefix table as `name=file`: CSV, TSV or XLSX with t
 
 // readSheet reads a file's offerings, with the prefix tables that lie beside it.
 // Faults of the sheet come as sheet.Faults, and so do those of more checks.
-func readSheet(file string, tables map[string]*rating.Prefixes, more ...func(*tariff.Offering) error) ([]tariff.Offering, error) {
+func readSheet(cmd *cobra.Command, file string, tables map[string]*rating.Prefixes, more ...func(*tariff.Offering) error) ([]tariff.Offering, error) {
 	data, err := ReadCatalogFile(file)
 	if err != nil {
 		return nil, err
@@ -48,13 +48,15 @@ func readSheet(file string, tables map[string]*rating.Prefixes, more ...func(*ta
 		return nil, exitcode.Misuse("catalog file: %w", err)
 	}
 	defer root.Close()
-	return sheet.Read(file, data, root.FS(), append(more, ratable(tables))...)
+	return sheet.Read(file, data, sheet.Folder{FS: root.FS(), Encoding: TableEncoding(cmd)}, append(more, ratable(tables))...)
 }
 
 // toldOf finds in a sheet without faults what a check tells, at its places.
-func toldOf(file string, tables map[string]*rating.Prefixes, offerings []tariff.Offering, check func(*tariff.Offering) error) (told sheet.Faults) {
+func toldOf(
+	cmd *cobra.Command, file string, tables map[string]*rating.Prefixes, offerings []tariff.Offering, check func(*tariff.Offering) error,
+) (told sheet.Faults) {
 	if slices.ContainsFunc(offerings, func(o tariff.Offering) bool { return check(&o) != nil }) {
-		_, err := readSheet(file, tables, check)
+		_, err := readSheet(cmd, file, tables, check)
 		errors.As(err, &told)
 	}
 	return told
@@ -107,7 +109,7 @@ func validateCommand() *cobra.Command {
 			var files []checkedFile
 			faults, broken := 0, 0
 			for _, name := range args {
-				f, err := checkSheet(name, tables)
+				f, err := checkSheet(cmd, name, tables)
 				if err != nil {
 					return err
 				}
@@ -126,12 +128,13 @@ func validateCommand() *cobra.Command {
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print a JSON array, one object for each file")
 	cmd.Flags().StringSliceVar(&shared, "table", nil, tableHelp)
+	AddTableEncoding(cmd)
 	return cmd
 }
 
-func checkSheet(name string, tables map[string]*rating.Prefixes) (checkedFile, error) {
+func checkSheet(cmd *cobra.Command, name string, tables map[string]*rating.Prefixes) (checkedFile, error) {
 	f := checkedFile{File: name}
-	offerings, err := readSheet(name, tables)
+	offerings, err := readSheet(cmd, name, tables)
 	if errors.As(err, &f.Faults) {
 		return f, nil
 	}
@@ -142,8 +145,8 @@ func checkSheet(name string, tables map[string]*rating.Prefixes) (checkedFile, e
 	for i := range offerings {
 		f.Offerings = append(f.Offerings, checkedOffering{offerings[i].ID, offerings[i].Name, publishable(&offerings[i]) == nil})
 	}
-	f.NotLive = toldOf(name, tables, offerings, publishable)
-	f.Warnings = toldOf(name, tables, offerings, (*tariff.Offering).Warnings)
+	f.NotLive = toldOf(cmd, name, tables, offerings, publishable)
+	f.Warnings = toldOf(cmd, name, tables, offerings, (*tariff.Offering).Warnings)
 	return f, nil
 }
 
@@ -208,7 +211,7 @@ func diffCommand() *cobra.Command {
 			}
 			var sides [2][]tariff.Offering
 			for i, name := range args {
-				if sides[i], err = readSheet(name, tables); err != nil {
+				if sides[i], err = readSheet(cmd, name, tables); err != nil {
 					return faulty(name, err)
 				}
 			}
@@ -217,6 +220,7 @@ func diffCommand() *cobra.Command {
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print a JSON array, one object for each change")
 	cmd.Flags().StringSliceVar(&shared, "table", nil, tableHelp)
+	AddTableEncoding(cmd)
 	return cmd
 }
 

@@ -40,12 +40,27 @@ func ReadPrefixTable(cmd *cobra.Command, file string, options *tabular.Options) 
 		return sheet.PrefixTable{}, exitcode.Misuse("prefix table: %w", err)
 	}
 	defer func() { _ = f.Close() }() // only read
-	table, faults := sheet.ReadPrefixTable(cmd.Context(), file, f, options)
+	flags := options != nil
+	if !flags {
+		options = &tabular.Options{Encoding: TableEncoding(cmd)}
+	}
+	table, faults := sheet.ReadPrefixTable(cmd.Context(), file, f, *options, flags)
 	if len(faults) > 0 {
 		return table, faulty(file, faults)
 	}
 	cli.PrintTableWarnings(cmd.ErrOrStderr(), table.Warnings)
 	return table, nil
+}
+
+// AddTableEncoding gives a command that reads catalog files the flag for the encoding of their prefix tables.
+func AddTableEncoding(cmd *cobra.Command) {
+	cmd.Flags().String("table-encoding", "", "`name` of the prefix tables' encoding, such as windows-1251 (default: UTF-8)")
+}
+
+// TableEncoding returns the flag of AddTableEncoding.
+func TableEncoding(cmd *cobra.Command) string {
+	name, _ := cmd.Flags().GetString("table-encoding") // a command without the flag reads UTF-8
+	return name
 }
 
 // loadSharedTables reads the tables of --table NAME=FILE.

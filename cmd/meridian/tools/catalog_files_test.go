@@ -67,7 +67,7 @@ func TestAPublishedTableIsSentAsPlainCSV(t *testing.T) {
 	if err := os.WriteFile(file, []byte("Rates 2026\r\n\r\nZONE;Prefix\r\n\xcc\xee\xf1\xea\xe2\xe0;'+7 495\r\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if code, out := catalogRun("ctl catalog table world " + file + " --url " + server.URL); code != 0 {
+	if code, out := catalogRun("ctl catalog table world " + file + " --encoding windows-1251 --url " + server.URL); code != 0 {
 		t.Fatalf("exit %d: %s", code, out)
 	}
 	if got, want := <-sent, "prefix,zone\n+7495,Москва\n"; got != want {

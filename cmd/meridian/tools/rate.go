@@ -66,6 +66,7 @@ Rows with errors are skipped and listed at the end; the exit status is then 1.`,
 	f.StringVar(&r.usage, "usage", "", "`file` of usage: CSV, XLSX or JSON; - is standard input")
 	f.StringVar(&r.balances, "balances", "", "`file` of starting balances: CSV, XLSX or JSON")
 	f.StringSliceVar(&r.tables, "table", nil, tableHelp)
+	AddTableEncoding(cmd)
 	f.StringSliceVar(&r.taxes, "tax", nil, "tax rate as `code=percentage`, such as STD=20%; --json then shows the tax included in each cost")
 	f.BoolVar(&r.explain, "explain", false, "explain how each price was computed")
 	f.StringVar(&r.lang, "lang", string(why.English), "`language` of the explanations: en, ru or ar")
@@ -100,7 +101,7 @@ func (r *rateFlags) run(cmd *cobra.Command) error {
 		}
 		taxes[code] = tariff.Percent(ppm)
 	}
-	offerings, err := readSheet(r.tariff, tables)
+	offerings, err := readSheet(cmd, r.tariff, tables)
 	if err != nil {
 		return faulty(r.tariff, err)
 	}
@@ -108,7 +109,7 @@ func (r *rateFlags) run(cmd *cobra.Command) error {
 	if err != nil {
 		return exitcode.Check("%w", err)
 	}
-	for _, w := range toldOf(r.tariff, tables, offerings, (*tariff.Offering).Warnings) {
+	for _, w := range toldOf(cmd, r.tariff, tables, offerings, (*tariff.Offering).Warnings) {
 		if strings.Contains(w.Path, "allowances[") { // who pays is not as one would think
 			fmt.Fprintln(cmd.ErrOrStderr(), remark("warning", w))
 		}

@@ -53,6 +53,7 @@ func simulateCommand() *cobra.Command {
 	f.StringVar(&s.usage, "usage", "", "`file` of usage, CSV or JSON; - is standard input")
 	f.StringVar(&s.balances, "balances", "", "`file` of starting balances, CSV or JSON")
 	f.StringSliceVar(&s.tables, "table", nil, tableHelp)
+	AddTableEncoding(cmd)
 	f.StringVar(&s.others.As, "as", "", "rate usage of offerings that the draft lacks as this `offering` of the draft")
 	f.BoolVar(&s.others.Skip, "skip-others", false, "leave out subscriptions of offerings that the draft lacks")
 	cmd.MarkFlagsMutuallyExclusive("as", "skip-others")
@@ -76,7 +77,7 @@ func (s *simulateFlags) run(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	draft, err := readSheet(s.tariff, tables)
+	draft, err := readSheet(cmd, s.tariff, tables)
 	if err != nil {
 		return faulty(s.tariff, err)
 	}
@@ -99,7 +100,7 @@ func (s *simulateFlags) run(cmd *cobra.Command) error {
 	var before []trial.Rated
 	var against []tariff.Offering
 	if s.against != "" {
-		if against, err = readSheet(s.against, tables); err != nil {
+		if against, err = readSheet(cmd, s.against, tables); err != nil {
 			return faulty(s.against, err)
 		}
 		before, err = s.side(s.against, against, taken.Kept, in.Balances, tables)

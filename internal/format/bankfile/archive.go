@@ -135,6 +135,7 @@ func (f *File) add(member *File, name string) error {
 		}
 	}
 	f.Statements, f.Former = append(f.Statements, member.Statements...), append(f.Former, member.Former...)
+	f.notUnicode = f.notUnicode || member.notUnicode
 	for _, w := range member.Warnings {
 		f.Warnings = append(f.Warnings, "in "+name+": "+w)
 	}

@@ -16,6 +16,7 @@ import (
 	"strings"
 	"unicode"
 
+	"meridian/internal/format/charset"
 	"meridian/internal/format/tabular"
 	"meridian/internal/pure/money"
 )
@@ -54,11 +55,12 @@ type File struct {
 	Format     string // of its statements; several are separated by commas
 	Statements []Statement
 	Warnings   []string // what the reader assumed or skipped
-	// Former holds the statements as release c652989c read them, where it knew fewer headers or encodings. A caller
-	// needs them to recognise a file that it imported then.
+	// Former holds the statements as release c652989c read them, where it knew fewer headers. A caller needs
+	// them to recognise a file that it imported then.
 	Former []Statement
 
-	novel bool // that release may have read the file otherwise
+	novel      bool // that release may have read the file otherwise
+	notUnicode bool // see Misreadings
 }
 
 // Statement is the movement on one bank account in one period.
@@ -125,7 +127,8 @@ type Options struct {
 	// Currency is that of a file that names none.
 	Currency money.Currency
 
-	former bool // read as File.Former describes
+	former  bool   // read as File.Former describes
+	misread string // see File.Misreadings
 }
 
 // Error is a problem that stops a file from being read.
@@ -165,10 +168,14 @@ func Read(ctx context.Context, data []byte, o Options) (*File, error) {
 
 // readFile reads anything but an archive.
 func readFile(ctx context.Context, data []byte, o Options) (*File, error) {
+	if f := misreading(ctx, data, o); f != nil {
+		return f, nil
+	}
 	f, err := parse(ctx, data, o)
 	if err != nil {
 		return nil, err
 	}
+	f.notUnicode = f.Format != OneC && !isUnicode(data)
 	if err := f.describe(); err != nil {
 		return nil, err
 	}
@@ -215,54 +222,37 @@ func (f *File) describe() error {
 
 func parse(ctx context.Context, data []byte, o Options) (*File, error) {
 	if bytes.HasPrefix(data, []byte(zipStart)) {
-		o.Mapping = o.withoutCodePage()
 		return readTable(ctx, data, o)
 	}
-	data, guessed := decodeCentral(data, &o)
-	f, err := parseText(ctx, data, o)
-	if err == nil && guessed != "" {
-		f.novel, f.Warnings = true, append(f.Warnings, readAs(guessed))
-	}
-	return f, err
-}
-
-func readAs(encoding string) string {
-	return "the text was read as " + encoding + ": if names look wrong, name the encoding"
-}
-
-func parseText(ctx context.Context, data []byte, o Options) (*File, error) {
-	head, _, err := tabular.DecodeText(data[:min(len(data), 16<<10)], o.Encoding)
+	named, err := charset.Named(o.Encoding)
 	if err != nil {
-		return nil, err
+		return nil, o.Validate()
 	}
+	head := named.Convert(data[:min(len(data), 16<<10)])
 	var read func(text string) (*File, error)
 	encoding := o.Encoding
 	switch head = strings.TrimLeft(head, " \t\r\n\ufeff"); {
 	case head == "":
 		return nil, problem(0, emptyFile, downloadAgain)
 	case ofxStart.MatchString(head):
-		read, encoding = readOFX, ofxEncoding(data, head, encoding)
+		read, encoding = readOFX, cmp.Or(encoding, ofxEncoding(head))
 	case strings.HasPrefix(head, "<"):
-		read, encoding = readCamt, xmlEncoding(data, head, encoding)
+		read, encoding = readCamt, cmp.Or(encoding, xmlEncoding(head))
 	case strings.HasPrefix(strings.ToLower(head), "1cclientbankexchange"):
-		read, encoding = readOneC, oneCEncoding(data, encoding)
+		read, encoding = readOneC, cmp.Or(oneCEncoding(data), encoding)
 	case mt940Start.MatchString(head):
 		read = readMT940
 	default:
 		return readTable(ctx, data, o)
 	}
-	text, guessed, err := tabular.DecodeText(data, encoding)
+	text, err := decode(data, encoding)
 	if err != nil {
 		return nil, err
 	}
 	if !strings.HasPrefix(head, "<") && max(strings.Count(text, "\n"), strings.Count(text, "\r"), strings.Count(text, "@@")) > maxLines {
 		return nil, problem(0, fmt.Sprintf("the file has more than %d lines", maxLines), "export a shorter period")
 	}
-	f, err := read(text)
-	if err == nil && guessed != "" {
-		f.Warnings = append(f.Warnings, readAs(guessed))
-	}
-	return f, err
+	return read(text)
 }
 
 // lines splits a text at any kind of line end.

@@ -9,10 +9,8 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"meridian/internal/format/bounded"
-	"meridian/internal/format/tabular"
 	"meridian/internal/pure/money"
 )
 
@@ -105,11 +103,11 @@ type camtTransaction struct {
 
 var declaredEncoding = regexp.MustCompile(`^<\?xml[^>]*encoding\s*=\s*["']([\w.:-]+)`)
 
-// xmlEncoding believes the declaration unless the file is UTF-8, as it is after many editors have saved it.
-func xmlEncoding(data []byte, head, given string) string {
+// xmlEncoding returns the declared encoding, or "". A declaration that can be read without a mark is not in UTF-16.
+func xmlEncoding(head string) string {
 	m := declaredEncoding.FindStringSubmatch(head)
-	if given != "" || m == nil || utf8.Valid(data) || strings.HasPrefix(strings.ToLower(m[1]), "utf") || (tabular.Options{Encoding: m[1]}).Validate() != nil {
-		return given
+	if m == nil || strings.HasPrefix(strings.ToLower(m[1]), "utf") {
+		return ""
 	}
 	return m[1]
 }

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -156,18 +157,18 @@ func TestCentralEuropeanEncodings(t *testing.T) {
 		table               *charmap.Charmap
 		header, name, given string
 	}{
-		{charmap.CodePage852, czech, "Jiří Dvořák", ""},
-		{charmap.CodePage852, polish, "Paweł Żółć", ""},
-		{charmap.CodePage852, english, "Kovács Győző", ""},
-		{charmap.CodePage852, english, "Novák", ""},
+		{charmap.CodePage852, czech, "Jiří Dvořák", "cp852"},
+		{charmap.CodePage852, polish, "Paweł Żółć", "cp852"},
+		{charmap.CodePage852, english, "Kovács Győző", "cp852"},
+		{charmap.CodePage852, english, "Novák", "cp852"},
 		{charmap.CodePage852, english, "Č", "CP852"},
-		{charmap.Windows1250, czech, "Jiří Dvořák", ""},
-		{charmap.Windows1250, polish, "Michał Wąs", ""},
-		{charmap.Windows1252, english, "Søren O’Brien, François Müller à 5 €", ""},
-		{charmap.Windows1252, english, "João Conceição", ""},
-		{charmap.Windows1251, english, "Иванов Иван, тариф Home", ""},
-		{charmap.CodePage866, english, "Иванов Иван", ""},
-		{charmap.Windows1256, english, "أحمد علي", ""},
+		{charmap.Windows1250, czech, "Jiří Dvořák", "windows-1250"},
+		{charmap.Windows1250, polish, "Michał Wąs", "windows-1250"},
+		{charmap.Windows1252, english, "Søren O’Brien, François Müller à 5 €", "windows-1252"},
+		{charmap.Windows1252, english, "João Conceição", "windows-1252"},
+		{charmap.Windows1251, english, "Иванов Иван, тариф Home", "windows-1251"},
+		{charmap.CodePage866, english, "Иванов Иван", "ibm866"},
+		{charmap.Windows1256, english, "أحمد علي", "windows-1256"},
 	} {
 		data, err := c.table.NewEncoder().Bytes([]byte(c.header + "\n21.02.2027;5,00;" + c.name + "\n"))
 		m := bankfile.Mapping{Options: tabular.Options{Encoding: c.given}}
@@ -177,18 +178,58 @@ func TestCentralEuropeanEncodings(t *testing.T) {
 		if got := read(t, data, bankfile.Options{Mapping: m}).Statements[0].Entries[0].Party; got != c.name {
 			t.Errorf("%s in %s: %s", c.name, c.table, got)
 		}
+		if _, err := bankfile.Read(t.Context(), data, bankfile.Options{}); !strings.Contains(fmt.Sprint(err), "--encoding") {
+			t.Errorf("%s in %s, which is not named: %v", c.name, c.table, err)
+		}
 	}
 }
 
 func TestFormerReadingIsKept(t *testing.T) {
 	for data, want := range map[string][2]string{
 		"Date,Amount,IBAN,Tytuł\n2027-02-01,5.00,XX001,net\n": {"2027-02-01|+5.00||||XX001|net", "2027-02-01|+5.00|||||"},
-		":61:270201C5,NTRF\n:86:Csoportos \xa0tutal\xa0s M\x81ller\n": {"2027-02-01|+5.00|||||Csoportos átutalás Müller",
-			"2027-02-01|+5.00|||||Csoportos tutal s M\ufffdller"},
 	} {
 		f := read(t, []byte(data), bankfile.Options{})
 		if got := [2]string{describe(f.Statements[0].Entries[0]), describe(f.Former[0].Entries[0])}; got != want {
 			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
+func TestMisreadingsAreKept(t *testing.T) {
+	const statement = ":61:270201C5,NTRF\n:86:Csoportos \xa0tutal\xa0s M\x81ller\n"
+	o := bankfile.Options{Mapping: bankfile.Mapping{Options: tabular.Options{Encoding: "cp852"}}}
+	for _, data := range [][]byte{[]byte(statement), pack(t, "a.sta", statement)} {
+		f := read(t, data, o)
+		if got := f.Statements[0].Entries[0].Text; got != "Csoportos átutalás Müller" {
+			t.Errorf("the text is %q", got)
+		}
+		var texts []string
+		for other := range f.Misreadings(t.Context(), data, o) {
+			texts = append(texts, other.Statements[0].Entries[0].Text)
+		}
+		if !slices.Contains(texts, "Csoportos tutal s M\ufffdller") {
+			t.Errorf("%q lacks the reading in Windows-1252", texts)
+		}
+	}
+}
+
+func TestDeclaredEncodings(t *testing.T) {
+	for _, c := range []struct{ header, name, named, want string }{
+		{"CHARSET:1250", "Dvo\xf8\xe1k", "", "Dvořák"},
+		{"CHARSET:1252", "Dvo\xf8\xe1k", "windows-1250", "Dvořák"},
+		{"ENCODING:UTF-8 CHARSET:1252", "Dvořák", "", "Dvořák"},
+		{"CHARSET:1252", "Dvořák", "", "the file is utf-8 text, not windows-1252"},
+		{"CHARSET:NONE", "Dvo\xf8\xe1k", "", "the file is not utf-8 text"},
+	} {
+		data := strings.NewReplacer("CHARSET:1252", c.header, "<NAME>", "<NAME>"+c.name).Replace(string(sample(t, "made-sgml.ofx")))
+		o := bankfile.Options{Mapping: bankfile.Mapping{Options: tabular.Options{Encoding: c.named}}}
+		f, err := bankfile.Read(t.Context(), []byte(data), o)
+		got := fmt.Sprint(err)
+		if err == nil {
+			got = f.Statements[0].Entries[0].Party
+		}
+		if !strings.Contains(got, c.want) {
+			t.Errorf("%s, named %q: %s, want %s", c.header, c.named, got, c.want)
 		}
 	}
 }

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 	"unicode"
-	"unicode/utf8"
 
 	"meridian/internal/format/tabular"
 )
@@ -18,7 +17,8 @@ import (
 
 var (
 	ofxStart   = regexp.MustCompile(`(?is)^(OFXHEADER\s*:|(<[?!][^>]*>\s*)*<(\?OFX|OFX)[\s>])`)
-	ofxCharset = regexp.MustCompile(`(?i)\bCHARSET\s*:\s*(?:windows-|cp)?(125[013-8])`) // 1252 is also what banks write unthinkingly
+	ofxCharset = regexp.MustCompile(`(?i)\bCHARSET\s*:\s*(?:windows-|cp)?(125[0-8])`)
+	ofxUnicode = regexp.MustCompile(`(?i)\bENCODING\s*:\s*(UTF|UNICODE)`)
 	ofxTag     = regexp.MustCompile(`^<(/?)([A-Za-z][\w.]*)(?:\s+[\w:]+\s*=[^<>]*)?\s*/?>`)
 	ofxDay     = regexp.MustCompile(`^(\d{4})-?(\d\d)-?(\d\d)`)
 	entity     = regexp.MustCompile(`&#?\w{2,8};`)
@@ -27,11 +27,12 @@ var (
 	threeDecimals = regexp.MustCompile(`^[+-]?[1-9]\d{0,2},\d{3}$`)
 )
 
-func ofxEncoding(data []byte, head, given string) string {
-	if m := ofxCharset.FindStringSubmatch(head); m != nil && given == "" && !utf8.Valid(data) {
+// ofxEncoding returns the declared encoding, or "".
+func ofxEncoding(head string) string {
+	if m := ofxCharset.FindStringSubmatch(head); m != nil && !ofxUnicode.MatchString(head) {
 		return "windows-" + m[1]
 	}
-	return xmlEncoding(data, head, given)
+	return xmlEncoding(head)
 }
 
 // element is a tag with the text that follows it. The name of an end tag begins with a slash.

@@ -52,15 +52,16 @@ func (s section) balance(key string) (*Balance, error) {
 	return nil, problem(s.line, "the section's "+key+" is not an amount such as 1234.56", downloadAgain)
 }
 
-// oneCEncoding finds the word Секция in the format's two encodings, because files often declare the wrong one.
-func oneCEncoding(data []byte, given string) string {
+// oneCEncoding returns the one of the format's two encodings in which the file has the keyword Секция, or "". The line
+// Кодировка is itself in that encoding, and its value is often wrong.
+func oneCEncoding(data []byte) string {
 	switch {
 	case bytes.Contains(data, []byte("\xd1\xe5\xea\xf6\xe8\xff")):
 		return "windows-1251"
 	case bytes.Contains(data, []byte("\x91\xa5\xaa\xe6\xa8\xef")):
 		return "ibm866"
 	}
-	return given
+	return ""
 }
 
 // oneCFile is the sections of a file.

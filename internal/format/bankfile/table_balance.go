@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"meridian/internal/format/charset"
 	"meridian/internal/format/tabular"
 	"meridian/internal/pure/money"
 )
@@ -52,7 +53,8 @@ func (t *table) keepLines(data []byte, encoding string) {
 			break
 		}
 	}
-	text, _, _ := tabular.DecodeText(data[:size], encoding) // reading the rows reports the error
+	named, _ := charset.Named(encoding) // opening the table has validated it
+	text := named.Convert(data[:size])
 	for n, line := range lines(strings.ReplaceAll(text, "\r\r\n", "\n")) {
 		if t.lines = append(t.lines, line); n > 2*MaxTransactions {
 			return

@@ -10,7 +10,9 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
+	"meridian/internal/format/charset"
 	"meridian/internal/format/tabular"
 )
 
@@ -48,7 +50,7 @@ func (l *Layout) Read(ctx context.Context, name string, src io.Reader, before in
 		if strings.Trim(text, " \t\r,;|\x1a") == "" {
 			continue
 		}
-		row := l.row(text, buffer)
+		row := l.row(l.decode(text), buffer)
 		if row.Line = line; row.Malformed != "" {
 			row.Text, row.Unanswered = clip(text, maxText), false
 		}
@@ -60,6 +62,24 @@ func (l *Layout) Read(ctx context.Context, name string, src io.Reader, before in
 		return line, fmt.Errorf("line %d is longer than %d KiB: remove it", line+1, MaxLine>>10)
 	}
 	return line, lines.Err()
+}
+
+// decode converts one line. If it is not valid, its non-ASCII text becomes U+FFFD, which Parse refuses where it matters.
+// A caller's name can hold any bytes, so that must not stop the file.
+func (l *Layout) decode(line string) string {
+	if l.encoding == (charset.Charset{}) { // clip replaces the invalid bytes
+		return line
+	}
+	text := l.encoding.Convert([]byte(line))
+	if l.encoding.CheckLine(0, text) == nil {
+		return text
+	}
+	return strings.Map(func(r rune) rune {
+		if r >= utf8.RuneSelf {
+			return utf8.RuneError
+		}
+		return r
+	}, line)
 }
 
 func clip(text string, most int) string {
@@ -110,15 +130,16 @@ func (l *Layout) row(text string, buffer *bufio.Reader) Row {
 }
 
 func (l *Layout) readTable(ctx context.Context, name string, src io.Reader, each func(Row) error) (line int, err error) {
-	var schema tabular.Schema
+	schema := tabular.Schema{Lenient: true}
 	for _, field := range Fields() {
 		if header := l.Columns[field]; header != "" {
 			schema.Columns = append(schema.Columns, tabular.Column{Name: header, Required: true})
 		}
 	}
-	table, err := tabular.Open(ctx, name, src, schema, tabular.Options{Separator: l.Separator, DateOrder: l.DateOrder})
+	options := tabular.Options{Encoding: l.Encoding, Separator: l.Separator, DateOrder: l.DateOrder}
+	table, err := tabular.Open(ctx, name, src, schema, options)
 	if err != nil {
-		return 0, err
+		return 0, forSource(err)
 	}
 	defer func() { err = errors.Join(err, table.Close()) }()
 	for cells, err := range table.Rows() {
@@ -133,11 +154,22 @@ func (l *Layout) readTable(ctx context.Context, name string, src io.Reader, each
 	return line, nil
 }
 
+// EncodingRemedy is the advice for a file or a row in another encoding.
+const EncodingRemedy = "set the source's encoding, such as windows-1251, and upload the file again unless it is in the watched folder"
+
+// forSource replaces advice about a flag with advice about the source.
+func forSource(err error) error {
+	if e, ok := errors.AsType[*tabular.Error](err); ok && e.Remedy == charset.Remedy {
+		e.Remedy = EncodingRemedy
+	}
+	return err
+}
+
 // tableRow also spells out the values that only the whole file explains, so that the row can be replayed alone.
 func (l *Layout) tableRow(cells *tabular.Row, workbook bool) Row {
 	row := Row{Line: cells.Line, Values: map[string]string{}}
 	if cells.Err != nil {
-		row.Malformed = cells.Err.Error()
+		row.Malformed = forSource(cells.Err).Error()
 	}
 	for field, header := range l.Columns {
 		if row.set(field, cells.Text(header)); row.Values[field] == "" {

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"meridian/internal/format/tabular"
 	"meridian/internal/pure/numbers"
@@ -57,7 +58,14 @@ func (l *Layout) Parse(row Row) (*Record, *Problem) {
 				"another column order needs the format csv with numbered columns",
 		}
 	}
-	if row.Unanswered || len(l.Only) > 0 && !slices.ContainsFunc(l.Only, func(s string) bool { return strings.EqualFold(s, v[Filter]) }) {
+	if row.Unanswered {
+		return nil, nil
+	}
+	notASCII := func(s string) bool { return utf8.RuneCountInString(s) < len(s) }
+	if slices.ContainsFunc(l.Only, notASCII) && strings.ContainsRune(v[Filter], utf8.RuneError) { // it may be one of them
+		return nil, l.invalidText(Filter)
+	}
+	if len(l.Only) > 0 && !slices.ContainsFunc(l.Only, func(s string) bool { return strings.EqualFold(s, v[Filter]) }) {
 		return nil, nil
 	}
 	for _, field := range Fields() {
@@ -79,11 +87,18 @@ func (l *Layout) Parse(row Row) (*Record, *Problem) {
 	if r.Start.Before(l.from) {
 		return nil, nil
 	}
+	if strings.ContainsRune(r.Subscriber, utf8.RuneError) {
+		return nil, l.invalidText(Subscriber)
+	}
 	var isNumber bool
 	if r.Called, isNumber = numbers.Clean(v[Called]); !isNumber && v[Called] != "" {
 		return r, invalid(Called, fmt.Sprintf("%q is not a telephone number", v[Called]), "correct it, or leave such calls out with the source's filter")
 	}
 	return r, nil
+}
+
+func (l *Layout) invalidText(field string) *Problem {
+	return invalid(field, "the value is not "+l.encoding.String()+" text", EncodingRemedy)
 }
 
 func (r *Record) readUsage(v map[string]string) *Problem {

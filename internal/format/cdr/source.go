@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/internal/format/charset"
 	"meridian/internal/format/tabular"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/zones"
@@ -59,6 +60,7 @@ type Source struct {
 	Columns    map[string]string `doc:"Header, or number from 1, of the fields id, subscriber, called, start, seconds, bytes_up, bytes_down, filter, channel and dstchannel." json:"columns,omitempty"`
 	Only       []string          `doc:"Charge only rows whose filter column has one of these values." json:"only,omitempty" maxItems:"50"`
 	Separator  string            `doc:"Detected in a file with a header; otherwise a comma by default." enum:"comma,semicolon,tab,pipe" json:"separator,omitempty"`
+	Encoding   string            `doc:"Of the files, such as windows-1251. The default is UTF-8." json:"encoding,omitempty" maxLength:"40"`
 	DateOrder  string            `doc:"For dates such as 01/02/2027." enum:"dmy,mdy,ymd" json:"date_order,omitempty"`
 	From       string            `doc:"Skip records that began before this day, as 2027-02-01." json:"from,omitempty"`
 	MaxAgeDays int               `doc:"Older records are not charged. The default is 7; the region's tombstone_life also limits it." json:"max_age_days,omitempty" maximum:"365" minimum:"1"`
@@ -99,6 +101,7 @@ func invalid(field, message, remedy string) *Problem {
 // Layout is a valid source, ready for reading.
 type Layout struct {
 	Source
+	encoding  charset.Charset
 	zone      *time.Location
 	from      time.Time
 	positions map[string]int // of the fields, from 1; empty if a header names them
@@ -116,6 +119,9 @@ func (s Source) Layout() (*Layout, *Problem) {
 	var err error
 	if l.zone, err = zones.Load("", s.Zone); err != nil {
 		return nil, invalid("zone", "this is not a time zone", "write it like Europe/Berlin or UTC")
+	}
+	if l.encoding, err = charset.Named(s.Encoding); err != nil {
+		return nil, invalid("encoding", "this is not an encoding", err.Error())
 	}
 	if s.From != "" {
 		if l.from, err = time.ParseInLocation(time.DateOnly, s.From, l.zone); err != nil {

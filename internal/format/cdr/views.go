@@ -10,6 +10,8 @@ type Upload struct {
 	NAS     string `json:"nas"`
 	Name    string `json:"name"`
 	Content []byte `json:"content"`
+
+	Encoding string `json:"encoding,omitempty"` // in place of the source's
 }
 
 // Counts are rows by outcome.

@@ -43,7 +43,7 @@ func plainTable(files fs.FS, name string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	zones, faults := ReadPrefixes(name, data)
+	zones, faults := ReadPrefixes(name, data, encodingOf(files))
 	if len(faults) > 0 {
 		return nil, faults
 	}

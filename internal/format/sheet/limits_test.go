@@ -53,11 +53,11 @@ func TestInlineLeavesCommentsAndInlineTables(t *testing.T) {
 }
 
 func TestAPrefixTableSurvivesItsCSV(t *testing.T) {
-	want, faults := ReadPrefixes("z.csv", []byte("prefix;zone\n+1;\"US, \"\"east\"\"\"\n030;a|b\n+44;#1\n"))
+	want, faults := ReadPrefixes("z.csv", []byte("prefix;zone\n+1;\"US, \"\"east\"\"\"\n030;a|b\n+44;#1\n"), "")
 	if len(faults) > 0 {
 		t.Fatal(faults)
 	}
-	if got, faults := ReadPrefixes("z.csv", PrefixTable{Zones: want}.CSV()); !reflect.DeepEqual(got, want) {
+	if got, faults := ReadPrefixes("z.csv", PrefixTable{Zones: want}.CSV(), ""); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, %v; want %+v", got, faults, want)
 	}
 }
@@ -76,7 +76,7 @@ func TestTextCopiedFromAPage(t *testing.T) {
 			t.Errorf("want %q, got %v", want, err)
 		}
 	}
-	zones, faults := ReadPrefixes("z.csv", []byte("prefix,zone\n+٩٦٦,منطقة ١\u200f\n"))
+	zones, faults := ReadPrefixes("z.csv", []byte("prefix,zone\n+٩٦٦,منطقة ١\u200f\n"), "")
 	if len(faults) > 0 || zones[0].Zone != "منطقة ١" || zones[0].Prefixes[0] != "+966" {
 		t.Errorf("got %+v, %v", zones, faults)
 	}

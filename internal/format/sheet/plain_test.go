@@ -32,7 +32,7 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 		"empty rows":            strings.ReplaceAll(table, "\n", "\n , \n"),
 		"an empty column":       strings.ReplaceAll(table, "\n", ",\n"),
 	} {
-		list, faults := ReadPrefixes("z.csv", []byte(text))
+		list, faults := ReadPrefixes("z.csv", []byte(text), "")
 		if len(faults) > 0 || len(list) != 2 || list[0].Zone != "Österreich" || list[0].Prefixes[0] != "+49" || list[1].Zone != "home" {
 			t.Errorf("%s: got %+v, %v", name, list, faults)
 		}
@@ -76,13 +76,13 @@ func TestInlinedPrefixes(t *testing.T) {
 
 // JSON does not bring back what is not UTF-8, so the table would have another hash in the regions.
 func TestZonesAreUTF8(t *testing.T) {
-	for _, row := range []string{"+49221,Köln,", "+49221,K\xf6ln,K\xf6ln", "+49221,K\xf6ln,"} {
-		list, faults := ReadPrefixes("z.csv", []byte("prefix,zone,note\n"+row))
+	for row, encoding := range map[string]string{"+49221,Köln,": "", "+49221,K\xf6ln,K\xf6ln": "latin1", "+49221,K\xf6ln,": "latin1"} {
+		list, faults := ReadPrefixes("z.csv", []byte("prefix,zone,note\n"+row), encoding)
 		if len(faults) > 0 || list[0].Zone != "Köln" {
 			t.Errorf("%q: got %+v, %v", row, list, faults)
 		}
 	}
-	_, faults := ReadPrefixes("z.csv", []byte("\ufeffprefix,zone\n+49221,K\xf6ln"))
+	_, faults := ReadPrefixes("z.csv", []byte("\ufeffprefix,zone\n+49221,K\xf6ln"), "")
 	if len(faults) != 1 || faults[0].Line != 2 {
 		t.Errorf("a wrong byte in a UTF-8 file: faults %v, want one on line 2", faults)
 	}

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"strings"
 
+	"meridian/internal/format/tabular"
 	"meridian/internal/pure/tariff"
 )
 
@@ -22,7 +23,7 @@ func (r *reader) prefixes(n *node, path string, u *tariff.Usage) {
 func (r *reader) destinations(n *node, path string, u *tariff.Usage) bool {
 	const remedy = "name a CSV, TSV or XLSX file in the same directory, e.g. zones.csv"
 	if n.kind == text && strings.Contains(n.text, "\n") { // the table itself
-		rows, faults := ReadPrefixes(path, []byte(n.text))
+		rows, faults := ReadPrefixes(path, []byte(n.text), "")
 		for _, f := range faults {
 			r.fault(n, path, fmt.Sprintf("line %d: %s", f.Line, f.What), f.Remedy)
 		}
@@ -45,7 +46,7 @@ func (r *reader) destinations(n *node, path string, u *tariff.Usage) bool {
 			return false
 		}
 		var faults Faults
-		if rows, faults = ReadPrefixes(n.text, data); len(faults) > 0 {
+		if rows, faults = ReadPrefixes(n.text, data, encodingOf(r.beside)); len(faults) > 0 {
 			r.wrong = append(r.wrong, path)
 			r.faults.take(faults, false)
 			return false
@@ -75,6 +76,17 @@ func addZones(u *tariff.Usage, rows []tariff.Destination) {
 	}
 }
 
+// Folder is the directory of a catalog file, with the encoding of its prefix tables. Any other fs.FS has UTF-8.
+type Folder struct {
+	fs.FS
+	Encoding string
+}
+
+func encodingOf(files fs.FS) string {
+	folder, _ := files.(Folder)
+	return folder.Encoding
+}
+
 func readTable(files fs.FS, name string) ([]byte, error) {
 	f, err := files.Open(name)
 	if err != nil {
@@ -88,8 +100,8 @@ func readTable(files fs.FS, name string) ([]byte, error) {
 	return data, err
 }
 
-// ReadPrefixes reads a prefix table as ReadPrefixTable does, without options or warnings.
-func ReadPrefixes(name string, data []byte) ([]tariff.Destination, Faults) {
-	table, faults := ReadPrefixTable(context.Background(), name, bytes.NewReader(data), nil)
+// ReadPrefixes reads a prefix table as ReadPrefixTable does, without other options or warnings.
+func ReadPrefixes(name string, data []byte, encoding string) ([]tariff.Destination, Faults) {
+	table, faults := ReadPrefixTable(context.Background(), name, bytes.NewReader(data), tabular.Options{Encoding: encoding}, false)
 	return table.Zones, faults
 }

@@ -216,7 +216,7 @@ func TestMoreFaultsThanAreListed(t *testing.T) {
 			t.Errorf("%d faults, the last of them %v", len(list), list[max(len(list)-1, 0)])
 		}
 	}
-	_, list := ReadPrefixes("a.csv", []byte("prefix,zone\n"+strings.Repeat("x,a\n", 3000)))
+	_, list := ReadPrefixes("a.csv", []byte("prefix,zone\n"+strings.Repeat("x,a\n", 3000)), "")
 	if len(list) != maxFaults+1 || list[maxFaults].Remedy != "correct these 1000 first" {
 		t.Errorf("%d faults of a table", len(list))
 	}
@@ -288,7 +288,7 @@ func TestPrefixFaults(t *testing.T) {
 		"quotes":  {"prefix,zone\n\"+49,a\n", "never closed"},
 		"short":   {"prefix,zone\n+49\n", "zone: is missing"},
 	} {
-		if _, faults := ReadPrefixes("t.csv", []byte(c.text)); len(faults) == 0 || !strings.Contains(faults.Error(), c.want) {
+		if _, faults := ReadPrefixes("t.csv", []byte(c.text), ""); len(faults) == 0 || !strings.Contains(faults.Error(), c.want) {
 			t.Errorf("%s: got %v, want %q", name, faults, c.want)
 		}
 	}
@@ -447,7 +447,7 @@ func FuzzRead(f *testing.F) {
 func FuzzReadPrefixes(f *testing.F) {
 	f.Add("prefix,zone\n+49,home\n\"+1\",abroad # c\n")
 	f.Fuzz(func(t *testing.T, text string) {
-		rows, faults := ReadPrefixes("fuzz", []byte(text))
+		rows, faults := ReadPrefixes("fuzz", []byte(text), "")
 		if (len(rows) == 0) != (len(faults) > 0) {
 			t.Errorf("%d rows, faults %v", len(rows), faults)
 		}

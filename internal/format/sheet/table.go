@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode"
 
+	"meridian/internal/format/charset"
 	"meridian/internal/format/tabular"
 	"meridian/internal/pure/tariff"
 )
@@ -20,13 +21,10 @@ type PrefixTable struct {
 }
 
 // ReadPrefixTable reads a CSV, TSV or XLSX table with the columns prefix and zone. It reads at most MaxTableBytes.
-// Options is nil if the caller has no flags for the file's format; errors then suggest none.
-func ReadPrefixTable(ctx context.Context, name string, src io.Reader, options *tabular.Options) (PrefixTable, Faults) {
-	t := tableReader{faults: &sink{file: name}, flags: options != nil, zones: map[string]zoneRow{}, lines: map[string]int{}}
-	if options == nil {
-		options = &tabular.Options{}
-	}
-	if err := t.read(ctx, name, src, *options); err != nil {
+// Errors suggest the flags of the options only if the caller has those flags.
+func ReadPrefixTable(ctx context.Context, name string, src io.Reader, options tabular.Options, flags bool) (PrefixTable, Faults) {
+	t := tableReader{faults: &sink{file: name}, flags: flags, zones: map[string]zoneRow{}, lines: map[string]int{}}
+	if err := t.read(ctx, name, src, options); err != nil {
 		t.fail(err)
 	}
 	if len(t.out.Zones) == 0 && len(t.faults.list) == 0 {
@@ -104,7 +102,9 @@ func (t *tableReader) fail(err error) {
 		e = &tabular.Error{What: "cannot be read", Remedy: err.Error()}
 	}
 	remedy := e.Remedy
-	if !t.flags && strings.Contains(remedy, "--") {
+	if !t.flags && remedy == charset.Remedy {
+		remedy = "save the table as UTF-8, or name its encoding with --table-encoding (in the API, encoding)"
+	} else if !t.flags && strings.Contains(remedy, "--") {
 		remedy = "save the table as CSV in UTF-8, or as the only sheet of an XLSX file, with the header prefix,zone"
 	}
 	t.faults.add(e.Line, 1, e.Column, e.Value, e.What, remedy)

@@ -15,7 +15,7 @@
 //	}
 //	for _, w := range r.Warnings() { … } // always show them
 //
-// The reader finds the encoding, the separator, the worksheet and the header row. It never guesses between two readings
+// The reader finds the separator, the worksheet and the header row. It never guesses between two readings
 // of a value: it returns an *Error whose remedy names the flag (a field of Options) that settles the question.
 // Memory does not grow with the number of rows. The package does not know what the columns mean.
 package tabular

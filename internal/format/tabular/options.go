@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/internal/format/charset"
 	"meridian/internal/pure/zones"
 )
 
@@ -19,7 +20,7 @@ const (
 	MaxUnzippedBytes = 1 << 30  // the contents of an XLSX file
 )
 
-// The reader looks this far ahead for the encoding, the decimal mark and the order of day and month.
+// The reader looks this far ahead for the separator, the decimal mark and the order of day and month.
 const (
 	sampleBytes = 1 << 20
 	sampleRows  = 10_000
@@ -35,9 +36,10 @@ const (
 	YearFirst  = "ymd"
 )
 
-// Options settle what a file leaves open. An empty field means "detect it". Each field is a flag of the same name.
+// Options settle what a file leaves open. An empty Encoding means UTF-8, and any other empty field "detect it".
+// Each field is a flag of the same name.
 type Options struct {
-	Encoding  string `json:"encoding,omitempty"`   // utf-8, utf-16le, windows-1251, or another WHATWG label
+	Encoding  string `json:"encoding,omitempty"`   // utf-8, utf-16le, windows-1251, or another name: see charset.Named
 	Separator string `json:"separator,omitempty"`  // one ASCII character, or comma, semicolon, tab, pipe
 	Decimal   string `json:"decimal,omitempty"`    // point or comma
 	DateOrder string `json:"date_order,omitempty"` // dmy, mdy or ymd
@@ -47,7 +49,7 @@ type Options struct {
 
 // settings are Options after parsing.
 type settings struct {
-	encoding  *charset
+	encoding  charset.Charset
 	separator byte
 	decimal   byte
 	order     string
@@ -67,10 +69,9 @@ func (o Options) parse() (settings, error) {
 	bad := func(flag, value, remedy string) {
 		errs = append(errs, fmt.Errorf("--%s is %q: %s", flag, value, remedy))
 	}
-	if o.Encoding != "" {
-		if s.encoding = charsetNamed(o.Encoding); s.encoding == nil {
-			bad("encoding", o.Encoding, "use utf-8, utf-16le, windows-1251, windows-1252, windows-1256 or another encoding's name")
-		}
+	var err error
+	if s.encoding, err = charset.Named(o.Encoding); err != nil {
+		bad("encoding", o.Encoding, err.Error())
 	}
 	named := map[string]byte{"comma": ',', "semicolon": ';', "tab": '\t', `\t`: '\t', "pipe": '|'}
 	switch s.separator = named[strings.ToLower(o.Separator)]; {
@@ -88,7 +89,6 @@ func (o Options) parse() (settings, error) {
 		bad("date-order", o.DateOrder, "use dmy (31/12/2026), mdy (12/31/2026) or ymd (26/12/31)")
 	}
 	if o.Zone != "" {
-		var err error
 		if s.zone, err = zones.Load(zones.Latest, o.Zone); err != nil {
 			bad("zone", o.Zone, "use a time zone name such as Europe/Berlin or UTC")
 		}
@@ -120,6 +120,9 @@ type Schema struct {
 	AssumePoint bool
 	// OwnFields also takes the columns whose header is "fields." and a key. Row.OwnValues has their cells.
 	OwnFields bool
+	// Lenient refuses only the rows in which a wanted column has invalid text. Without it, such text in any row ends
+	// the file. It is for logs, into which anyone can write.
+	Lenient bool
 	// Empty lists the values that read as an empty cell, such as NULL.
 	Empty []string
 
@@ -157,6 +160,11 @@ func (e *Error) Error() string {
 		b.WriteString(": " + e.Remedy)
 	}
 	return b.String()
+}
+
+// EncodingError adds the remedy to a problem of a file's encoding.
+func EncodingError(e *charset.Error) *Error {
+	return &Error{Line: e.Line, What: e.What, Remedy: charset.Remedy}
 }
 
 // shorten cuts a value to the length that a message repeats.

@@ -3,6 +3,7 @@ package tabular
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 )
 
 // Reader reads one table. It and its rows are for one goroutine.
@@ -75,14 +77,14 @@ func (r *Reader) open(in *bufio.Reader) error {
 	if bytes.HasPrefix(head, []byte("PK\x03\x04")) {
 		err = r.openWorkbook(in)
 	} else {
-		r.text, err = r.openText(in, head)
+		r.text, err = r.openText(in)
 		r.src = r.text
 	}
 	if err != nil {
 		return err
 	}
 	if err := r.readHeader(); err != nil {
-		return err
+		return cmp.Or(r.invalidText(), err)
 	}
 	for size := 0; r.end == nil && len(r.ahead) < sampleRows && size < sampleBytes; {
 		var rec record
@@ -92,7 +94,18 @@ func (r *Reader) open(in *bufio.Reader) error {
 		}
 	}
 	r.sample = r.ahead
-	return nil
+	if r.schema.Lenient {
+		return nil
+	}
+	return r.invalidText() // before the caller has used any row
+}
+
+// invalidText returns the problem of the first row that was not valid in the file's encoding, if any.
+func (r *Reader) invalidText() error {
+	if r.text == nil || r.text.invalid == nil {
+		return nil
+	}
+	return r.text.invalid
 }
 
 // otherFormat names the formats that are taken for tables by mistake.
@@ -151,6 +164,9 @@ func (r *Reader) Ignored() []string {
 	return list
 }
 
+// HeaderCurrency returns the currency code or sign that the header of a Column.Money ends with, or "".
+func (r *Reader) HeaderCurrency(column string) string { return r.currencies[column] }
+
 // HeaderLine is the line of the header row.
 func (r *Reader) HeaderLine() int { return r.header.line }
 
@@ -159,11 +175,7 @@ func (r *Reader) Format() string {
 	if r.book != nil {
 		return fmt.Sprintf("XLSX, sheet %q", r.book.sheet)
 	}
-	name := nameUTF8
-	if r.text.encoding != nil {
-		name = r.text.encoding.name
-	}
-	return fmt.Sprintf("CSV, %s, separator %q", name, string(r.text.separator))
+	return fmt.Sprintf("CSV, %s, separator %q", r.text.encoding, string(r.text.separator))
 }
 
 // Warnings lists what the reader has skipped or assumed so far, one entry for each kind. Show them after the last row.
@@ -294,7 +306,13 @@ func (r *Reader) malformed(rec *record) *Error {
 				Remedy: "if they are rows, correct the quotes of this line",
 			})
 		}
-		if i < len(r.names) && r.names[i] != "" && strings.ContainsFunc(cell, forbidden) {
+		if i >= len(r.names) || r.names[i] == "" {
+			continue
+		}
+		if rec.invalid != nil && utf8.RuneCountInString(cell) < len(cell) {
+			return rec.invalid
+		}
+		if strings.ContainsFunc(cell, forbidden) {
 			return &Error{
 				Line: rec.line, Column: r.names[i],
 				What:   "the cell has a control character, or a character that an earlier conversion lost (U+FFFD)",

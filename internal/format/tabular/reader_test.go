@@ -7,6 +7,8 @@ import (
 	"io"
 	"strings"
 	"testing"
+
+	"golang.org/x/text/encoding/htmlindex"
 )
 
 func people() Schema {
@@ -17,7 +19,11 @@ func people() Schema {
 
 func encoded(t *testing.T, name, text string) string {
 	t.Helper()
-	out, err := charsetNamed(name).codec.NewEncoder().String(text)
+	codec, err := htmlindex.Get(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	out, err := codec.NewEncoder().String(text)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -67,32 +73,40 @@ func TestOrdinaryFilesReadLikeACleanOne(t *testing.T) {
 		"two exports":   "login,name,balance\nu1,Иванов,1234.50\nlogin,name,balance\n# it's \"a comment\nu2,Петров,-3\n",
 		"marks":         "login;name;balance\n\u200fu١;\u202bИванов\u202c;١٬٢٣٤٫٥٠\n=\"u2\";Петров;\u22123\n",
 	} {
-		if got, _ := read(t, data, Options{}); got != "u1/Иванов/1234.50\nu2/Петров/-3" {
+		encoding := map[string]string{"UTF-16 bare": "utf-16be", "Russian Excel": "windows-1251"}[name]
+		if got, _ := read(t, data, Options{Encoding: encoding}); got != "u1/Иванов/1234.50\nu2/Петров/-3" {
 			t.Errorf("%s:\n%s", name, got)
 		}
 	}
 }
 
-func TestEncodingsAreDetected(t *testing.T) {
+func TestEncodingsAreNamedAndNeverGuessed(t *testing.T) {
 	for name, texts := range map[string][]string{
 		"windows-1251": {"Иванов", "ИВАНОВ ИВАН", "Анна", "Пётр", "Юлия Ким", "ООО «Ромашка»", "Олексій Їжак", "Абонплата", "Москва", "Щукин", "Олег"},
 		"windows-1252": {"Müller", "José", "François", "Søren Ågård", "Straße", "João Conceição", "Zoë", "O’Brien", "5 €", "Ömer"},
 		"windows-1256": {"محمد", "أحمد علي", "فاطمة", "عبد الله", "سارة حسن", "خالد", "يوسف", "ليلى"},
+		"windows-1250": {"Jiří Dvořák", "Michał Wąs"},
 		"koi8-r":       {"Иванов Иван"},
 		"ibm866":       {"Иванов Иван"},
 	} {
 		for _, text := range texts {
-			got, warnings := read(t, encoded(t, name, "login;name\nu;"+text+"\n"), Options{})
-			if got != "u/"+text+"/" || !strings.Contains(warnings, name) {
-				t.Errorf("%s in %s: %s %s", text, name, got, warnings)
+			data := encoded(t, name, "login;name\nu;"+text+"\n")
+			if got, _ := read(t, data, Options{Encoding: name}); got != "u/"+text+"/" {
+				t.Errorf("%s in %s: %s", text, name, got)
+			}
+			if got, _ := read(t, data, Options{}); !strings.HasPrefix(got, "f:2: the file is not utf-8 text: name the file's encoding with --encoding") {
+				t.Errorf("%s in %s, which is not named: %s", text, name, got)
+			}
+			if got, _ := read(t, "login;name\nu;"+text+"\n", Options{Encoding: name}); !strings.Contains(got, "is utf-8 text, not "+name) {
+				t.Errorf("%s in UTF-8, named %s: %s", text, name, got)
 			}
 		}
 	}
 }
 
-func TestEncodingIsDetectedAfterALongASCIIBeginning(t *testing.T) {
+func TestInvalidTextIsRefusedAfterALongASCIIBeginning(t *testing.T) {
 	got, _ := read(t, "login;name\n"+strings.Repeat("u;"+strings.Repeat("a", 500)+"\n", 5000)+encoded(t, "windows-1251", "u;Иванов\n"), Options{})
-	if !strings.HasSuffix(got, "\nu/Иванов/") {
+	if !strings.Contains(got, "\nf:5002: the file is not utf-8 text") {
 		t.Error(got[len(got)-200:])
 	}
 }
@@ -110,8 +124,8 @@ func TestProblemsNameTheLineAndTheRemedy(t *testing.T) {
 		{"login,name\nu,\"Anna\nv,Bob\n", "f:2: this is not CSV, since a quote is never closed"},
 		{"login,name\nu,\"A\" B\nv,Bob\n", "\nv/Bob/"},
 		{"login,name\nu,a\x1b[0m\n", "f:2: name: the cell has a control character"},
-		{"login,name\nu,Иванов\nv,\xe9\n", "u/Иванов/\nf:3: cell 2 is not UTF-8 text"},
-		{"login,name\nu,\xc8\n", "--encoding windows-1251"},
+		{"login,name\nu,Иванов\nv,\xe9\n", "f:3: the file is not utf-8 text"},
+		{"login,name\nu,\xc8\n", "--encoding, such as windows-1251"},
 		{encoded(t, "gbk", "login,name\nu,张伟 王芳 李秀英\n"), "--encoding"},
 		{"login;balance\nu;1,234\n", "pass --decimal point for 1234 or --decimal comma for 1.234"},
 		{"login;balance\nu;1.234\n", "--decimal"},
@@ -152,7 +166,8 @@ func TestSkippedRowsAndColumnsAreWarnedOf(t *testing.T) {
 func TestSecretsAreNeitherCleanedNorQuoted(t *testing.T) {
 	schema := Schema{Columns: []Column{{Name: "password", Secret: true}, {Name: "login"}}}
 	const password = " '1пароль\" "
-	r, err := Open(t.Context(), "f", strings.NewReader(encoded(t, "windows-1251", "login;password\n#u;"+password+"\n")), schema, Options{})
+	r, err := Open(t.Context(), "f", strings.NewReader(encoded(t, "windows-1251", "login;password\n#u;"+password+"\n")), schema,
+		Options{Encoding: "windows-1251"})
 	if err != nil {
 		t.Fatal(err)
 	}

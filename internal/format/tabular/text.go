@@ -3,6 +3,7 @@ package tabular
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -10,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"meridian/internal/format/charset"
 )
 
 // record is a row as its source has it.
@@ -19,6 +22,7 @@ type record struct {
 	shown   []string // of a worksheet: the cells as Excel displays them
 	comment bool
 	err     *Error // the row is malformed
+	invalid *Error // some of its text is not valid; see Schema.Lenient
 }
 
 // size is the bytes of the row's cells, each in its longer form and with a separator.
@@ -48,13 +52,10 @@ type textSource struct {
 	separator byte
 	line      int // lines read so far
 	comments  bool
-	secret    bool
-	// The encoding stays nil while all text has been ASCII. Decoded means that in yields UTF-8 whatever the file has.
-	encoding *charset
-	decoded  bool
-	rivals   []candidate // encodings that have read the file alike so far
-	warn     func(kind string, e *Error)
-	buf      []byte
+	encoding  charset.Charset // that in was converted from
+	lenient   bool
+	invalid   *Error // of the first row with invalid text
+	buf       []byte
 }
 
 var (
@@ -125,7 +126,7 @@ func (s *textSource) next() (record, error) {
 	if err != nil {
 		return rec, err
 	}
-	return rec, s.decode(&rec)
+	return rec, s.checkText(&rec)
 }
 
 // split cuts buf into cells, and reads more lines while a quoted cell is open.
@@ -189,76 +190,44 @@ func (s *textSource) closingQuote(line, at int) (int, error) {
 	}
 }
 
-// decode turns the cells into UTF-8. The encoding is chosen at the first row that is not ASCII, however late it comes.
-func (s *textSource) decode(rec *record) error {
+// checkText refuses a row that was not valid in the file's encoding.
+func (s *textSource) checkText(rec *record) error {
 	if !slices.ContainsFunc(s.buf, func(c byte) bool { return c >= utf8.RuneSelf }) {
 		return nil
 	}
-	if s.encoding == nil || slices.ContainsFunc(s.rivals, func(c candidate) bool { return !sameReading(c.table, s.rivals[0].table, s.buf) }) {
-		if err := s.chooseEncoding(rec.line); err != nil {
-			return err
-		}
+	problem := s.encoding.CheckLine(rec.line, string(s.buf))
+	if problem == nil {
+		return nil
+	}
+	rec.invalid = EncodingError(problem)
+	s.invalid = cmp.Or(s.invalid, rec.invalid)
+	if !s.lenient {
+		return rec.invalid
 	}
 	for i, cell := range rec.cells {
-		if s.encoding.codec != nil && !s.decoded {
-			if utf8.ValidString(cell) && len(cell)-utf8.RuneCountInString(cell) > 2 {
-				rec.err = &Error{
-					Line: rec.line, What: fmt.Sprintf("cell %d is UTF-8, but other rows are %s", i+1, s.encoding.name),
-					Remedy: "save the whole file in one encoding",
-				}
-			}
-			cell, _ = s.encoding.codec.NewDecoder().String(cell) // single-byte decoders do not fail
-		}
-		if !utf8.ValidString(cell) || s.encoding.codec != nil && strings.ContainsRune(cell, utf8.RuneError) {
-			cell = strings.ToValidUTF8(cell, "\ufffd")
-			rec.err = &Error{Line: rec.line, What: fmt.Sprintf("cell %d is not %s text", i+1, strings.ToUpper(s.encoding.name)),
-				Remedy: "name the file's encoding with --encoding, or save the whole file as UTF-8"}
-		}
-		rec.cells[i] = cell
+		rec.cells[i] = strings.ToValidUTF8(cell, "\ufffd")
 	}
 	return nil
 }
 
-func (s *textSource) chooseEncoding(line int) error {
-	ahead, _ := s.in.Peek(sampleBytes) // a read error comes again with the next line
-	sample := slices.Concat(s.buf, []byte("\n"), ahead)
-	found, contenders := detect(sample)
-	if found == nil {
-		return &Error{
-			Line: line, What: "the file is not UTF-8, and its encoding is not clear from its text",
-			Remedy: encodingChoices(contenders, sample, s.secret),
-		}
+// openText prepares a text file: it converts the encoding, and settles the separator.
+func (r *Reader) openText(in *bufio.Reader) (*textSource, error) {
+	head, _ := in.Peek(sampleBytes) // a read error comes again below
+	s := &textSource{comments: r.schema.Comments, lenient: r.schema.Lenient, separator: r.settings.separator}
+	s.encoding = r.settings.encoding.For(head)
+	if len(head) == sampleBytes { // its end may be inside a letter
+		head = head[:bytes.LastIndexAny(head, "\r\n")+1]
 	}
-	if s.rivals = nil; len(contenders) > 1 {
-		s.rivals = contenders
+	if problem := s.encoding.CheckFile(head); problem != nil {
+		return nil, EncodingError(problem)
 	}
-	if s.encoding = found; found.codec != nil {
-		what := "the file is not UTF-8 and was read as " + found.name
-		if !s.secret {
-			what += fmt.Sprintf(" (%q)", firstForeignWord(sample, found.codec))
-		}
-		s.warn(found.name, &Error{Line: line, What: what, Remedy: "if that is wrong, pass --encoding"})
-	}
-	return nil
-}
-
-// openText prepares a text file: it settles a Unicode or named encoding, and the separator.
-func (r *Reader) openText(in *bufio.Reader, head []byte) (*textSource, error) {
-	s := &textSource{in: in, comments: r.schema.Comments, secret: r.secret, warn: r.warn, separator: r.settings.separator}
-	found, mark := unicodeOf(head)
-	_, _ = in.Discard(mark) // the mark is buffered
-	if s.encoding = r.settings.encoding; s.encoding == nil || mark > 0 {
-		s.encoding = found
-	}
-	if s.encoding != nil && s.encoding.codec != nil {
-		s.in, s.decoded = bufio.NewReaderSize(s.encoding.codec.NewDecoder().Reader(in), sampleBytes), true
-	}
+	s.in = bufio.NewReaderSize(&sticky{src: s.encoding.Reader(in)}, sampleBytes)
 	head, err := s.in.Peek(sampleBytes)
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, err
 	}
 	if bytes.IndexByte(head[:min(len(head), 16)], 0) >= 0 {
-		return nil, &Error{What: "the file is not text", Remedy: "save it as CSV or XLSX"}
+		return nil, &Error{What: "the file is not text", Remedy: "save it as CSV or XLSX; if it is UTF-16, pass --encoding utf-16le"}
 	}
 	if m := separatorLine.FindSubmatch(head); m != nil && validSeparator(m[1][0]) && s.separator == 0 {
 		s.separator = m[1][0]
@@ -272,12 +241,10 @@ func (r *Reader) openText(in *bufio.Reader, head []byte) (*textSource, error) {
 // findSeparator tries each common separator on the beginning of the file, and keeps the one that gives the best header.
 func (r *Reader) findSeparator(trial textSource, head []byte) byte {
 	best, bestScore := byte(','), -1
-	trial.warn = func(string, *Error) {}
 	for _, c := range []byte(",;\t|") {
 		s := trial
 		s.in, s.separator = bufio.NewReaderSize(bytes.NewReader(head), len(head)), c
 		h, _, _ := r.findHeader(&s) // the real pass reports errors
-		trial.encoding, trial.rivals = s.encoding, s.rivals
 		if score := h.score(); score > bestScore {
 			best, bestScore = c, score
 		}

@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"meridian/internal/format/charset"
 	"meridian/internal/format/tabular"
 )
 
@@ -116,8 +117,9 @@ func ReadFile(ctx context.Context, name string, data []byte, o tabular.Options) 
 
 // plainLines returns the lines of a text that begins with something like an address, and so has no header.
 func plainLines(data []byte, encoding string) []string {
-	text, _, err := tabular.DecodeText(data, encoding)
-	if err != nil {
+	named, err := charset.Named(encoding)
+	text, invalid := named.Decode(data)
+	if err != nil || invalid != nil { // reading it as a table reports either
 		return nil
 	}
 	lines := strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text), "\n")

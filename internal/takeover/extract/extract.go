@@ -17,9 +17,7 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/htmlindex"
-
+	"meridian/internal/format/charset"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/zones"
 	"meridian/internal/takeover/pack"
@@ -65,7 +63,7 @@ func Systems() []string {
 type extraction struct {
 	Options
 	zone    *time.Location
-	charset encoding.Encoding
+	charset charset.Charset
 	from    time.Time
 	db      *database
 	queries map[string]query // by table
@@ -110,10 +108,8 @@ func (o Options) prepare() (*extraction, error) {
 	case o.System == "abills" && o.Key == "":
 		return nil, errors.New("--key-file is needed for ABillS: put the secretkey of libexec/config.pl into a file")
 	}
-	if o.Encoding != "" {
-		if x.charset, err = htmlindex.Get(o.Encoding); err != nil {
-			return nil, fmt.Errorf("--encoding is %q: use a name such as windows-1251", o.Encoding)
-		}
+	if x.charset, err = charset.Named(o.Encoding); err != nil {
+		return nil, fmt.Errorf("--encoding is %q: %w", o.Encoding, err)
 	}
 	if o.HistoryFrom != "" {
 		if x.from, err = time.ParseInLocation(time.DateOnly, o.HistoryFrom, x.zone); err != nil || x.from.After(o.At) {

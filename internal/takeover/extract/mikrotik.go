@@ -9,9 +9,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
-
+	"meridian/internal/format/charset"
 	"meridian/internal/takeover/oldreply"
 	"meridian/internal/takeover/pack"
 )
@@ -25,7 +23,7 @@ func readExport(name string) (string, error) {
 		return "", err
 	}
 	defer func() { _ = file.Close() }() // it was only read
-	data, err := io.ReadAll(io.LimitReader(transform.NewReader(file, unicode.BOMOverride(transform.Nop)), MaxExport+1))
+	data, err := io.ReadAll(io.LimitReader(charset.Charset{}.Reader(file), MaxExport+1))
 	if len(data) > MaxExport {
 		return "", fmt.Errorf("%s is larger than %d MiB: export only /ppp", name, MaxExport>>20)
 	}

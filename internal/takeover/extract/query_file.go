@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/internal/format/tabular"
+	"meridian/internal/format/charset"
 )
 
 // QueryTemplate is a commented file of queries to start from.
@@ -36,12 +36,9 @@ func parseQueries(file string) (map[string]query, error) {
 	if len(file) > MaxQueries {
 		return nil, fmt.Errorf("the file is larger than %d KiB: check that it is the right one", MaxQueries>>10)
 	}
-	text, guessed, err := tabular.DecodeText([]byte(file), "")
-	if err != nil {
-		return nil, err
-	}
-	if guessed != "" {
-		return nil, fmt.Errorf("the file's encoding may be %s or another: save it as UTF-8", guessed)
+	text, invalid := charset.Charset{}.Decode([]byte(file))
+	if invalid != nil {
+		return nil, fmt.Errorf("%w: save it as UTF-8", invalid)
 	}
 	lines := strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text), "\n")
 	queries := map[string]query{}

@@ -7,63 +7,24 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding/charmap"
-
 	"meridian/internal/takeover/pack"
 )
 
-// decode returns UTF-8. It judges each value by itself, since one column may hold several character sets.
+// decode returns a value as UTF-8. A database converts the columns whose character set it knows, and passes on the bytes
+// of the others. So --encoding applies to the values that are not UTF-8 yet.
 func (x *extraction) decode(text string, at func() pack.Origin) string {
-	if !strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf }) {
+	if utf8.ValidString(text) {
 		return text
 	}
-	if utf8.ValidString(text) {
-		// Bytes that were once taken for latin1 and converted: Ð˜Ð²Ð°Ð½ or Èâàí.
-		original, run := asLatin1(text)
-		if run > 0 && utf8.ValidString(original) {
-			return original
-		}
-		if _, singleByte := x.charset.(*charmap.Charmap); run < 3 || !singleByte {
-			return text
-		}
-		text = original
-	} else if whole := text[:len(text)-1]; text[len(whole)] >= 0xc2 && utf8.ValidString(whole) && len(whole)-utf8.RuneCountInString(whole) >= 3 {
-		return whole // UTF-8 that the column's width has cut in the middle of a letter
+	whole, last := text[:len(text)-1], text[len(text)-1]
+	if last >= 0xc2 && utf8.ValidString(whole) && len(whole)-utf8.RuneCountInString(whole) >= 3 {
+		return whole // the column's width has cut the last letter in half
 	}
-	if x.charset == nil {
-		text = strings.TrimLeftFunc(text, func(r rune) bool { return r < utf8.RuneSelf })
-		read := func(c *charmap.Charmap) string {
-			word, _ := c.NewDecoder().String(text) // single-byte decoders do not fail
-			return word
-		}
-		x.fail(fmt.Errorf("%s has text that is not UTF-8: pass --encoding windows-1251 (%.12q), windows-1256 (%.12q), windows-1252 (%.12q) or another",
-			at().Source, read(charmap.Windows1251), read(charmap.Windows1256), read(charmap.Windows1252)))
-		return ""
-	}
-	decoded, err := x.charset.NewDecoder().String(text)
-	if err != nil || strings.ContainsRune(decoded, utf8.RuneError) {
-		x.changed(at(), "", "some characters are not %s, and were replaced", x.Encoding)
+	decoded, invalid := x.charset.Decode([]byte(text))
+	if invalid != nil {
+		x.fail(fmt.Errorf("%s has text that is not %s: pass --encoding with its encoding, such as windows-1251", at().Source, x.charset))
 	}
 	return decoded
-}
-
-// asLatin1 returns the text in MySQL's latin1, and its longest run of non-ASCII bytes. The run is 0 if it does not fit.
-func asLatin1(text string) (string, int) {
-	var out []byte
-	run, longest := 0, 0
-	for _, r := range text {
-		b, ok := charmap.Windows1252.EncodeRune(r)
-		if r < 256 {
-			b = byte(r)
-		} else if !ok {
-			return "", 0
-		}
-		if run++; b < utf8.RuneSelf {
-			run = 0
-		}
-		out, longest = append(out, b), max(longest, run)
-	}
-	return string(out), longest
 }
 
 var cardLike = regexp.MustCompile(`\b([2-6]\d{3}([ -]?\d{4}){3}|3\d{3}[ -]?\d{6}[ -]?\d{5})\b`)

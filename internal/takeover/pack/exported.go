@@ -1,6 +1,7 @@
 package pack
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -84,7 +85,7 @@ func (p *Package) Explore(ctx context.Context, name string, m *Mapping, fn func(
 		return err
 	}
 	options := m.Options()
-	options.Sheet = file.sheet
+	options.Encoding, options.Sheet = cmp.Or(options.Encoding, p.Encoding), file.sheet
 	in, err := file.open()
 	if err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"meridian/internal/format/bounded"
+	"meridian/internal/format/charset"
 	"meridian/internal/format/tabular"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/zones"
@@ -53,9 +54,9 @@ func ParseMapping(data []byte) (m Mapping, err error) {
 	if len(data) > MaxMapping {
 		return m, fmt.Errorf("the mapping is larger than %d KiB: check that it is the right file", MaxMapping>>10)
 	}
-	text, _, err := tabular.DecodeText(data, "")
-	if err != nil {
-		return m, err
+	text, invalid := charset.Charset{}.Decode(data)
+	if invalid != nil {
+		return m, fmt.Errorf("the mapping cannot be read: %w: save it as UTF-8", invalid)
 	}
 	decoder, err := bounded.JSONDecoder([]byte(text))
 	if err == nil {

@@ -114,6 +114,7 @@ func TestSpreadsheetsAreRead(t *testing.T) {
 		`north\customers.csv`: customers,
 		"north/accounts.csv":  "id;customer;balance;credit until\n1;1;-1 234,50;31.07.2026\n2;1;much;\n3;;1;\n4;1;;0000-00-00\n",
 	}))
+	p.Encoding = "windows-1251"
 	accounts, bad := all[pack.Account](t, p)
 	if len(accounts) != 2 || accounts[0].Balance != -1_234_500_000 || accounts[0].CreditUntil != time.Date(2026, 7, 30, 22, 0, 0, 0, time.UTC) {
 		t.Errorf("accounts: %+v", accounts)
@@ -126,6 +127,18 @@ func TestSpreadsheetsAreRead(t *testing.T) {
 	}
 	if p.Branch.Currency != "EUR" || p.Branch.ExtractedAt.Hour() != 11 || !strings.Contains(p.Warnings()[0], "payment.csv") {
 		t.Errorf("branch %+v, warnings %q", p.Branch, p.Warnings())
+	}
+}
+
+func TestBranchFileNamesItsOwnEncoding(t *testing.T) {
+	branch, _ := charmap.Windows1251.NewEncoder().String(
+		"name,currency,time_zone,extracted_at,encoding\nСевер,EUR,UTC,2026-07-01 12:00,windows-1251\n")
+	if p := open(t, zipped(map[string]string{"branch.csv": branch})); p.Branch.Name != "Север" {
+		t.Errorf("the name is %q", p.Branch.Name)
+	}
+	data := zipped(map[string]string{"branch.csv": strings.Replace(branch, "windows-1251", "", 1)})
+	if _, err := pack.Read(bytes.NewReader(data), int64(len(data))); !strings.Contains(fmt.Sprint(err), "column encoding") {
+		t.Errorf("without a name: %v", err)
 	}
 }
 

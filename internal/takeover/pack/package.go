@@ -2,6 +2,7 @@ package pack
 
 import (
 	"archive/zip"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,6 +19,7 @@ import (
 	"github.com/klauspost/compress/flate"
 
 	"meridian/internal/format/bounded"
+	"meridian/internal/format/charset"
 	"meridian/internal/format/tabular"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/zones"
@@ -38,6 +40,9 @@ type Package struct {
 
 	// OwnFields says which own fields are numbers and dates. Set it before reading rows; the others are read as text.
 	OwnFields []tabular.OwnField
+
+	// Encoding is that of the text files, unless branch.csv or the mapping names one. The default is UTF-8.
+	Encoding string
 
 	zone   *time.Location
 	files  map[*table]entry
@@ -67,7 +72,7 @@ var ErrNoBranch = errors.New("the package has no branch.csv, and no sheet named 
 type assembler func([]entry) (*Package, error)
 
 // Open opens a ZIP, a folder of the same files, or a workbook with a sheet for each. The caller closes the package.
-func Open(name string) (*Package, error) { return open(name, assemble) }
+func Open(name string) (*Package, error) { return open(name, assembleIn("")) }
 
 func open(name string, assemble assembler) (*Package, error) {
 	file, err := os.Open(name)
@@ -110,7 +115,16 @@ func readFolder(dir *os.File, assemble assembler) (*Package, error) {
 }
 
 // Read opens a ZIP or a workbook. The package reads from r for as long as it is used.
-func Read(r io.ReaderAt, size int64) (*Package, error) { return readZIP(r, size, assemble) }
+func Read(r io.ReaderAt, size int64) (*Package, error) { return ReadIn(r, size, "") }
+
+// ReadIn is Read with a Package.Encoding.
+func ReadIn(r io.ReaderAt, size int64, encoding string) (*Package, error) {
+	return readZIP(r, size, assembleIn(encoding))
+}
+
+func assembleIn(encoding string) assembler {
+	return func(entries []entry) (*Package, error) { return assemble(entries, encoding) }
+}
 
 func readZIP(r io.ReaderAt, size int64, assemble assembler) (*Package, error) {
 	archive, err := bounded.ZIP(r, size, MaxFiles, MaxBytes)
@@ -134,8 +148,8 @@ func readZIP(r io.ReaderAt, size int64, assemble assembler) (*Package, error) {
 }
 
 // assemble finds the tables among the files, in whatever folder they are, and reads branch.csv.
-func assemble(entries []entry) (*Package, error) {
-	p := &Package{files: map[*table]entry{}, zone: time.UTC}
+func assemble(entries []entry, encoding string) (*Package, error) {
+	p := &Package{Encoding: encoding, files: map[*table]entry{}, zone: time.UTC}
 	slices.SortFunc(entries, func(a, b entry) int { return strings.Compare(a.name, b.name) })
 	var others []entry
 	for _, e := range entries {
@@ -208,11 +222,12 @@ func (p *Package) addSheets(book entry) error {
 	return err
 }
 
-// readBranch reads the file twice: its own time may be local to the zone that it names.
+// readBranch reads the file twice: it is in the encoding that it names, and its own time may be local to its zone.
 func (p *Package) readBranch() error {
 	if _, has := p.files[tableOf[Branch]()]; !has {
 		return fmt.Errorf("%w: start from `meridian branch template`, or give the tables a mapping", ErrNoBranch)
 	}
+	p.Branch.Encoding = p.declaredEncoding()
 	for range 2 {
 		var b Branch
 		for row, err := range Rows[Branch](context.Background(), p) {
@@ -240,8 +255,20 @@ func (p *Package) readBranch() error {
 	return nil
 }
 
+// declaredEncoding returns the column encoding of a branch.csv that is not Unicode, or "".
+func (p *Package) declaredEncoding() string {
+	const anyBytes = "koi8-r" // every byte is a printable character in it, and the name itself is ASCII
+	probe := &Package{Encoding: anyBytes, files: p.files, zone: p.zone}
+	for b, err := range Rows[Branch](context.Background(), probe) {
+		if _, unknown := charset.Named(b.Encoding); err == nil && unknown == nil {
+			return b.Encoding
+		}
+	}
+	return ""
+}
+
 func (p *Package) options() tabular.Options {
-	return tabular.Options{Encoding: p.Branch.Encoding, Decimal: p.Branch.Decimal, DateOrder: p.Branch.DateOrder}
+	return tabular.Options{Encoding: cmp.Or(p.Branch.Encoding, p.Encoding), Decimal: p.Branch.Decimal, DateOrder: p.Branch.DateOrder}
 }
 
 // Location is the branch's time zone. Rows have their times in UTC.

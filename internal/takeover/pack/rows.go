@@ -346,7 +346,7 @@ func remedy(text string) string {
 	case strings.Contains(text, "--decimal"):
 		return "put point or comma in the column decimal of branch.csv"
 	case strings.Contains(text, "--encoding"):
-		return "save the file as UTF-8, or put a name such as windows-1251 in the column encoding of branch.csv"
+		return "save the file as UTF-8, or put a name such as windows-1251 in the column encoding of branch.csv or in the mapping"
 	case strings.Contains(text, "--zone"):
 		return "add its offset from UTC"
 	case strings.Contains(text, "--sheet"):

@@ -114,7 +114,8 @@ func Run(ctx context.Context, tables *pack.Package, earlier pack.Mapping) (Table
 	for i := range m.Files {
 		mapped, seen := &m.Files[i], &files[i]
 		if seen.problem != nil && mapped.Table != pack.Ignore {
-			text := seen.problem.What + ": " + strings.ReplaceAll(seen.problem.Remedy, "pass --", "set the mapping's ")
+			remedy := strings.NewReplacer("pass --", "set the mapping's ", "with --encoding", "in the mapping").Replace(seen.problem.Remedy)
+			text := seen.problem.What + ": " + remedy
 			out.Questions = append(out.Questions,
 				pack.MappingQuestion{File: mapped.File, Field: seen.problem.Column, Text: text})
 			continue

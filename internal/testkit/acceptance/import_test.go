@@ -54,7 +54,8 @@ func (s *importSite) save(offering string) {
 // run imports the file, and checks the exit status and the summary.
 func (s *importSite) run(status int, want string, flags ...string) {
 	s.t.Helper()
-	cmd := exec.CommandContext(s.t.Context(), binary, append([]string{"ctl", "import", "subscribers", s.file, "--dir", s.dir}, flags...)...)
+	cmd := exec.CommandContext(s.t.Context(), binary, append([]string{"ctl", "import", "subscribers", s.file, "--dir", s.dir,
+		"--encoding", "windows-1251"}, flags...)...)
 	var stdout, stderr bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	err := cmd.Run()
@@ -80,7 +81,8 @@ func (s *importSite) runUntilKilled() {
 	}
 	server := httptest.NewServer(proxy)
 	defer server.Close()
-	out, err := exec.CommandContext(ctx, binary, "ctl", "import", "subscribers", s.file, "--dir", s.dir, "--url", server.URL).CombinedOutput()
+	out, err := exec.CommandContext(ctx, binary, "ctl", "import", "subscribers", s.file, "--dir", s.dir,
+		"--encoding", "windows-1251", "--url", server.URL).CombinedOutput()
 	close(ended)
 	if err == nil || batches.Load() != 2 {
 		s.t.Fatalf("the import was not killed in its second batch: %v\n%s", err, out)

@@ -9,8 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"golang.org/x/text/encoding/charmap"
-
 	amounts "meridian/internal/pure/money"
 	"meridian/replication/identity"
 )
@@ -134,12 +132,8 @@ func TestOpenVPNIsCharged(t *testing.T) {
 	t.Parallel()
 	plug := newLAN(t)
 	server, client := plug(newHost(t), "192.0.2.1"), plug(newHost(t), "192.0.2.2")
-	list, err := charmap.Windows1251.NewEncoder().String("Name;Login;Password;Offering;Balance\r\n" +
+	server.write("subscribers.csv", "\ufeffName;Login;Password;Offering;Balance\r\n"+
 		"Иванов Иван;ivan;ivan-password;starter;12,50\r\nПетрова Анна;anna;anna-password;starter;0,00\r\n")
-	if err != nil {
-		t.Fatal(err)
-	}
-	server.write("subscribers.csv", list)
 	readme := shellBlocks(t, "README.md")
 	server.serve(readme[0])
 	server.run(strings.Join(readme[1:], "\n"))

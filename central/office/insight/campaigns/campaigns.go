@@ -51,6 +51,8 @@ type CampaignDraft struct {
 	File   *string `doc:"Only the customers in this file: CSV or XLSX in base64, as for a mass change." form:"-" json:"file,omitempty" writeOnly:"true"`
 	FileOf string  `doc:"Use the file of the campaign with this id." form:"-" json:"file_of,omitempty" maxLength:"200" writeOnly:"true"`
 	NoFile bool    `doc:"Remove the draft's file, which otherwise stays." form:"-" json:"no_file,omitempty" writeOnly:"true"`
+
+	Encoding string `doc:"Of the file. The default is UTF-8." form:"-" json:"encoding,omitempty" maxLength:"40" writeOnly:"true"`
 }
 
 // Campaign is a stored campaign.

@@ -46,7 +46,7 @@ func (f *fileResult) skip(line int64, reason string) {
 // text cannot widen the audience.
 func (c *Campaign) setDraft(ctx context.Context, tx store.Tx, user access.Principal, d CampaignDraft) error {
 	c.CampaignDraft = d
-	c.File, c.FileOf, c.NoFile = nil, "", false
+	c.File, c.FileOf, c.NoFile, c.Encoding = nil, "", false, ""
 	ways := slices.DeleteFunc([]bool{d.File != nil, d.FileOf != "", d.NoFile}, func(on bool) bool { return !on })
 	if len(ways) > 1 {
 		return fault.Bad("file", "", "the selection is not clear", "give only one of file, file_of and no_file")
@@ -60,15 +60,15 @@ func (c *Campaign) setDraft(ctx context.Context, tx store.Tx, user access.Princi
 	case err != nil:
 		return err
 	case d.File != nil:
-		return c.storeFile(ctx, tx, user, *d.File)
+		return c.storeFile(ctx, tx, user, *d.File, d.Encoding)
 	case d.FileOf != "":
 		return c.copyFile(ctx, tx, d.FileOf)
 	}
 	return nil
 }
 
-func (c *Campaign) storeFile(ctx context.Context, tx store.Tx, user access.Principal, encoded string) error {
-	file, err := idfile.Read(ctx, encoded, user.Can(access.PersonalRead))
+func (c *Campaign) storeFile(ctx context.Context, tx store.Tx, user access.Principal, encoded, encoding string) error {
+	file, err := idfile.Read(ctx, encoded, encoding, user.Can(access.PersonalRead))
 	if err != nil {
 		return err
 	}

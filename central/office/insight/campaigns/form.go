@@ -87,11 +87,12 @@ func sourceOptions(ctx context.Context, c *Campaign) (out []web.Option) {
 // readSource sets the file of a draft that replaces or copies a campaign.
 func readSource(r *console.Request, before *Campaign, d *CampaignDraft) {
 	if form := r.HTTP.MultipartForm; form != nil && len(form.File["file"]) > 0 {
-		r.Form.Set("source", newFile) // a form that returns with an error has lost its file, and must ask for it again
+		r.Form.Set("source", newFile) // also in a form that returns with an error
 	}
 	switch source := r.Form.Get("source"); {
 	case source == newFile:
-		d.File = new(idfile.Uploaded(r))
+		d.File = new("")
+		*d.File, d.Encoding = idfile.Uploaded(r)
 	case source == everybody:
 		d.NoFile = true
 	case source == sameFile || before.FromFile != nil:

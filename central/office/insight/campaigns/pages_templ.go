@@ -118,7 +118,7 @@ func draftForm(f *web.Form, sources []web.Option, filters []web.Field, back stri
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
 					}
-					templ_7745c5c3_Err = f.Input(idfile.Field(ctx, false)).Render(ctx, templ_7745c5c3_Buffer)
+					templ_7745c5c3_Err = f.FileInput(idfile.Field(ctx, false)).Render(ctx, templ_7745c5c3_Buffer)
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
 					}

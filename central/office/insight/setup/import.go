@@ -2,14 +2,15 @@ package setup
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/base64"
 	"errors"
-	"io"
 	"regexp"
 
 	"meridian/central/api"
+	"meridian/central/base/datakey"
 	"meridian/central/base/fault"
 	"meridian/central/core/accounts/imports"
 	"meridian/central/core/accounts/imports/importer"
@@ -38,6 +39,16 @@ type importView struct {
 	warnings []*tabular.Error
 	confirm  *web.Form // carries the checked file; nil if no row can be imported
 }
+
+// sealer seals a file for one user.
+type sealer struct {
+	key  *datakey.Key
+	user string
+}
+
+func (s sealer) Seal(plain []byte) ([]byte, error) { return s.key.Seal(sealPurpose, s.user, plain) }
+
+func (s sealer) Open(sealed []byte) ([]byte, error) { return s.key.Open(sealPurpose, s.user, sealed) }
 
 // asUser gives the importer the API, with the permissions of the page's user.
 type asUser struct{ r *console.Request }
@@ -69,6 +80,7 @@ func (s *service) importPage(r *console.Request) error {
 		return err
 	}
 	f, v := r.Form, &importView{form: r.Form}
+	f.Sealer = sealer{s.env.DataKey, r.User.ID}
 	for _, region := range regions.Items {
 		if region.State != live.Closed {
 			v.regions = append(v.regions, web.Options(region.Name)...)
@@ -98,6 +110,7 @@ func (s *service) importPage(r *console.Request) error {
 
 // failFile shows an error, if there is one.
 func failFile(r *console.Request, err error) {
+	err = cmp.Or(console.EncodingFault(err), err)
 	if problem, ok := errors.AsType[*tabular.Error](err); ok {
 		r.Form.Fail("file", web.Sentence(problem.Error()))
 	} else {
@@ -107,17 +120,13 @@ func failFile(r *console.Request, err error) {
 
 // checkUpload makes the dry run, and prepares the form that confirms it.
 func (s *service) checkUpload(r *console.Request, v *importView) error {
-	upload, header, err := r.HTTP.FormFile("file")
-	if err != nil {
+	file := r.Form.File(r.HTTP, "file")
+	if file == nil {
 		return fault.Bad("file", "", web.T(r, "Choose a file."), "")
 	}
-	defer func() { _ = upload.Close() }()
-	if header.Size > maxFile {
+	data := file.Data
+	if len(data) > maxFile {
 		return fault.Bad("file", "", web.T(r, "The file is larger than {size}. Split it, or use {command}.", web.Bytes(r, maxFile), "meridian ctl import"), "")
-	}
-	data, err := io.ReadAll(upload)
-	if err != nil {
-		return err
 	}
 	summary, err := s.run(r, v, data, true)
 	if err != nil {
@@ -129,12 +138,13 @@ func (s *service) checkUpload(r *console.Request, v *importView) error {
 	if v.summary = summary; summary.Imported == 0 {
 		return nil
 	}
-	sealed, err := s.env.DataKey.Seal(sealPurpose, r.User.ID, data)
+	sealed, err := r.Form.Sealer.Seal(data)
 	if err != nil {
 		return err
 	}
 	v.confirm = web.NewForm("sealed", base64.RawURLEncoding.EncodeToString(sealed))
 	v.confirm.Set("region", r.Form.Get("region"))
+	v.confirm.Set(web.EncodingField, r.Form.Get(web.EncodingField))
 	for _, field := range readingFields(r) {
 		v.confirm.Set(field.Name, r.Form.Get(field.Name))
 	}
@@ -143,7 +153,7 @@ func (s *service) checkUpload(r *console.Request, v *importView) error {
 
 func (s *service) importChecked(r *console.Request, v *importView) (*importer.Summary, error) {
 	sealed, _ := base64.RawURLEncoding.DecodeString(r.Form.Get("sealed")) // a damaged one does not open
-	data, err := s.env.DataKey.Open(sealPurpose, r.User.ID, sealed)
+	data, err := r.Form.Sealer.Open(sealed)
 	if err != nil {
 		return nil, fault.Bad("file", "", web.T(r, "Choose a file."), "")
 	}
@@ -219,7 +229,6 @@ func readingFields(ctx context.Context) []web.Field {
 			web.Option{Value: tabular.Point, Label: "1234.50"}, web.Option{Value: tabular.Comma, Label: "1234,50"}),
 		field("date_order", web.T(ctx, "Dates"), "--date-order", detect, web.Option{Value: tabular.DayFirst, Label: "31/01/2027"},
 			web.Option{Value: tabular.MonthFirst, Label: "01/31/2027"}, web.Option{Value: tabular.YearFirst, Label: "2027/01/31"}),
-		field("encoding", web.T(ctx, "Encoding"), "--encoding"),
 		field("separator", web.T(ctx, "Separator"), "--separator"),
 		field("sheet", web.T(ctx, "Worksheet"), "--sheet"),
 	}

@@ -465,7 +465,7 @@ func importContent(v *importView) templ.Component {
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
-				templ_7745c5c3_Err = v.form.Input(web.Field{Name: "file", Label: web.T(ctx, "File"), Type: "file", Required: true,
+				templ_7745c5c3_Err = v.form.FileInput(web.Field{Name: "file", Label: web.T(ctx, "File"), Required: true,
 					Hint: web.T(ctx, "CSV or XLSX with the columns {columns}. A negative balance is a debt.",
 						web.LTR(ctx, "name, login, password, offering, balance"))}).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {

@@ -3,7 +3,6 @@ package exporters
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 	"strings"
@@ -142,11 +141,9 @@ func readTableForm(r *console.Request) (NewClassTable, bool) {
 	if from := f.Time(r, "from"); !from.IsZero() {
 		in.From = &from
 	}
-	if file, header, err := r.HTTP.FormFile("file"); err == nil {
-		defer func() { _ = file.Close() }()
-		in.Name = fmt.Sprintf("%.200s", header.Filename)
-		in.Content, err = io.ReadAll(file)
-		return in, r.Check(err) && !f.Failed()
+	if file := f.File(r.HTTP, "file"); file != nil {
+		in.Name, in.Content, in.Encoding = fmt.Sprintf("%.200s", file.Name), file.Data, f.Get(web.EncodingField)
+		return in, !f.Failed()
 	}
 	return in, f.Require(r, "content") && !f.Failed()
 }

@@ -409,7 +409,7 @@ func tableForm(title string, f *web.Form, regions []web.Option) templ.Component 
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
-				templ_7745c5c3_Err = f.Input(web.Field{Name: "file", Label: web.T(ctx, "Or a file"), Type: "file",
+				templ_7745c5c3_Err = f.FileInput(web.Field{Name: "file", Label: web.T(ctx, "Or a file"),
 					Hint: web.T(ctx, "CSV or XLSX with the columns prefix and class. It takes the place of the lines above.")}).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err

@@ -15,6 +15,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
+	"meridian/central/office/kit/console"
 	"meridian/central/office/platform/regionsettings"
 	"meridian/internal/format/tabular"
 	"meridian/internal/setting/flowrule"
@@ -58,7 +59,7 @@ type NewClassTable struct {
 
 	Name      string `doc:"Of the file, for messages." json:"name,omitempty" maxLength:"255"`
 	Content   []byte `doc:"A CSV or XLSX file with the columns prefix and class." json:"content,omitempty"`
-	Encoding  string `doc:"Of the file. The default is to detect it." json:"encoding,omitempty"`
+	Encoding  string `doc:"Of the file. The default is UTF-8." json:"encoding,omitempty"`
 	Separator string `doc:"Of the file. The default is to detect it." json:"separator,omitempty"`
 	Sheet     string `doc:"Of the workbook. The default is the one with the columns." json:"sheet,omitempty"`
 }
@@ -234,7 +235,7 @@ func (in *NewClassTable) read(ctx context.Context) (t flowrule.Table, warnings [
 	if t.Classes = b.Classes; len(in.Content) > 0 {
 		var notes []*tabular.Error
 		if t.Classes, notes, err = flowrule.ReadFile(ctx, cmp.Or(in.Name, "file"), in.Content, options); err != nil {
-			return t, nil, fileFaults(err)
+			return t, nil, cmp.Or(console.EncodingFault(err), fileFaults(err))
 		}
 		for _, note := range notes {
 			warnings = append(warnings, note.Error())

@@ -121,9 +121,10 @@ type line struct {
 	Day      string
 	Amount   money.Amount // negative for a debit
 	Currency money.Currency
-	Details  details `db:"-"`
-	Former   string  `db:"-" json:",omitempty"` // the id that an earlier release gave it, if that differs
-	Sources  []int   `db:"-" json:",omitempty"` // the parts of the upload that list it: see bankfile.Statement
+	Details  details  `db:"-"`
+	Former   string   `db:"-" json:",omitempty"` // the id that an earlier release gave it, if that differs
+	Misread  []string `db:"-" json:",omitempty"` // its ids if the file is read in another encoding
+	Sources  []int    `db:"-" json:",omitempty"` // the parts of the upload that list it: see bankfile.Statement
 
 	ImportID  string    `json:"-"`
 	Position  int       `json:"-"`
@@ -156,13 +157,39 @@ func (l *line) accounts() map[string]money.Amount {
 	return sums
 }
 
+// place is what a transaction keeps however its file is read.
+type place struct {
+	source int
+	day    string
+	amount money.Amount
+}
+
+// ids returns each id under which the line may have been imported.
+func (l *line) ids() []string { return append([]string{l.ID, cmp.Or(l.Former, l.ID)}, l.Misread...) }
+
+// addMisread gives lines the ids that they have in another reading of their file.
+func addMisread(lines, others []*line) {
+	byPlace := map[place][]*line{}
+	for _, l := range others {
+		at := place{l.Sources[0], l.Day, l.Amount}
+		byPlace[at] = append(byPlace[at], l)
+	}
+	for _, l := range lines {
+		at := place{l.Sources[0], l.Day, l.Amount}
+		if len(byPlace[at]) == 0 {
+			continue
+		}
+		for _, id := range byPlace[at][0].ids() {
+			if !slices.Contains(l.ids(), id) {
+				l.Misread = append(l.Misread, id)
+			}
+		}
+		byPlace[at] = byPlace[at][1:]
+	}
+}
+
 // linesOf splits a file into lines. Credits come first, so that a reversal finds its original.
 func linesOf(f *bankfile.File) []*line {
-	type place struct {
-		source int
-		day    string
-		amount money.Amount
-	}
 	former := map[place][]string{}
 	for _, l := range identify(f.Former) {
 		at := place{l.Sources[0], l.Day, l.Amount}

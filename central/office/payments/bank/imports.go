@@ -17,8 +17,10 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/database/db"
+	"meridian/central/office/kit/console"
 	"meridian/central/office/kit/jobs"
 	"meridian/internal/format/bankfile"
+	"meridian/internal/format/charset"
 	"meridian/internal/pure/money"
 )
 
@@ -85,43 +87,65 @@ func tally(totals []Total, lines []*line) []Total {
 
 // Upload is the request of POST /v1/bank/imports.
 type Upload struct {
-	Name    string            `doc:"The file's name." json:"name" maxLength:"200"`
-	Content string            `doc:"The file in base64." json:"content"`
-	Mapping string            `doc:"The name of a saved column mapping." json:"mapping,omitempty"`
-	Table   *bankfile.Mapping `doc:"A column mapping for this file only." json:"table,omitempty"`
-	Start   bool              `doc:"Import at once, without a preview." json:"start,omitempty"`
+	Name     string            `doc:"The file's name." json:"name" maxLength:"200"`
+	Content  string            `doc:"The file in base64." json:"content"`
+	Mapping  string            `doc:"The name of a saved column mapping." json:"mapping,omitempty"`
+	Table    *bankfile.Mapping `doc:"A column mapping for this file only." json:"table,omitempty"`
+	Encoding string            `doc:"Of the file. The default is the mapping's, else what the file declares, else UTF-8." json:"encoding,omitempty" maxLength:"40"`
+	Start    bool              `doc:"Import at once, without a preview." json:"start,omitempty"`
 }
 
-func (s *service) parse(ctx context.Context, tx store.Tx, in *Upload) (*bankfile.File, error) {
+// parse reads an upload, and splits it into lines.
+func (s *service) parse(ctx context.Context, tx store.Tx, in *Upload) (*bankfile.File, []*line, error) {
 	o := bankfile.Options{Currency: s.Installation.Currency}
 	switch {
 	case in.Mapping != "" && in.Table != nil:
-		return nil, fault.Bad("mapping", in.Mapping, "a saved mapping and columns are both given", "give one of them")
+		return nil, nil, fault.Bad("mapping", in.Mapping, "a saved mapping and columns are both given", "give one of them")
 	case in.Table != nil:
 		o.Mapping = *in.Table
 	case in.Mapping != "":
 		saved, err := readMapping(ctx, tx, "mapping", in.Mapping)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		o.Mapping = saved.Table
 	}
+	if _, err := charset.Named(in.Encoding); err != nil {
+		return nil, nil, fault.Bad("encoding", in.Encoding, "this is not an encoding", err.Error())
+	}
+	o.Encoding = cmp.Or(in.Encoding, o.Encoding)
 	data, err := base64.StdEncoding.DecodeString(in.Content)
 	if err != nil {
-		return nil, fault.Bad("content", "", "the content is not base64", "encode the file's bytes in standard base64")
+		return nil, nil, fault.Bad("content", "", "the content is not base64", "encode the file's bytes in standard base64")
 	}
 	f, err := bankfile.Read(ctx, data, o)
-	if e, ok := errors.AsType[*bankfile.Error](err); ok {
-		remedy := e.Remedy
-		e.Remedy = ""
-		if e.Line > 0 {
-			return nil, fault.Bad("content", "", "line "+strings.TrimPrefix(e.Error(), ":"), remedy)
-		}
-		return nil, fault.Bad("content", "", e.Error(), remedy)
-	} else if err != nil {
-		return nil, fault.Bad("table", "", err.Error(), "correct the mapping")
+	if err != nil {
+		return nil, nil, cmp.Or(console.EncodingFault(err), fileFault(err))
 	}
-	return f, fillCurrency(ctx, tx, f)
+	if err := fillCurrency(ctx, tx, f); err != nil {
+		return nil, nil, err
+	}
+	lines := linesOf(f)
+	for other := range f.Misreadings(ctx, data, o) {
+		if err := fillCurrency(ctx, tx, other); err != nil {
+			return nil, nil, err
+		}
+		addMisread(lines, linesOf(other))
+	}
+	return f, lines, ctx.Err()
+}
+
+func fileFault(err error) error {
+	e, ok := errors.AsType[*bankfile.Error](err)
+	if !ok {
+		return fault.Bad("table", "", err.Error(), "correct the mapping")
+	}
+	remedy := e.Remedy
+	e.Remedy = ""
+	if e.Line > 0 {
+		return fault.Bad("content", "", "line "+strings.TrimPrefix(e.Error(), ":"), remedy)
+	}
+	return fault.Bad("content", "", e.Error(), remedy)
 }
 
 // fillCurrency serves a file that names no currency on a centre that has no default one.
@@ -152,11 +176,11 @@ func (s *service) upload(ctx context.Context, tx store.Tx, c *api.Call, in Uploa
 	if err := s.DataKey.Err(); err != nil {
 		return Import{}, err
 	}
-	f, err := s.parse(ctx, tx, &in)
+	f, lines, err := s.parse(ctx, tx, &in)
 	if err != nil {
 		return Import{}, err
 	}
-	id, lines := s.NewID(), linesOf(f)
+	id := s.NewID()
 	file := File{Format: f.Format, Transactions: len(lines), Warnings: f.Warnings}
 	for i := range f.Statements {
 		file.Statements = append(file.Statements, f.Statements[i].Summary())

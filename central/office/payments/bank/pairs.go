@@ -32,7 +32,7 @@ func (in listing) add(l *line) {
 	if sources == nil { // the draft of an earlier release
 		sources = []int{0}
 	}
-	for _, key := range []string{l.ID, l.Former, l.referenceKey()} {
+	for _, key := range distinct(append(l.ids(), l.referenceKey())) {
 		if key != "" {
 			in[key] = append(in[key], sources...)
 		}

@@ -1,7 +1,6 @@
 package bank
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -51,14 +50,15 @@ func (s *service) newPlanner(ctx context.Context, tx store.Tx, user access.Princ
 func (p *planner) plan(ctx context.Context, all []*line) (fresh []*line, _ error) {
 	var ids []string
 	for _, l := range all {
-		ids = append(ids, l.ID, cmp.Or(l.Former, l.ID))
+		ids = append(ids, l.ids()...)
 	}
 	known, err := db.Values[string](ctx, p.tx, "find imported lines", `SELECT id FROM bank_lines WHERE id = ANY($1::TEXT[])`, distinct(ids))
 	if err != nil {
 		return nil, err
 	}
 	for _, l := range all {
-		if l.State = Repeated; !slices.Contains(known, l.ID) && !slices.Contains(known, l.Former) {
+		l.State = Repeated
+		if !slices.ContainsFunc(l.ids(), func(id string) bool { return slices.Contains(known, id) }) {
 			fresh = append(fresh, l)
 		}
 	}

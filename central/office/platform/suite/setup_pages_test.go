@@ -116,6 +116,24 @@ func importIsCheckedFirst(w *testkit.World, admin testkit.User) {
 	w.Contains(w.Page(admin, "/console/").Text(), "Customers Done", "The first invoice To do", "Take payment")
 }
 
+func TestImportPageOffersEncodingsAndKeepsTheFile(t *testing.T) {
+	t.Parallel()
+	w := testkit.StartWithFields(t)
+	admin := w.User("boss", access.Admin)
+	hidden := func(page testkit.Page, name string) string {
+		return regexp.MustCompile(`name="` + name + `" value="([^"]+)"`).FindStringSubmatch(page.Body)[1]
+	}
+	asked := uploadSubscribers(w, admin, "north", "name,login,password,offering\nJan Dvo\xf8\xe1k,jan,his-password,metered\n")
+	w.Contains(asked.Text(), "the file is not utf-8 text", "Dvořák windows-1250", "Dvoøák windows-1252", "old.csv")
+	w.Lacks(asked.Body, "his-password")
+
+	checked := w.SubmitPage(admin, "/console/import", "region", "north", "_file", hidden(asked, "_file"), "encoding", "windows-1250")
+	w.Contains(checked.Text(), "Can be imported 1")
+	w.SubmitPage(admin, "/console/import", "_key", "import", "_step", "confirm", "region", "north",
+		"sealed", hidden(checked, "sealed"), "encoding", hidden(checked, "encoding"))
+	w.Contains(w.Page(admin, "/console/customers").Text(), "Jan Dvořák")
+}
+
 func TestImportPageReadsOwnFieldsLikeOtherColumns(t *testing.T) {
 	t.Parallel()
 	w := testkit.StartWithFields(t)

@@ -22,6 +22,8 @@ type MassSelection struct {
 	Filter string   `doc:"The list's query, as region=north&offering=home." json:"filter,omitempty" maxLength:"2000"`
 	File   string   `doc:"CSV or XLSX in base64, with a column subscription, login, account, contract_number or customer." form:"-" json:"file,omitempty"`
 	RowsOf string   `doc:"An earlier mass change. Its rows that took effect are selected." json:"rows_of,omitempty"`
+
+	Encoding string `doc:"Of the file. The default is UTF-8." form:"-" json:"encoding,omitempty" maxLength:"40"`
 }
 
 func errTooMany() error {
@@ -73,7 +75,7 @@ func (s *service) storeSelection(ctx context.Context, tx store.Tx, user access.P
 		return errNoPlan()
 	}
 	if in.File != "" {
-		file, err := idfile.Read(ctx, in.File, user.Can(access.PersonalRead))
+		file, err := idfile.Read(ctx, in.File, in.Encoding, user.Can(access.PersonalRead))
 		if err != nil {
 			return err
 		}

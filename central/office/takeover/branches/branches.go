@@ -109,6 +109,8 @@ type Upload struct {
 	Package int64  `doc:"For a later part: the number in the first part's response." json:"package,omitempty"`
 	Offset  int64  `doc:"For a later part: how many bytes were sent before it." json:"offset,omitempty"`
 
+	Encoding string `doc:"Of the text files, unless branch.csv or the mapping names one. The default is the branch's last one, or UTF-8." json:"encoding,omitempty" maxLength:"40"`
+
 	// The rest is for the tables of a system that has no reader, and is read from the last part.
 	Mapping    string    `doc:"The text of a mapping file. The default is the branch's last one." json:"mapping,omitempty"`
 	ExportedAt time.Time `doc:"When the tables were exported. The default is now." json:"exported_at,omitzero"`

@@ -59,6 +59,9 @@ func (s *service) upload(ctx context.Context, c *call, in Upload) (Package, erro
 		p.Size += int64(len(part))
 	}
 	if !in.More {
+		if err := s.rememberEncoding(ctx, c, in.Encoding); err != nil {
+			return p, err
+		}
 		err = s.complete(ctx, c, &p)
 		if errors.Is(err, pack.ErrNoBranch) {
 			err = s.receiveTables(ctx, c, &p, in)
@@ -259,7 +262,11 @@ func (s *service) openContent(ctx context.Context, tx store.Tx, branch string, p
 	if p.System == pack.TablesSystem {
 		return s.openTables(ctx, tx, branch, p)
 	}
-	opened, err := pack.Read(s.content(ctx, tx, branch, p), p.Size)
+	encoding, err := s.encoding(ctx, tx, branch)
+	if err != nil {
+		return nil, err
+	}
+	opened, err := pack.ReadIn(s.content(ctx, tx, branch, p), p.Size, encoding)
 	if errors.Is(err, pack.ErrNoBranch) {
 		return nil, err
 	}

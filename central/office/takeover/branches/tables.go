@@ -56,7 +56,7 @@ func (s *service) openTables(ctx context.Context, tx store.Tx, branch string, p 
 	if err != nil {
 		return nil, err
 	}
-	tables, err := pack.ReadTables(s.content(ctx, tx, branch, p), p.Size)
+	tables, err := s.readTables(ctx, tx, branch, p)
 	if err == nil {
 		err = tables.Apply(&m.Mapping, branch, m.ExportedAt)
 	}
@@ -64,7 +64,7 @@ func (s *service) openTables(ctx context.Context, tx store.Tx, branch string, p 
 }
 
 func (s *service) survey(ctx context.Context, c *call, p *Package, m pack.Mapping) (found survey.TableSurvey, _ error) {
-	tables, err := pack.ReadTables(s.content(ctx, c.tx, c.branch.ID, p), p.Size)
+	tables, err := s.readTables(ctx, c.tx, c.branch.ID, p)
 	if err == nil {
 		found, err = survey.Run(ctx, tables, m)
 	}

@@ -18,6 +18,7 @@ import (
 	"unicode/utf8"
 
 	"meridian/central/office/takeover/branches"
+	"meridian/internal/format/charset"
 	"meridian/internal/format/tabular"
 	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/takeover/pack"
@@ -30,7 +31,7 @@ const (
 
 // ReadLog returns each login's newest acceptance and refusal in FreeRADIUS's radius.log, or in an export of its table
 // radpostauth. Times are local to zone. The passwords in either are not read.
-func ReadLog(ctx context.Context, name string, file io.Reader, zone *time.Location) ([]branches.Answer, error) {
+func ReadLog(ctx context.Context, name string, file io.Reader, encoding charset.Charset, zone *time.Location) ([]branches.Answer, error) {
 	newest := map[string]branches.Answer{}
 	add := func(a branches.Answer) {
 		usable := a.Login != "" && len(a.Login) <= maxLogin && utf8.ValidString(a.Login) && !strings.ContainsRune(a.Login, 0)
@@ -43,9 +44,9 @@ func ReadLog(ctx context.Context, name string, file io.Reader, zone *time.Locati
 	first, _, _ := bytes.Cut(head, []byte("\n"))
 	var err error
 	if bytes.HasPrefix(first, []byte("PK")) || bytes.Contains(bytes.ToLower(first), []byte("username")) {
-		err = readTable(ctx, name, in, zone, add)
+		err = readTable(ctx, name, in, encoding, zone, add)
 	} else {
-		err = readLines(in, zone, add)
+		err = readLines(encoding.Reader(in), zone, add)
 	}
 	if err == nil && len(newest) == 0 {
 		err = errors.New("it has no logins: give a radius.log written with auth = yes, or radpostauth with the columns username, reply and authdate")
@@ -89,11 +90,11 @@ func readLines(in io.Reader, zone *time.Location, add func(branches.Answer)) err
 	return lines.Err()
 }
 
-func readTable(ctx context.Context, name string, in io.Reader, zone *time.Location, add func(branches.Answer)) error {
-	table, err := tabular.Open(ctx, name, in, tabular.Schema{Columns: []tabular.Column{
+func readTable(ctx context.Context, name string, in io.Reader, encoding charset.Charset, zone *time.Location, add func(branches.Answer)) error {
+	table, err := tabular.Open(ctx, name, in, tabular.Schema{Lenient: true, Columns: []tabular.Column{
 		{Name: "username", Required: true}, {Name: "reply", Required: true}, {Name: "authdate", Required: true},
 		{Name: "callingstationid"}, {Name: "pass", Secret: true},
-	}}, tabular.Options{})
+	}}, tabular.Options{Encoding: encoding.String()})
 	if err != nil {
 		return err
 	}

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"meridian/internal/format/charset"
 )
 
 const radiusLog = `Tue Dec  1 10:00:00 2026 : Info: Ready to process requests
@@ -29,7 +31,7 @@ func TestReadLog(t *testing.T) {
 		"nothing":                   "it has no logins",
 		"username,reply\nann,yes\n": "authdate",
 	} {
-		answers, err := ReadLog(t.Context(), "log.csv", strings.NewReader(text), time.FixedZone("", 3*3600))
+		answers, err := ReadLog(t.Context(), "log.csv", strings.NewReader(text), charset.Charset{}, time.FixedZone("", 3*3600))
 		got := ""
 		for _, a := range answers {
 			got += fmt.Sprint(a.Login, " ", a.Answer, " ", a.At.UTC().Format(time.TimeOnly), " ", a.MAC, ";")
@@ -44,7 +46,7 @@ func FuzzReadLog(f *testing.F) {
 	f.Add(radiusLog)
 	f.Add(postAuth)
 	f.Fuzz(func(t *testing.T, text string) {
-		answers, _ := ReadLog(t.Context(), "log", strings.NewReader(text), time.UTC)
+		answers, _ := ReadLog(t.Context(), "log", strings.NewReader(text), charset.Charset{}, time.UTC)
 		for _, a := range answers {
 			if a.Login == "" || len(a.Login) > maxLogin {
 				t.Errorf("the API would refuse %+v", a)

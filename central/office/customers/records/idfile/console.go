@@ -3,7 +3,6 @@ package idfile
 import (
 	"context"
 	"encoding/base64"
-	"io"
 	"slices"
 	"strings"
 
@@ -27,26 +26,24 @@ func WithIDs[T any](ids func(T) []string, l console.List[T]) console.List[T] {
 	return l
 }
 
-// Field is the input of a form's file.
+// Field is the input of a form's file, for web.Form.FileInput.
 func Field(ctx context.Context, required bool) web.Field {
-	return web.Field{Name: "file", Type: "file", Label: web.T(ctx, "File"), Required: required,
+	return web.Field{Name: "file", Label: web.T(ctx, "File"), Required: required,
 		Hint: web.T(ctx, "An exported list, or CSV or XLSX with one of these columns: {names}.",
 			web.LTR(ctx, "subscription, login, account, contract_number, customer"))}
 }
 
-// Uploaded returns the file of Field in base64. Without one, the form fails.
-func Uploaded(r *console.Request) string {
-	file, _, err := r.HTTP.FormFile("file")
-	if err != nil {
+// Uploaded returns the file of Field in base64, and its encoding. Without a file, the form fails.
+func Uploaded(r *console.Request) (content, encoding string) {
+	file := r.Form.File(r.HTTP, "file")
+	if file == nil {
 		r.Form.Fail("file", web.T(r, "Choose a file."))
-		return ""
+		return "", ""
 	}
-	defer func() { _ = file.Close() }()
-	data, err := io.ReadAll(file)
-	if r.Check(err) && len(data) == 0 {
+	if len(file.Data) == 0 {
 		r.Check(errFile("the file has no rows"))
 	}
-	return base64.StdEncoding.EncodeToString(data)
+	return base64.StdEncoding.EncodeToString(file.Data), r.Form.Get(web.EncodingField)
 }
 
 // Facts shows a summary, which may be nil.

@@ -12,6 +12,8 @@ import (
 
 	"meridian/central/base/fault"
 	"meridian/central/database/corerows"
+	"meridian/central/office/kit/console"
+	"meridian/internal/format/charset"
 	"meridian/internal/format/tabular"
 )
 
@@ -96,16 +98,19 @@ func choose(reader *tabular.Reader, columns []column) []column {
 }
 
 func errFile(problem any) error {
+	if err, ok := problem.(error); ok && console.EncodingFault(err) != nil {
+		return console.EncodingFault(err)
+	}
 	return fault.Bad("file", "", fmt.Sprint(problem),
 		"give a CSV or XLSX file with a column subscription, login, account, contract_number or customer")
 }
 
-func open(ctx context.Context, data []byte, columns []column) (*tabular.Reader, error) {
+func (f *File) open(ctx context.Context, data []byte, columns []column) (*tabular.Reader, error) {
 	var schema tabular.Schema
 	for _, c := range columns {
 		schema.Columns = append(schema.Columns, c.Column)
 	}
-	reader, err := tabular.Open(ctx, "file", bytes.NewReader(data), schema, tabular.Options{})
+	reader, err := tabular.Open(ctx, "file", bytes.NewReader(data), schema, tabular.Options{Encoding: f.encoding})
 	if err != nil {
 		return nil, errFile(err)
 	}
@@ -117,19 +122,23 @@ type File struct {
 	Rows    []Row
 	Summary Summary
 
-	chosen []column
+	chosen   []column
+	encoding string
 }
 
-// Read reads CSV or XLSX in base64. Its errors are faults of the field file.
-func Read(ctx context.Context, encoded string, mayUseLogins bool) (*File, error) {
+// Read reads CSV or XLSX in base64. Its errors are faults of the fields file and encoding.
+func Read(ctx context.Context, encoded, encoding string, mayUseLogins bool) (*File, error) {
+	if _, err := charset.Named(encoding); err != nil {
+		return nil, fault.Bad("encoding", encoding, "this is not an encoding", err.Error())
+	}
 	data, err := base64.StdEncoding.DecodeString(encoded)
 	if err != nil {
 		return nil, fault.Bad("file", "", "the file is not in base64", "encode it")
 	}
 	// A file of logins or account numbers keeps its meaning, whatever other columns it has.
-	f := &File{}
+	f := &File{encoding: encoding}
 	if err = f.readRows(ctx, data, leadingColumns()); f.chosen == nil || f.hasOnlyAccountIDs() {
-		f = &File{}
+		f = &File{encoding: encoding}
 		err = f.readRows(ctx, data, knownColumns())
 	}
 	if err != nil {
@@ -150,7 +159,7 @@ func (f *File) hasOnlyAccountIDs() bool {
 }
 
 func (f *File) readRows(ctx context.Context, data []byte, columns []column) error {
-	reader, err := open(ctx, data, columns)
+	reader, err := f.open(ctx, data, columns)
 	if err != nil {
 		return err
 	}
@@ -187,7 +196,7 @@ func (f *File) readRows(ctx context.Context, data []byte, columns []column) erro
 
 // nameColumns reads the header again with only the chosen columns, which gives the others as the file spells them.
 func (f *File) nameColumns(ctx context.Context, data []byte) error {
-	reader, err := open(ctx, data, f.chosen)
+	reader, err := f.open(ctx, data, f.chosen)
 	if err != nil {
 		return err
 	}

@@ -31,7 +31,7 @@ func TestRead(t *testing.T) {
 		"customer\n":                  "no rows",
 		"100008\n":                    "no header row",
 	} {
-		f, err := Read(t.Context(), base64.StdEncoding.EncodeToString([]byte(file)), true)
+		f, err := Read(t.Context(), base64.StdEncoding.EncodeToString([]byte(file)), "", true)
 		got := fmt.Sprint(err)
 		if err == nil {
 			got = fmt.Sprint(f.Rows, f.Summary.Ignored)
@@ -55,7 +55,7 @@ func FuzzRead(f *testing.F) {
 	f.Add([]byte("Лицевой счёт;Логин\n1000009;\n;\"a;b\"\n"))
 	f.Add([]byte("contract,branch,note\x00\n7,lake,x\n"))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		file, err := Read(t.Context(), base64.StdEncoding.EncodeToString(data), true)
+		file, err := Read(t.Context(), base64.StdEncoding.EncodeToString(data), "", true)
 		if len(fault.List(err)) > 0 {
 			return
 		}

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/base64"
-	"io"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -96,15 +96,15 @@ func subHeader(ctx context.Context, title, back string) templ.Component {
 }
 
 func uploaded(r *console.Request) (bank.Upload, bool) {
-	file, header, err := r.HTTP.FormFile("content")
-	if err != nil {
+	file := r.Form.File(r.HTTP, "content")
+	if file == nil {
 		r.Form.Fail("content", web.T(r, "Choose a file."))
 		return bank.Upload{}, false
 	}
-	defer func() { _ = file.Close() }()
-	data, err := io.ReadAll(file)
-	name := []rune(header.Filename)
-	return bank.Upload{Name: string(name[:min(len(name), 200)]), Content: base64.StdEncoding.EncodeToString(data), Mapping: r.Form.Get("mapping")}, r.Check(err)
+	return bank.Upload{
+		Name: fmt.Sprintf("%.200s", file.Name), Content: base64.StdEncoding.EncodeToString(file.Data),
+		Mapping: r.Form.Get("mapping"), Encoding: r.Form.Get(web.EncodingField),
+	}, true
 }
 
 func importPage(r *console.Request) error {

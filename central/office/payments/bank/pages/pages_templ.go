@@ -61,7 +61,7 @@ func uploadForm(f *web.Form, mappings []web.Option) templ.Component {
 					}()
 				}
 				ctx = templ.InitializeContext(ctx)
-				templ_7745c5c3_Err = f.Input(web.Field{Name: "content", Label: web.T(ctx, "File"), Type: "file", Required: true,
+				templ_7745c5c3_Err = f.FileInput(web.Field{Name: "content", Label: web.T(ctx, "File"), Required: true,
 					Hint: web.T(ctx, "camt, MT940, MT942, OFX, 1C, CSV, XLSX or a ZIP of them, up to {size}. "+
 						"A file that overlaps an earlier one adds only what is new.", web.Bytes(ctx, web.MaxBody))}).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {

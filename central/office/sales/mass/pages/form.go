@@ -44,7 +44,7 @@ func newPage(r *console.Request) error {
 	fromFile := in.List == "" && in.RowsOf == "" && !ofBranch
 	if r.Submitted() {
 		if in.MassTerms = readTerms(r, action.Name); fromFile {
-			in.File = idfile.Uploaded(r)
+			in.File, in.Encoding = idfile.Uploaded(r)
 		}
 		var made mass.MassChange
 		if r.Submit(mass.Route, in, &made) {

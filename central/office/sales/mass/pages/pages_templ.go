@@ -225,7 +225,7 @@ func termsForm(f *web.Form, a *mass.Action, fromFile bool, inputs []templ.Compon
 				}
 				ctx = templ.InitializeContext(ctx)
 				if fromFile {
-					templ_7745c5c3_Err = f.Input(idfile.Field(ctx, true)).Render(ctx, templ_7745c5c3_Buffer)
+					templ_7745c5c3_Err = f.FileInput(idfile.Field(ctx, true)).Render(ctx, templ_7745c5c3_Buffer)
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
 					}

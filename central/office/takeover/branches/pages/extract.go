@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"meridian/central/office/takeover/branches"
+	"meridian/internal/format/charset"
 	"meridian/internal/takeover/pack"
 	"meridian/internal/web"
 )
@@ -64,11 +65,15 @@ func copyFile(w io.Writer, header *multipart.FileHeader) error {
 
 // fileText returns the content of an optional file.
 func (v *view) fileText(field string) string {
-	var text strings.Builder
+	var data bytes.Buffer
 	for _, header := range v.files(field) {
-		v.Check(copyFile(&text, header))
+		v.Check(copyFile(&data, header))
 	}
-	return text.String()
+	text, invalid := charset.Charset{}.Decode(data.Bytes())
+	if invalid != nil {
+		v.Form.Fail(field, web.T(v, "Save the file as UTF-8."))
+	}
+	return text
 }
 
 // bundle writes one ZIP or workbook as it is, and other files as a ZIP.
@@ -105,6 +110,7 @@ func (v *view) upload(out *branches.Package) bool {
 	}
 	name := []rune(strings.Join(names, ", "))
 	in := branches.Upload{Name: string(name[:min(len(name), 200)]), Content: base64.StdEncoding.EncodeToString(content.Bytes()),
-		Mapping: v.fileText("mapping"), ExportedAt: v.Form.Time(v, "exported_at"), Review: v.Form.Checked("review")}
+		Mapping: v.fileText("mapping"), ExportedAt: v.Form.Time(v, "exported_at"), Review: v.Form.Checked("review"),
+		Encoding: v.Form.Get("encoding")}
 	return !v.Form.Failed() && v.Submit(v.route+"/packages", in, out)
 }

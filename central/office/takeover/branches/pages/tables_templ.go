@@ -113,7 +113,8 @@ func tablesForm(v *view, found *survey.TableSurvey, own ownfields.List) templ.Co
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
 					}
-					templ_7745c5c3_Err = f.Input(web.Field{Name: "encoding", Label: web.T(ctx, "Encoding"), Code: true, Placeholder: detect.Label}).Render(ctx, templ_7745c5c3_Buffer)
+					templ_7745c5c3_Err = f.Input(web.Field{Name: "encoding", Label: web.T(ctx, "Encoding"), Code: true,
+						Hint: web.T(ctx, "Only if the file is not UTF-8, such as {name}.", web.LTR(ctx, "windows-1251"))}).Render(ctx, templ_7745c5c3_Buffer)
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
 					}
