@@ -32,6 +32,7 @@ func Steps(o *office.Office) []Step {
 		{Name: "staff.columns", Until: upTo050, Run: whole(env.DB.ConvertStaff)},
 		{Name: "balances.order", Until: upTo040, Run: enqueue(env, records.BalancesJob)},
 		{Name: "unpaid.spells", Until: upTo040, Run: enqueue(env, leaving.BackfillJob)},
+		{Name: "branches.encodings", Until: upTo050, Run: whole(branches.AdoptEncodings)},
 		{Name: "branches.logins", Until: upTo040, Run: enqueue(env, branches.KeepJob)},
 		{Name: "billing.due-dates", Until: upTo050, Run: whole(o.Billing.SendSavedDueDates)},
 		{Name: "sales.handovers", Until: upTo050, Run: o.Flows.AdoptHandovers},

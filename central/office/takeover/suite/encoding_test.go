@@ -24,9 +24,8 @@ func TestBranchRemembersItsEncoding(t *testing.T) {
 	// Release 0.5.0 guessed the encoding, and left only a note.
 	f.Exec(`DELETE FROM branch_decisions WHERE kind = 'encoding'`)
 	f.Exec(`UPDATE branch_runs SET result = '{"notes":["plans.csv:2: the file is not UTF-8 and was read as windows-1251"]}'`)
-	for range 2 {
-		testkit.Must(t, f.Env.DB.Do(t.Context(), "test", branches.AdoptEncodings))
-	}
+	f.Upgrade("branches.encodings")
+	f.Upgrade("branches.encodings")
 	f.run("/maps", "{}")
 	f.Equal("the plan after the upgrade", planName(), "Дом")
 }
