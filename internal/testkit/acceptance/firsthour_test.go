@@ -180,7 +180,8 @@ func TestBrowserFirstHourWithAFile(t *testing.T) {
 	b.Check("import")
 	f.clicks++ // to choose the file
 	b.Eval(`(() => { const files = new DataTransfer()
-		files.items.add(new File(["name;login;password;offering;balance\nAnna Weber;anna;her-password;unlimited;30,00\nBo;bo;pw;gold;1\n"], "old.csv"))
+		files.items.add(new File(["name;login;password;offering;balance;paid until\n",
+			"Anna Weber;anna;her-password;unlimited;30,00;2027-02-14\nBo;bo;pw;gold;1;\n"], "old.csv"))
 		document.querySelector("input[type=file]").files = files.files })()`)
 	f.submit()
 	b.See("Can be imported 1", "Refused 1", "gold", "30.00 EUR")

@@ -19,7 +19,7 @@ func TestAddressesAndUnpaidFeesReachTheCentre(t *testing.T) {
 	h.env = "export MERIDIAN_DIR=billing"
 	h.write("plans.yaml", testkit.Offerings)
 	h.write("people.csv", "name,login,password,offering,balance,customer_id,paid until\n"+
-		"Anna,anna,secret,home,50.00,anna,\nOmar,omar,secret,home,0,omar,2020-01-31\n")
+		"Anna,anna,secret,home,50.00,anna,2020-01-31\nOmar,omar,secret,home,0,omar,2020-01-31\n")
 	h.run("meridian ctl catalog publish plans.yaml && meridian ctl import subscribers people.csv")
 	h.run("echo my-radius-secret | meridian ctl nas create --id nas1 --address 127.0.0.1 --vendor generic")
 	radius := func(attributes, to string) {

@@ -60,7 +60,7 @@ func sellSmallestPlan(h *host) {
 	_, plan, _ := strings.Cut(readFile(h.t, "../../..", "docs/reference/tariff-language.md"), "needs no more than this:\n\n```yaml\n")
 	plan, _, _ = strings.Cut(plan, "```")
 	h.write("home.yaml", plan)
-	h.write("lena.csv", "name,login,password,offering,balance\nLena,lena,lena-password,home,20.00\n")
+	h.write("lena.csv", "name,login,password,offering,balance,paid until\nLena,lena,lena-password,home,20.00,2020-01-31\n")
 	h.run("meridian ctl catalog publish home.yaml --urgent 'a test' && meridian ctl clock advance --by 1hour")
 	h.run("meridian ctl import subscribers lena.csv")
 	(&careDesk{host: h}).login("lena", "lena-password", "Access-Accept")

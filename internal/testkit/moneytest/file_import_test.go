@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Each row is imported on 11 April. Every plan costs 30.00 a month, and 49.00 to set up.
+// Each row is imported on 11 April. Every plan costs 30.00 a period, and 49.00 to set up.
 func TestAnImportContinuesTheOldSystemsServices(t *testing.T) {
 	t.Parallel()
 	s := newSandbox(t, time.Date(2027, time.April, 11, 10, 0, 0, 0, berlin()))
@@ -14,6 +14,7 @@ func TestAnImportContinuesTheOldSystemsServices(t *testing.T) {
 	const setUp = "one_time: [{name: connection, price: 49.00, tax: STD}]"
 	for id, period := range map[string]string{
 		"days": calendarMonth, "whole": "every: month, anchor: calendar", "own": "every: month, anchor: anniversary",
+		"year": "every: year",
 	} {
 		s.post("/v1/offerings?urgent=test", speedPlan(id, 100, "30.00, "+period, setUp))
 	}
@@ -26,7 +27,9 @@ func TestAnImportContinuesTheOldSystemsServices(t *testing.T) {
 		more              object
 		april12, may2     standing
 	}{
-		{"covered", "days", "50.00", nil, standing{true, "30.00"}, standing{true, "0.00"}},
+		{"covered", "days", "50.00", nil, standing{true, "50.00"}, standing{true, "20.00"}},
+		{"covered-whole", "whole", "50.00", nil, standing{true, "50.00"}, standing{true, "20.00"}},
+		{"not-charged", "days", "50.00", object{"paid_until": "2027-04-10"}, standing{true, "30.00"}, standing{true, "0.00"}},
 		{"empty", "days", "0", nil, standing{true, "0.00"}, standing{false, "0.00"}},
 		{"paid", "days", "40.00", object{"paid_until": "2027-04-30"}, standing{true, "40.00"}, standing{true, "10.00"}},
 		{"paid-to-the-first", "whole", "40.00", object{"paid_until": "2027-05-01"}, standing{true, "40.00"}, standing{true, "10.00"}},
@@ -34,6 +37,10 @@ func TestAnImportContinuesTheOldSystemsServices(t *testing.T) {
 		{"paid-long", "own", "40.00", object{"paid_until": "2027-05-02"}, standing{true, "40.00"}, standing{true, "40.00"}},
 		{"unpaid", "own", "0", object{"paid_until": "2027-03-31"}, standing{false, "0.00"}, standing{false, "0.00"}},
 		{"since-the-20th", "own", "5.00", object{"since": "2021-03-20T00:00:00+01:00"}, standing{true, "5.00"}, standing{false, "5.00"}},
+		{"covered-since", "own", "50.00", object{"since": "2021-03-20T00:00:00+01:00"}, standing{true, "50.00"}, standing{true, "20.00"}},
+		{"year-since", "year", "50.00", object{"since": "2021-09-20T00:00:00+02:00"}, standing{true, "50.00"}, standing{true, "50.00"}},
+		{"covered-no-day", "own", "50.00", nil, standing{true, "50.00"}, standing{true, "50.00"}},
+		{"unblocked", "days", "50.00", object{"status": "blocked"}, standing{false, "50.00"}, standing{true, "20.00"}},
 		{"no-billing-day", "own", "5.00", nil, standing{true, "5.00"}, standing{true, "5.00"}},
 		{"blocked", "days", "100.00", object{"status": "Blocked"}, standing{false, "100.00"}, standing{false, "100.00"}},
 		{"suspended-with-money", "days", "100.00", object{"status": "suspended"}, standing{false, "100.00"}, standing{false, "100.00"}},
@@ -49,14 +56,19 @@ func TestAnImportContinuesTheOldSystemsServices(t *testing.T) {
 		rows = append(rows, row)
 	}
 	var result struct {
-		Errors      []object
+		Errors      []struct{ Field string }
 		Blocked     int
-		AssumedPaid int `json:"assumed_paid"`
+		AssumedPaid int    `json:"assumed_paid"`
+		FirstFeesBy string `json:"first_fees_by"`
 	}
 	of := func(id string) *customer { return &customer{client: s.client(), site: s, t: t, id: id} }
-	of("").do("/v1/imports/subscribers", object{"rows": rows}, &result)
-	if len(result.Errors) > 0 || result.Blocked != 2 || result.AssumedPaid != 3 {
-		t.Fatalf("the import says %+v", result)
+	rows = append(rows, object{"name": "Yu", "login": "year-no-day", "password": "secret", "offering": "year", "region": mainRegion})
+	for _, route := range []string{"/v1/imports/subscribers/check", "/v1/imports/subscribers"} {
+		of("").do(route, object{"rows": rows}, &result)
+		refused := len(result.Errors) == 1 && result.Errors[0].Field == "paid_until"
+		if !refused || result.Blocked != 3 || result.AssumedPaid != 10 || result.FirstFeesBy != "2027-09-20" {
+			t.Fatalf("%s says %+v", route, result)
+		}
 	}
 
 	s.post("/v1/nas", object{"id": exampleNAS, "region": mainRegion, "address": "127.0.0.1", "vendor": "generic", "secret": "demo-secret"})
@@ -70,6 +82,7 @@ func TestAnImportContinuesTheOldSystemsServices(t *testing.T) {
 		check(x.id, "12 April", x.april12)
 	}
 	of("suspended").pay("30.00", "")
+	of("").do("/v1/orders", object{"subscription": "unblocked", "action": "unbar", "reason": "cleared"}, nil)
 	s.advance(object{"to": "2027-05-02T10:00:00+02:00"})
 	for _, x := range cases {
 		check(x.id, "2 May", x.may2)

@@ -10,7 +10,7 @@ import (
 
 // importedContracts has a login, whose first word is its account, and then the columns of subscriptions.csv.
 const importedContracts = `login,plan,paid_until,status,discount_percent,discount_amount,discount_until,paused_until,ends_at,term_until
-tie,odd,,,50,,,,,
+tie,odd,2028-01-01,,50,,,,,
 both,whole,2028-04-14,,10,2.40,2028-04-15,,,
 free,annual,2028-04-14,,100,,,,,
 over,whole,2028-04-14,,50,,2028-04-14,,,

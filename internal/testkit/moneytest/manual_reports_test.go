@@ -46,7 +46,8 @@ func recurringRevenueMoves(e *example) {
 	c.terminate()
 	imported := e.newID()
 	row := object{"customer_id": imported, "name": imported, "login": imported, "password": "secret",
-		"offering": e.untaxedPlan("40.00"+refunded, ""), "balance": "100", "region": mainRegion}
+		"offering": e.untaxedPlan("40.00"+refunded, ""), "balance": "100", "region": mainRegion,
+		"paid_until": "2027-04-10"}
 	e.post("/v1/imports/subscribers", object{"rows": []object{row}}, nil)
 	e.on("2027-05-01")
 	moved := func(customer, month, movement string) amount {

@@ -188,7 +188,11 @@ func (b *batch) checkNew(ctx context.Context, c *fault.Collector, r *Row, balanc
 		c.Add(refusal(field, "this id belongs to a customer with another name, kind or segment",
 			"use another id, or write the customer the same way on each of their rows"))
 	}
-	return b.checkOffering(ctx, c, r, a, &customer)
+	if err := b.checkOffering(ctx, c, r, a, &customer); err != nil {
+		return err
+	}
+	b.checkPaidTime(c, r)
+	return nil
 }
 
 // checkJoin checks a row that adds a subscription to an account that exists.

@@ -75,6 +75,8 @@ type Result struct {
 	Blocked int `json:"blocked,omitempty"` // imported rows that start barred
 	// AssumedPaid counts the imported rows without paid_until whose running period counts as paid.
 	AssumedPaid int `json:"assumed_paid,omitempty"`
+	// FirstFeesBy is the latest day on which the first fee of such a row is due: 2027-01-31.
+	FirstFeesBy string `json:"first_fees_by,omitempty"`
 }
 
 // Imported names what a row became. A dry run leaves the ids empty.

@@ -18,6 +18,9 @@ import (
 // maxPaidYears bounds paid_until. A later date stands for "never" in most systems.
 const maxPaidYears = 3
 
+// maxEstimatedDays bounds the paid time of a service whose billing day is not known.
+const maxEstimatedDays = 31
+
 const secondsPerDay = 24 * 60 * 60
 
 // status is the state in which the old system has left a service.
@@ -68,45 +71,45 @@ func (b *batch) checkState(c *fault.Collector, r *Row) {
 	}
 }
 
+// assumesPaid reports whether a row's running period counts as paid. The old system has charged it unless the row
+// says otherwise, by a paid_until or as suspended for an unpaid fee. The balance says nothing about that.
+func assumesPaid(r *Row) bool { return r.PaidUntil == "" && statusOf(r) != suspended }
+
+// checkPaidTime refuses a new row whose paid time is neither given nor can be derived.
+func (b *batch) checkPaidTime(c *fault.Collector, r *Row) {
+	o := b.offerings[r.Offering]
+	if o == nil || !assumesPaid(r) {
+		return
+	}
+	since, _ := time.Parse(time.RFC3339, r.Since) // zero for an empty cell; checkFormats reports a bad one
+	if _, known := RunningPeriodEnd(o, since.Unix(), time.UnixMicro(b.now)); !known {
+		c.Add(refusal("paid_until", "the offering has a fee for more than a month, and the row does not say when it is next due",
+			"add the column paid_until with the last day that the old system has charged"))
+	}
+}
+
 // continueService makes a new subscription continue the old system's service. Its region then charges no set-up, and
 // no fee before the paid time ends. balance is the account's opening balance.
 func (b *batch) continueService(sub *accounts.Subscription, r *Row, a *account, balance money.Amount) {
 	o, now := b.offerings[r.Offering], time.UnixMicro(b.now)
 	sub.CutOver, sub.PaidUntil = now.Unix(), paidEnd(r, o)
+	hasFee := slices.ContainsFunc(o.Recurring, inAdvance)
+	if hasFee && assumesPaid(r) {
+		sub.PaidUntil, _ = RunningPeriodEnd(o, sub.Since, now) // checkPaidTime has refused an unknown end
+		due := time.Unix(sub.PaidUntil, 0).In(zoneOf(o)).Format(time.DateOnly)
+		b.result.AssumedPaid++
+		b.result.FirstFeesBy = max(b.result.FirstFeesBy, due)
+	}
 	switch state := statusOf(r); {
-	case state == suspended && advanceFees(o) > 0 && balance <= 0 && sub.PaidUntil <= sub.CutOver && !a.cash.Terms.Postpaid:
+	case state == suspended && hasFee && balance <= 0 && sub.PaidUntil <= sub.CutOver && !a.cash.Terms.Postpaid:
 		// Its unpaid fee stops it, and a payment resumes it.
 	case state != active:
 		sub.Barred = true
 		b.result.Blocked++
-	case r.PaidUntil == "" && advanceFees(o) > 0 && balance < advanceFees(o)+b.feesDue(a) && !a.cash.Terms.Postpaid:
-		// A subscriber who is online with less than a fee has been charged for the running period.
-		sub.PaidUntil = runningPeriodEnd(o, sub.Since, now)
-		b.result.AssumedPaid++
 	}
-}
-
-// feesDue sums the fees that an account's other services take from its opening balance.
-func (b *batch) feesDue(a *account) (sum money.Amount) {
-	for i := range a.subscriptions {
-		sub := &a.subscriptions[i]
-		if o := b.offerings[sub.Offering]; o != nil && !sub.Terminated && !sub.Barred && sub.PaidUntil <= sub.CutOver {
-			sum += advanceFees(o)
-		}
-	}
-	return sum
 }
 
 func inAdvance(fee tariff.Recurring) bool { return fee.Due != tariff.Arrears && fee.Price > 0 }
-
-func advanceFees(o *tariff.Offering) (sum money.Amount) {
-	for _, fee := range o.Recurring {
-		if inAdvance(fee) {
-			sum += fee.Price
-		}
-	}
-	return sum
-}
 
 // paidEnd returns the end of a row's last paid day in Unix seconds, or 0 if the row names none. o may be nil.
 func paidEnd(r *Row, o *tariff.Offering) int64 {
@@ -126,25 +129,32 @@ func paidEnd(r *Row, o *tariff.Offering) int64 {
 	return midnight(day, zoneOf(o))
 }
 
-// runningPeriodEnd returns when the next fee in advance falls due. An anniversary counts from since. Without since,
-// the billing day is not known, and the period ends within a month.
-func runningPeriodEnd(o *tariff.Offering, since int64, now time.Time) int64 {
+// RunningPeriodEnd returns the paid time of an imported service that states none: the end of the period that runs at
+// now, or 0 if the offering has no fee in advance. Times are Unix seconds.
+//
+// An anniversary counts from since. Without since, or with fees that end on different days, the result is the latest
+// day that may have been charged. known is false if that estimate is more than maxEstimatedDays ahead.
+func RunningPeriodEnd(o *tariff.Offering, since int64, now time.Time) (end int64, known bool) {
 	zone := zoneOf(o)
-	now = now.In(zone)
-	today := dayNumber(now)
-	start := min(dayNumber(time.Unix(cmp.Or(since, now.Unix()), 0).In(zone)), today)
-	var ends []int64
-	for _, fee := range o.Recurring {
-		if !inAdvance(fee) {
-			continue
-		}
-		_, next := rating.Billing(&fee, start, today)
-		if fee.Anchor != tariff.Calendar && since == 0 {
-			next = min(next, dayNumber(now.AddDate(0, 1, 0)))
-		}
-		ends = append(ends, next)
+	today := dayNumber(now.In(zone))
+	start := today
+	if since > 0 {
+		start = min(dayNumber(time.Unix(since, 0).In(zone)), today)
 	}
-	return midnight(slices.Min(ends), zone)
+	var ends []int64
+	estimated := false
+	for _, fee := range o.Recurring {
+		if inAdvance(fee) {
+			_, next := rating.Billing(&fee, start, today)
+			ends = append(ends, next)
+			estimated = estimated || next != ends[0] || fee.Anchor != tariff.Calendar && since <= 0
+		}
+	}
+	if len(ends) == 0 {
+		return 0, true
+	}
+	last := slices.Max(ends)
+	return midnight(last, zone), !estimated || last-today <= maxEstimatedDays
 }
 
 // dayNumber counts the days from 1970-01-01 to the date of t in its own zone.

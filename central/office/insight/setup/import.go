@@ -201,15 +201,16 @@ func (s *service) run(r *console.Request, v *importView, data []byte, dry bool) 
 	return summary, err
 }
 
-// sampleFile hands over a file with the required columns, and a plan that is on sale.
+// sampleFile returns a file with the usual columns, and a plan that is on sale.
 func sampleFile(r *console.Request) error {
 	plan := "home"
 	var plans api.List[struct{ ID string }]
 	if r.Get("/v1/catalog/offerings?state=on_sale&limit=1", &plans) == nil && len(plans.Items) > 0 && plainID.MatchString(plans.Items[0].ID) {
 		plan = plans.Items[0].ID
 	}
-	return r.Download("subscribers.csv", "text/csv; charset=utf-8",
-		[]byte("name,login,password,offering,balance,phone,email\r\nAnna Weber,anna,"+rand.Text()[:12]+","+plan+",50,,\r\n"))
+	const header = "name,login,password,offering,balance,paid_until,phone,email\r\n"
+	row := "Anna Weber,anna," + rand.Text()[:12] + "," + plan + ",50,2020-01-31,,\r\n" // her first fee is due at once
+	return r.Download("subscribers.csv", "text/csv; charset=utf-8", []byte(header+row))
 }
 
 // plainID matches the ids that a spreadsheet takes as text without quotes.

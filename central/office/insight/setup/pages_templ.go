@@ -752,10 +752,12 @@ func checkResult(v *importView) templ.Component {
 					}
 					if s.AssumedPaid > 0 {
 						var templ_7745c5c3_Var33 string
-						templ_7745c5c3_Var33, templ_7745c5c3_Err = templ.JoinStringErrs(web.T(ctx, "Rows that have no paid time and too little for a fee, whose running period counts as paid: {count}.",
-							web.Number(ctx, s.AssumedPaid)))
+						templ_7745c5c3_Var33, templ_7745c5c3_Err = templ.JoinStringErrs(web.T(ctx, "Rows without a paid time, whose running period counts as paid: {count}. "+
+							"Their first fee is due when that period ends, at the latest on {day}. "+
+							"To charge it earlier, give the last paid day in the column paid_until.",
+							web.Number(ctx, s.AssumedPaid), web.LTR(ctx, s.FirstFeesBy)))
 						if templ_7745c5c3_Err != nil {
-							return templ.Error{Err: templ_7745c5c3_Err, FileName: `pages.templ`, Line: 149, Col: 38}
+							return templ.Error{Err: templ_7745c5c3_Err, FileName: `pages.templ`, Line: 151, Col: 67}
 						}
 						_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var33))
 						if templ_7745c5c3_Err != nil {
@@ -770,7 +772,7 @@ func checkResult(v *importView) templ.Component {
 						var templ_7745c5c3_Var34 string
 						templ_7745c5c3_Var34, templ_7745c5c3_Err = templ.JoinStringErrs(web.T(ctx, "Rows with an empty balance, read as 0: {count}.", web.Number(ctx, s.EmptyBalances)))
 						if templ_7745c5c3_Err != nil {
-							return templ.Error{Err: templ_7745c5c3_Err, FileName: `pages.templ`, Line: 152, Col: 103}
+							return templ.Error{Err: templ_7745c5c3_Err, FileName: `pages.templ`, Line: 154, Col: 103}
 						}
 						_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var34))
 						if templ_7745c5c3_Err != nil {

@@ -186,6 +186,7 @@ func (l *loader) convertSubscription(u *unit, i int) (out imports.MigratedSubscr
 		u.note(Error, sub.Origin, "the offering of plan "+sub.Key+" is not in force", "have its proposal approved, or wait until it starts")
 	default:
 		out.Offering, out.PaidUntil = o.ID, l.paidUntil(u, sub)
+		l.assumePaid(u, sub, &out, o)
 		l.keepKind(u, sub, &out, o)
 		l.keepBasis(u, sub, o)
 		l.keepPeriods(u, sub, &out, o)
@@ -208,6 +209,27 @@ func (l *loader) paidUntil(u *unit, sub *oldSubscription) int64 {
 	}
 	until = later(until, sub.FreeUntil)
 	return min(max(until.Unix(), 0), l.run.CreatedAt.AddDate(maxPaidYears, 0, 0).Unix())
+}
+
+// assumePaid applies the rule of a file's import to a service for which the package has neither a paid time nor a fee:
+// the old system has charged the period that ran at the extract.
+func (l *loader) assumePaid(u *unit, sub *oldSubscription, out *imports.MigratedSubscription, o *tariff.Offering) {
+	extracted := l.pack.Branch.ExtractedAt
+	served := statusOf(&sub.Subscription) == "active" || statusOf(&sub.Subscription) == "blocked"
+	running := !sub.StartsAt.After(extracted) && (sub.EndsAt.IsZero() || sub.EndsAt.After(extracted))
+	if out.PaidUntil != 0 || !sub.PaidUntil.IsZero() || sub.Terms.Arrears || !served || !running {
+		return
+	}
+	since, _ := time.Parse(time.RFC3339, out.Since) // zero if the package has none
+	switch end, known := imports.RunningPeriodEnd(o, since.Unix(), extracted); {
+	case !known:
+		u.note(Error, sub.Origin, "the offering has a fee for more than a month, and the package does not say when it is next due",
+			"fill in paid_until")
+	case end != 0:
+		out.PaidUntil = end
+		u.note(Warning, sub.Origin, "paid_until is missing, so the running period counts as paid, and the first fee is due when it ends",
+			"fill in paid_until if the old system has not charged that period")
+	}
 }
 
 func later(a, b time.Time) time.Time {

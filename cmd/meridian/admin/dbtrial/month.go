@@ -33,7 +33,8 @@ func (t *trial) importSubscribers(ctx context.Context) (string, error) {
 	var rows []imports.Row
 	for n := plant.Person(1); n <= imported; n++ {
 		rows = append(rows, imports.Row{Name: n.Login(), Login: n.Login(), Password: n.Password(), Offering: n.Offering(),
-			Region: plant.Region, Balance: n.Deposit(), AccountID: n.Account(), SubscriptionID: n.Subscription()})
+			Region: plant.Region, Balance: n.Deposit(), AccountID: n.Account(), SubscriptionID: n.Subscription(),
+			PaidUntil: firstDay().AddDate(0, 0, -1).Format(time.DateOnly)}) // so that the month has fees to invoice
 	}
 	var result imports.Result
 	if err := t.post(ctx, "/v1/imports/subscribers", object{"rows": rows}, &result); err != nil {

@@ -27,6 +27,8 @@ type Summary struct {
 
 	Blocked     int `json:"blocked,omitempty"`      // imported rows that start barred
 	AssumedPaid int `json:"assumed_paid,omitempty"` // see imports.Result
+
+	FirstFeesBy string `json:"first_fees_by,omitempty"` // see imports.Result
 }
 
 // RowError is one reason why a row was refused.
@@ -50,6 +52,7 @@ func (s *Summary) add(batch []entry, result *imports.Result) error {
 	s.Rows, s.Imported, s.Unchanged = s.Rows+len(batch), s.Imported+len(result.Imported), s.Unchanged+result.Unchanged
 	s.Blocked += result.Blocked
 	s.AssumedPaid += result.AssumedPaid
+	s.FirstFeesBy = max(s.FirstFeesBy, result.FirstFeesBy)
 	for i := range batch {
 		problems := batch[i].errors
 		if len(problems) > 0 {
@@ -119,8 +122,11 @@ func (s *Summary) String() string {
 		lines = append(lines, fmt.Sprintf("rows that start barred: %d", s.Blocked))
 	}
 	if s.AssumedPaid > 0 {
-		lines = append(lines, fmt.Sprintf("rows without paid_until whose balance is less than their fees, "+
-			"so that the running period counts as paid: %d", s.AssumedPaid))
+		lines = append(lines, fmt.Sprintf("rows without paid_until, whose running period counts as paid: %d", s.AssumedPaid),
+			"  their first fee is due when that period ends, at the latest on "+s.FirstFeesBy)
+		if s.DryRun {
+			lines = append(lines, "  to charge it earlier, give the last paid day in the column paid_until")
+		}
 	}
 	if s.DryRun {
 		lines = append(lines, "dry run: nothing was written")
