@@ -97,7 +97,7 @@ func (c *ctl) deposit() *cobra.Command {
 	f.StringVar(&d.ChannelID, "channel-payment-id", "", "the channel's `id` of the payment; with --channel, it is credited once for ever")
 	f.StringVar(&d.Invoice, "invoice", "", "the `number` of the invoice to settle first")
 	f.StringVar(&d.ReceivedOn, "received-on", "", "the `day` on which the bank got the money, as YYYY-MM-DD (default: today)")
-	f.BoolVar(&d.NotDuplicate, "not-duplicate", false, "credit it although a bank statement has credited the same amount around that day")
+	f.BoolVar(&d.NotDuplicate, "not-duplicate", false, "credit it although it seems to repeat a statement's transfer or, after a restore, a voucher")
 	c.write(cmd, "/v1/deposits", func() any { return d })
 	c.currencyFlag(cmd, &d.Currency)
 	c.ownerFlags(cmd, &d.Account, ownerAccount)

@@ -206,7 +206,7 @@ func payOnTime(t *turn) string {
 	var booked struct{ ID string }
 	sum := d.open
 	t.post("/v1/deposits", object{"account": t.id, "amount": sum, "currency": t.code, "method": "bank", "invoice": d.id,
-		"received_on": d.due.String()}, &booked)
+		"received_on": d.due.String(), "not_duplicate": t.world.restored}, &booked)
 	t.payments, t.paidOnTime = append(t.payments, &payment{booked.ID, "bank", sum, t.receive(sum, sum, d)}), true
 	if back := d.lateFee.creditable(); back > 0 {
 		t.creditNote(d.lateFee, t.spread(d.lateFee, back))

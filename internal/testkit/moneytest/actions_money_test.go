@@ -33,6 +33,7 @@ func pay(t *turn) string {
 	t.payments = append(t.payments, f)
 	var booked struct{ ID string }
 	request["amount"], f.method = sum, []string{"bank", "card", "cash"}[t.dice.IntN(3)]
+	request["not_duplicate"] = t.world.restored
 	switch f.method {
 	case "cash":
 		t.post("/v1/cash/receipts", request, &booked)

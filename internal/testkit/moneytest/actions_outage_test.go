@@ -19,8 +19,8 @@ type outage struct {
 }
 
 type card struct {
-	code, region string
-	value        amount
+	code, serial, region string
+	value                amount
 }
 
 type lending struct {
@@ -29,8 +29,27 @@ type lending struct {
 }
 
 type redemption struct {
-	sum amount
-	on  day // its value date
+	sum    amount
+	on     day // its value date
+	serial string
+}
+
+// enterVouchersAgain has a clerk enter the vouchers that a restore has lost, while their region resends them. Each way
+// is refused, so the model does not change.
+func (s *sequence) enterVouchersAgain() {
+	c := s.client
+	for _, a := range s.accounts {
+		for _, r := range a.redeemed {
+			payment := object{"account": a.id, "amount": r.sum, "currency": a.code, "method": "desk"}
+			if a.today-r.on < 28 {
+				c.same("a lost voucher is taken as a payment", c.try("/v1/deposits", payment, nil), false)
+			}
+			payment["reference"] = r.serial
+			c.same("a payment that names a lost voucher is taken", c.try("/v1/deposits", payment, nil), false)
+			bySerial := object{"account": a.id, "code": r.serial, "lost": true}
+			c.same("a lost voucher is redeemed again", c.try("/v1/vouchers/redeem", bySerial, nil), false)
+		}
+	}
 }
 
 // bookVouchers makes the vouchers that the region has redeemed payments, once it is connected.
@@ -67,7 +86,7 @@ func buyVoucher(t *turn) string {
 	}
 	var batch struct {
 		Number   int
-		Vouchers []struct{ Code string }
+		Vouchers []struct{ Code, Serial string }
 	}
 	t.card = &card{region: t.home, value: t.upTo(5000 * t.coin)}
 	t.post("/v1/voucher-batches", object{
@@ -76,7 +95,7 @@ func buyVoucher(t *turn) string {
 	}, &batch)
 	t.post(fmt.Sprintf("/v1/voucher-batches/%d/issue", batch.Number), object{}, &batch)
 	for _, v := range batch.Vouchers {
-		t.card.code = v.Code
+		t.card.code, t.card.serial = v.Code, v.Serial
 	}
 	return fmt.Sprintf("buy a voucher of %s for region %s", t.card.value, t.home)
 }
@@ -120,7 +139,7 @@ func redeemInRegion(t *turn) string {
 		t.same("the node redeems the voucher again", atNode(), false)
 	}
 	t.same("the node's error", node.err, nil)
-	t.card, t.redeemed = nil, append(t.redeemed, redemption{c.value, t.today})
+	t.card, t.redeemed = nil, append(t.redeemed, redemption{c.value, t.today, c.serial})
 	t.bookVouchers()
 	return fmt.Sprintf("redeem a bound voucher of %s %s", c.value, where)
 }

@@ -39,6 +39,7 @@ func (w *world) endOutage(how ending) {
 		w.up()
 		w.awaitLinks(w.regions)
 		w.confirmSeries()
+		w.restored = true
 	}
 }
 

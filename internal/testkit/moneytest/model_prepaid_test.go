@@ -26,7 +26,8 @@ func (p *plan) suitsPrepaid() bool {
 
 func topUp(t *turn) string {
 	sum := t.upTo(9000 * t.coin)
-	t.post("/v1/deposits", object{"account": t.id, "amount": sum, "currency": t.code, "method": "bank"}, nil)
+	t.post("/v1/deposits", object{"account": t.id, "amount": sum, "currency": t.code, "method": "bank",
+		"not_duplicate": t.world.restored}, nil)
 	t.receive(sum, sum, nil)
 	return "top up " + sum.String()
 }

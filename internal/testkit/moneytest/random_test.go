@@ -183,6 +183,9 @@ func play(t *testing.T, c calendar, all []*sequence, lastRound int) *world {
 				w.setCut(true)
 			} else {
 				w.endOutage(r.ending)
+				if r.ending == centreIsRestored {
+					each(func(s *sequence) { s.enterVouchersAgain() })
+				}
 			}
 			each(func(s *sequence) { s.catchUp(w) })
 		}

@@ -106,6 +106,7 @@ type world struct {
 	peers       *peers
 	now         time.Time
 	cut         bool
+	restored    bool     // clerks then confirm their payments, whose amounts may by chance be a voucher's
 	opened      sync.Map // of account ids
 }
 

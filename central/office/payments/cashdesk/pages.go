@@ -16,6 +16,7 @@ import (
 	"meridian/central/office/customers/care/status"
 	"meridian/central/office/customers/records"
 	"meridian/central/office/kit/console"
+	"meridian/central/office/payments/intake"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
@@ -183,8 +184,17 @@ func amountDue(currency money.Currency, amounts ...string) string {
 func payPage(r *console.Request) error {
 	f := r.Form
 	var receipt Receipt
-	if r.Submitted() && f.Require(r, "amount") &&
-		r.Submit("/v1/cash/receipts", Payment{Account: r.Query("account"), Amount: f.Decimal("amount"), Tendered: f.Decimal("tendered")}, &receipt) {
+	confirm := f.Checked("not_duplicate")
+	take := func() bool {
+		in := Payment{Account: r.Query("account"), Amount: f.Decimal("amount"), Tendered: f.Decimal("tendered"), NotDuplicate: confirm}
+		if f.Failed() {
+			return false
+		}
+		err := r.Post("/v1/cash/receipts", in, &receipt)
+		confirm = confirm || intake.NeedsConfirmation(err)
+		return r.Check(err)
+	}
+	if r.Submitted() && f.Require(r, "amount") && take() {
 		next := web.URL(deskPath, "receipt", receipt.ID)
 		if receipt.DuplicateOf != "" {
 			return r.RedirectWith(next, web.Warn,
@@ -227,7 +237,7 @@ func payPage(r *console.Request) error {
 		}
 		f.Set("amount", amountDue(money.Currency(account.Currency), account.ToPay, account.Debt, unpaid.Amount))
 	}
-	return r.Render(title, head, payForm(f, accountFacts(r, o, account, unpaid), account.Currency))
+	return r.Render(title, head, payForm(f, accountFacts(r, o, account, unpaid), account.Currency, confirm))
 }
 
 func accountFacts(ctx context.Context, o *status.Overview, a status.Account, unpaid UnpaidInvoices) []web.Fact {

@@ -130,6 +130,8 @@ type Payment struct {
 	Invoice   string `doc:"The number or id of the invoice to settle first." json:"invoice,omitempty"`
 	Reference string `doc:"Kept with the payment, after the receipt's number. An invoice that it names is settled first." json:"reference,omitempty" maxLength:"150"`
 	OpenShift bool   `doc:"If you have no open shift, open one with an empty drawer." json:"open_shift,omitempty"`
+
+	NotDuplicate bool `doc:"Take it although, after a restore, it seems to repeat a voucher." json:"not_duplicate,omitempty"`
 }
 
 func (in Payment) amounts(currency money.Currency) (sum, tendered money.Amount, err error) {
@@ -150,6 +152,12 @@ func (s *service) take(ctx context.Context, tx store.Tx, c *api.Call, in Payment
 	sum, tendered, err := in.amounts(account.Currency)
 	if err != nil {
 		return Receipt{}, err
+	}
+	if !in.NotDuplicate {
+		entered := intake.Payment{Account: account.ID, Amount: sum, Currency: account.Currency, Reference: in.Reference}
+		if err := s.intake.CheckEntered(ctx, tx, entered); err != nil {
+			return Receipt{}, err
+		}
 	}
 	invoice, err := intake.InvoiceOf(ctx, tx, "invoice", account.ID, in.Invoice)
 	if err != nil {

@@ -35,7 +35,12 @@ import (
 const MaxID = 150
 
 // Service takes and reverses payments.
-type Service struct{ env *feature.Env }
+type Service struct {
+	env *feature.Env
+	// CheckEntered refuses a payment without a channel's id that may be a voucher from before a restore. Package
+	// vouchers sets it while the server starts.
+	CheckEntered func(ctx context.Context, tx store.Tx, entered ...Payment) error
+}
 
 // Register builds the service, and adds its routes and pages.
 func Register(env *feature.Env) *Service {

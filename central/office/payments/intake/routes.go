@@ -75,7 +75,7 @@ type depositRequest struct {
 	Invoice   string         `doc:"The number or id of the invoice to settle first." json:"invoice,omitempty"`
 	Received  string         `doc:"The day on which the bank or agent got the money, at most 90 days ago. Default: today." json:"received_on,omitempty"`
 
-	NotDuplicate bool `doc:"Credit it although a bank statement has credited the same amount around that day." json:"not_duplicate,omitempty"`
+	NotDuplicate bool `doc:"Credit it although it seems to repeat a statement's transfer or, after a restore, a voucher." json:"not_duplicate,omitempty"`
 }
 
 // Deposit is the response of POST /v1/deposits.
@@ -106,7 +106,7 @@ func (s *Service) takePayments(ctx context.Context, tx store.Tx, calls []*api.Ca
 	if err := store.ByKey(ctx, tx); err != nil {
 		return nil, err
 	}
-	var withID, withoutID []Payment
+	var withID, withoutID, unconfirmed []Payment
 	var keys []string
 	for i := range in {
 		if err := s.checkReceived(in[i].Received); err != nil {
@@ -120,7 +120,13 @@ func (s *Service) takePayments(ctx context.Context, tx store.Tx, calls []*api.Ca
 			withID = append(withID, p)
 		default:
 			withoutID, keys = append(withoutID, p), append(keys, calls[i].User.ID+"/"+calls[i].Key)
+			if !in[i].NotDuplicate {
+				unconfirmed = append(unconfirmed, p)
+			}
 		}
+	}
+	if err := s.CheckEntered(ctx, tx, unconfirmed...); err != nil {
+		return nil, err
 	}
 	receipts, err := s.ReceiveTx(ctx, tx, withID...)
 	if err != nil {

@@ -127,6 +127,11 @@ func ConfirmSecond(ctx context.Context, tx store.Tx, ids ...string) error {
 	return err
 }
 
+// NeedsConfirmation reports whether a payment was refused until staff confirm that it repeats no other.
+func NeedsConfirmation(err error) bool {
+	return slices.ContainsFunc(fault.List(err), func(e *fault.Error) bool { return e.Field == "not_duplicate" })
+}
+
 // refuseRepeats fails if a statement has already credited one of the payments that this transaction has booked.
 func (s *Service) refuseRepeats(ctx context.Context, tx store.Tx, entered []payments.Payment) error {
 	entered = slices.DeleteFunc(entered, func(p payments.Payment) bool { return !mayBeTransfer(p.Key, p.Method) })

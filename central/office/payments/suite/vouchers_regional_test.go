@@ -23,8 +23,15 @@ import (
 // lend ingests an action of the region north and its loan, and returns the conflict with which it was booked.
 func (w vouchersWorld) lend(a local.Action, to testkit.Subscriber) string {
 	w.T.Helper()
+	return w.lendAt(w.Env.Now(), a, to)
+}
+
+func (w vouchersWorld) lendAt(at time.Time, a local.Action, to testkit.Subscriber) string {
+	w.T.Helper()
 	a.ID, a.Account, a.Currency = w.Env.NewID(), to.Account, "EUR"
-	w.Settle("north", a.Entry(), journal.Entry{
+	action := a.Entry()
+	action.At = at.UnixMicro()
+	w.Settle("north", action, journal.Entry{
 		Kind: journal.KindBorrowed, Account: a.Account, Bucket: a.Account + "/cash", Unit: "EUR",
 		Amount: int64(a.Amount), Ref: a.ID,
 	})

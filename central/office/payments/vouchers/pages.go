@@ -258,8 +258,8 @@ func redeemPage(r *console.Request) error {
 	}
 	back := frame.Link(o.ID, "")
 	var v Voucher
-	if r.Submitted() && f.Require(r, "account", "code") &&
-		r.Submit(vouchersRoute+"/redeem", web.Bind(r, f, Redemption{}), &v) {
+	in := Redemption{Account: f.Get("account"), Code: f.Get("code"), Lost: isSerial(f.Get("code"))}
+	if r.Submitted() && f.Require(r, "account", "code") && r.Submit(vouchersRoute+"/redeem", in, &v) {
 		return r.Redirect(back, web.T(r, "The voucher of {amount} was redeemed.", web.Money(r, v.Amount, v.Currency)))
 	}
 	head := web.Header(web.Head{Title: title, Back: web.Action{Label: frame.Title(r, o), Href: back}})

@@ -122,6 +122,7 @@ func (s *service) blockVoucher(ctx context.Context, tx store.Tx, c *api.Call, in
 type Redemption struct {
 	Account string `doc:"Its id." json:"account"`
 	Code    string `doc:"16 or 20 digits. Spaces and hyphens are ignored." json:"code"`
+	Lost    bool   `doc:"Enter a redemption that a restore has lost. code is then the serial number." json:"lost,omitempty"`
 }
 
 func (s *service) redeem(ctx context.Context, tx store.Tx, c *api.Call, in Redemption) (Voucher, error) {
@@ -130,29 +131,34 @@ func (s *service) redeem(ctx context.Context, tx store.Tx, c *api.Call, in Redem
 		return Voucher{}, err
 	}
 	var v Voucher
-	if c.Approved { // a proposal is kept in clear, so it has the serial number in place of the code
+	switch {
+	case c.Approved: // a proposal is kept in clear, so it has the serial number in place of the code
 		v, err = s.getVoucher(ctx, tx, c, bySerial{in.Code})
-	} else {
+	case in.Lost:
+		v, err = s.findLost(ctx, tx, c, in.Code)
+	default:
 		v, err = s.findCode(ctx, tx, throttle.Guess{Kind: Channel, Account: account.ID, User: c.User.Login, From: c.From}, in.Code)
 	}
 	if err != nil {
 		return v, err
 	}
-	c.Held = Redemption{Account: account.ID, Code: v.Serial}
+	c.Held = Redemption{Account: account.ID, Code: v.Serial, Lost: in.Lost}
 	switch {
 	case v.Hotspot != nil:
 		return v, errHotspotCard()
 	case v.State == stateRedeemed:
 		return v, errRedeemed("code")
+	case v.Currency != string(account.Currency):
+		return v, fault.New(fault.Conflict, "code", "", "the voucher is not in the account's currency", "use another voucher")
+	case in.Lost: // it was valid when it was used, whatever has blocked or held it since
 	case v.State == stateBlocked:
 		return v, fault.New(fault.Conflict, "code", "", "the voucher is blocked", "use another voucher")
 	case v.State == stateExpired:
 		return v, fault.New(fault.Conflict, "code", "", "the voucher has expired", "use another voucher")
-	case v.Currency != string(account.Currency):
-		return v, fault.New(fault.Conflict, "code", "", "the voucher is not in the account's currency", "use another voucher")
-	}
-	if err := s.refuseHeld(ctx, tx, v); err != nil {
-		return v, err
+	default:
+		if err := s.refuseHeld(ctx, tx, v); err != nil {
+			return v, err
+		}
 	}
 	if err := s.claim(ctx, &v, account.ID, c.User.Login); err != nil {
 		return v, err
@@ -165,6 +171,7 @@ func (s *service) redeem(ctx context.Context, tx store.Tx, c *api.Call, in Redem
 	if got[0].Repeated {
 		return v, errRedeemed("code")
 	}
+	v.BlockReason = ""
 	v.State, v.Payment, v.Account, v.Customer, c.Object = stateRedeemed, got[0].ID, account.ID, account.Customer, "payment/"+got[0].ID
 	return v, s.markRedeemed(ctx, tx, &v, v.Payment)
 }

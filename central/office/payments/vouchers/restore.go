@@ -37,9 +37,13 @@ func (s *service) countHeld(ctx context.Context, tx store.Tx, restoredAt time.Ti
 			AND NOT EXISTS (SELECT 1 FROM hotspot_batches AS h WHERE h.batch = b.number)`, restoredAt, s.today())
 }
 
+func issuedAt(ctx context.Context, tx store.Tx, batch int64) (time.Time, error) {
+	return db.Value[time.Time](ctx, tx, "read when a batch was issued", `SELECT issued_at FROM voucher_batches WHERE number = $1`, batch)
+}
+
 // refuseHeld refuses a voucher from before a restore, which may have been used or blocked since the backup.
 func (s *service) refuseHeld(ctx context.Context, tx store.Tx, v Voucher) error {
-	issued, err := db.Value[time.Time](ctx, tx, "read when a batch was issued", `SELECT issued_at FROM voucher_batches WHERE number = $1`, v.Batch)
+	issued, err := issuedAt(ctx, tx, v.Batch)
 	if err != nil {
 		return err
 	}

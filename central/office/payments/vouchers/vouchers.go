@@ -41,6 +41,7 @@ type service struct {
 func Register(env *feature.Env, payments *intake.Service, guard *throttle.Guard) {
 	s := &service{Env: env, intake: payments, guard: guard, zone: tz.Of(env.Installation)}
 	s.routes()
+	payments.CheckEntered = s.refuseEnteredAgain
 	env.Holds.Add(hold.Kind{Name: hold.Vouchers, Waiting: s.countHeld})
 	revocation.On(env.Revocations, usedNumbers, corerows.SkipNumbers)
 	registerPages(env.Console)

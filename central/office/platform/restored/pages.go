@@ -57,7 +57,8 @@ func wordsOf(kind string) words {
 		hold.Cards: {title: web.Mark("Saved cards and payment links"),
 			first: web.Mark("Check the gateways, so that no invoice is charged twice.")},
 		hold.Vouchers: {title: web.Mark("Vouchers issued before the restore"),
-			first: web.Mark("Block the vouchers that were used or blocked after the backup.")},
+			first: web.Mark("Redeem the vouchers that were used after the backup by their serial numbers, on their " +
+				"customers' pages. Block those whose customer is unknown, and those that were blocked after the backup.")},
 		hold.Payouts: {title: web.Mark("Payouts to customers, dealers and partners"),
 			first: web.Mark("List the payouts made after the backup, and enter them first.")},
 		hold.Background: {title: web.Mark("Scheduled orders, mass changes and billing"),

@@ -115,11 +115,12 @@ func confirmPayment(r *console.Request) (bool, error) {
 		return true, ask()
 	}
 	route, in := "/v1/cash/receipts", map[string]any{"account": account.ID, "amount": sum.String(), "reference": f.Get("reference")}
+	in["not_duplicate"] = f.Checked("not_duplicate")
 	if isCash(f) {
 		in["open_shift"] = true
 	} else {
 		route, in["currency"], in["method"] = "/v1/deposits", account.Currency, f.Get("method")
-		in["received_on"], in["not_duplicate"] = f.Get("received_on"), f.Checked("not_duplicate")
+		in["received_on"] = f.Get("received_on")
 	}
 	var taken struct {
 		DuplicateOf string `json:"probable_duplicate_of"`
