@@ -14,7 +14,7 @@ import (
 	"meridian/internal/pure/tariff"
 )
 
-// endNoticeDays is how long before the end of a temporary price its subscribers are told of the higher one.
+// endNoticeDays is how long before the end of a temporary price its subscribers get notice of the higher one.
 const endNoticeDays = 30
 
 // remind starts, once a day for each coming rise, a job that tells those whom no notice has reached: customers who

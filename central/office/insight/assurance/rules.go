@@ -90,7 +90,7 @@ func rules() []rule {
 			web.Mark("Go through the shift's receipts with the cashier.")},
 		{check.DuplicatePayment, (*scan).duplicatePayment, payment, web.Mark("Payment booked twice"), paid,
 			web.Mark("Check whether the money arrived twice. If not, reverse this payment.")},
-		{doubledTransfer, (*scan).doubledTransfers, payment, web.Mark("Transfer entered by hand and imported too"), paid,
+		{doubledTransfer, (*scan).doubledTransfers, payment, web.Mark("Transfer entered manually and imported too"), paid,
 			web.Mark("Check whether the money arrived twice. If not, reverse this payment.")},
 		{misdirectedTransfer, (*scan).misdirectedTransfers, web.Mark("Bank transaction"),
 			web.Mark("Transfer whose purpose names somebody else"), paid,
