@@ -194,3 +194,43 @@ func (w *world) killNode() {
 	}
 	w.await("a new leader", func() bool { return term() > before })
 }
+
+// TestARestoreCreditsAVoucherOnce restores the centre to before it booked a voucher that a node has redeemed.
+func TestARestoreCreditsAVoucherOnce(t *testing.T) {
+	t.Parallel()
+	w := &world{sandbox: newSandbox(t, time.Date(2028, time.March, 6, 10, 0, 0, 0, time.UTC)), regions: 1}
+	w.connectThroughRelay()
+	w.post("/v1/offerings", "id: sms\nname: sms\ncurrency: EUR\nusage: [{name: messages, unit: events, rates: [{price: 1.00}]}]\n")
+	c, node := &customer{client: w.client(), site: w.sandbox, t: t, id: "ann"}, w.node(mainRegion)
+	w.open(c.client, &account{id: c.id, currency: currencies()[0], strict: true})
+	c.post("/v1/subscriptions", object{"account": c.id, "home": mainRegion, "login": c.id, "password": "secret", "offering": "sms"}, nil)
+	c.pay("5.00", "")
+	var batch struct {
+		Vouchers []struct{ Code, Serial string }
+	}
+	c.post("/v1/voucher-batches", object{"name": "cards", "amount": "10", "currency": "EUR", "size": 2, "expires": "2029-01-01",
+		"region": mainRegion}, nil)
+	c.do("/v1/voucher-batches/1/issue", object{}, &batch)
+	w.must(c.err)
+	atNode, unknown := batch.Vouchers[0], batch.Vouchers[1]
+	w.setCut(true)
+	w.awaitOutage(node)
+	node.post("/v1/vouchers/redeem", object{"login": c.id, "code": atNode.Code, "reason": "a call"}, nil)
+	w.must(node.err)
+
+	w.endOutage(centreIsRestored)
+	bySerial := func(serial string) bool {
+		return c.try("/v1/vouchers/redeem", object{"account": c.id, "code": serial, "lost": true}, nil)
+	}
+	c.want("taken as a payment", c.try("/v1/deposits", object{"account": c.id, "amount": "10", "method": "desk"}, nil), "false")
+	c.want("redeemed again", bySerial(atNode.Serial), "false")
+	w.settle()
+	c.want("the balance", c.balance(c.id), "15.00")
+
+	c.want("a redemption that only the clerk knows", bySerial(unknown.Serial), "true")
+	c.want("the same again", bySerial(unknown.Serial), "false")
+	c.want("the same at the node", node.try("/v1/vouchers/redeem", object{"login": c.id, "code": unknown.Code, "reason": "a call"}, nil), "false")
+	w.settle()
+	c.want("the balance with both", c.balance(c.id), "25.00")
+	w.verify()
+}
