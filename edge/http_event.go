@@ -21,21 +21,21 @@ const (
 	maxEventName = 128
 )
 
-// eventBody is a sale of events: {"id", "subscription", "usage", "at", "quantity",
+// EventBody is a sale of events: {"id", "subscription", "usage", "at", "quantity",
 // "amount", "destination", "weight"}. The id makes it one sale however often it is sent; the time, the same
 // each time, keeps it from being sold anew once the id is forgotten.
-type eventBody struct {
-	ID           string    `json:"id"`
-	Subscription string    `json:"subscription"`
-	Usage        string    `json:"usage"` // component of the offering in force
+type EventBody struct {
+	ID           string    `flag:",required" help:"a unique {id} for the event; keep it when you retry" json:"id"`
+	Subscription string    `flag:",required" help:"the subscription's {id}" json:"subscription"`
+	Usage        string    `flag:",required" help:"{name} of a usage component of the subscription's offering" json:"usage"` // component of the offering in force
 	At           time.Time `json:"at"`
-	Quantity     *int64    `json:"quantity"`    // left out = 1; of weighted units less than 0 gives back
-	Amount       string    `json:"amount"`      // in its place, e.g. "24.00", where the component counts money or units of its own
-	Destination  string    `json:"destination"` // number, where the component has destinations
-	Weight       *int64    `json:"weight"`      // weighted units: parts of weight_scale; left out = what is left of the period
+	Quantity     *int64    `help:"number of units (default 1); a negative number returns weighted units" json:"quantity,omitempty"`                                          // left out = 1; of weighted units less than 0 gives back
+	Amount       string    `help:"a {decimal} instead of --quantity, for a component that counts money (24.00) or its own unit (12.5 for kWh)" json:"amount,omitempty"`      // in its place, e.g. "24.00", where the component counts money or units of its own
+	Destination  string    `help:"the called {number}, for a component with destinations" json:"destination,omitempty"`                                                      // number, where the component has destinations
+	Weight       *int64    `help:"share of the period for which weighted units count, in {parts} of weight_scale (default: the rest of the period)" json:"weight,omitempty"` // weighted units: parts of weight_scale; left out = what is left of the period
 }
 
-func (b *eventBody) check() error {
+func (b *EventBody) check() error {
 	for _, f := range [...]struct {
 		name, value string
 		needed      bool
@@ -73,7 +73,7 @@ func (b *eventBody) check() error {
 
 // postEvent sells events: charged in full and once, or refused with a reason.
 func (n *Node) postEvent(w http.ResponseWriter, r *http.Request) {
-	var in eventBody
+	var in EventBody
 	err := jsonkeys.Decode(http.MaxBytesReader(w, r.Body, maxEventBody), &in)
 	if err == nil {
 		err = in.check()

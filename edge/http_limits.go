@@ -12,7 +12,7 @@ import (
 
 // overLimit refuses a sale that the caller's role may not make alone. An edge has no approvals, and the price of a
 // quantity is known only once it is charged, so a role with a limit sells one event at a time.
-func overLimit(caller grant.Grant, sale *eventBody) *httpError {
+func overLimit(caller grant.Grant, sale *EventBody) *httpError {
 	const remedy = "ask a user whose role has a higher limit, or none, to send the event"
 	switch {
 	case caller.Limit == nil:

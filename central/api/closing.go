@@ -35,19 +35,19 @@ func closingOf(c regions.Closing) closingBody {
 
 // RegionReason is a request about a region that needs a reason.
 type RegionReason struct {
-	Region string `json:"region"`
-	Reason string `json:"reason"`
-	After  string `json:"after,omitempty"` // bucket to go on after
-	Epoch  uint64 `json:"epoch,omitempty"` // that has ended, 0 = the newest; in a proposal of a new one, that would end
-	Heir   string `json:"heir,omitempty"`  // ledger that a new epoch is given to
+	Region string `flag:",required" help:"the region's {name}" json:"region"`
+	Reason string `flag:",required" help:"{text} that says what happened and what was decided" json:"reason"`
+	After  string `help:"resume after this {bucket}" json:"after,omitempty"`                        // bucket to go on after
+	Epoch  uint64 `help:"{number} of the ended epoch (default: the latest)" json:"epoch,omitempty"` // that has ended, 0 = the newest; in a proposal of a new one, that would end
+	Heir   string `help:"the successor {ledger}: EPOCH/SEQ/HASH, or new" json:"heir,omitempty"`     // ledger that a new epoch is given to
 
-	Through uint64 `json:"through,omitempty"` // last late entry to be settled
-	Hash    string `json:"hash,omitempty"`    // of it, in hex
+	Through uint64 `flag:",required" help:"sequence {number} of the last entry to settle" json:"through,omitempty"` // last late entry to be settled
+	Hash    string `flag:",required" help:"that entry's {hash}" json:"hash,omitempty"`                              // of it, in hex
 
-	Contradicted int `json:"contradicted,omitempty"` // signed heads that contradict what is settled
+	Contradicted int `help:"{number} of contradicting signed checkpoints that you have examined and accept" json:"contradicted,omitempty"` // signed heads that contradict what is settled
 
-	Seq uint64 `json:"seq,omitempty"` // entry that released an account
-	To  string `json:"to,omitempty"`  // region that becomes its home, "" = where it was to move
+	Seq uint64 `flag:",required" help:"sequence {number} of the entry that released the account" json:"seq,omitempty"` // entry that released an account
+	To  string `help:"the new home {region} (default: the one it was moving to)" json:"to,omitempty"`                  // region that becomes its home, "" = where it was to move
 }
 
 // check refuses a request without a usable reason. what names the action.
@@ -135,7 +135,7 @@ type releaseSuspenseResponse struct {
 }
 
 // reseal seals anew a page of what older keys of a region have sealed.
-func (a *API) reseal(ctx context.Context, tx store.Tx, c *Call, in resealRequest) (resealedBody, error) {
+func (a *API) reseal(ctx context.Context, tx store.Tx, c *Call, in ResealRequest) (resealedBody, error) {
 	if _, err := a.Registry.GetTx(ctx, tx, "region", in.Region); err != nil {
 		return resealedBody{}, err
 	}

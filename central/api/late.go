@@ -20,7 +20,8 @@ const MaxLate = 8 << 20
 // shownForks is how many entries that part from a ledger an answer has.
 const shownForks = 100
 
-type lateBatchBody struct {
+// LateBatchBody is a batch of late ledger entries.
+type LateBatchBody struct {
 	Region   string   `json:"region"`
 	Epoch    uint64   `json:"epoch"`
 	First    uint64   `json:"first"`             // number of the first entry
@@ -181,7 +182,7 @@ func hashOf(field, text string) (h journal.Hash, err error) {
 }
 
 // takeLate keeps a part of an ended epoch's ledger, as a disk has it, apart.
-func (a *API) takeLate(ctx context.Context, tx store.Tx, c *Call, in lateBatchBody) (takenBody, error) {
+func (a *API) takeLate(ctx context.Context, tx store.Tx, c *Call, in LateBatchBody) (takenBody, error) {
 	previous, err := hashOf("previous", in.Previous)
 	if err != nil {
 		return takenBody{}, err

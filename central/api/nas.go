@@ -7,7 +7,7 @@ import (
 	"meridian/central/core/accounts"
 )
 
-func (a *API) registerNAS(ctx context.Context, tx store.Tx, c *Call, in registerNASRequest) (nasBody, error) {
+func (a *API) registerNAS(ctx context.Context, tx store.Tx, c *Call, in RegisterNASRequest) (nasBody, error) {
 	if err := checkVendor(in.Vendor); err != nil {
 		return nasBody{}, err
 	}
@@ -19,7 +19,7 @@ func (a *API) registerNAS(ctx context.Context, tx store.Tx, c *Call, in register
 	return nasOf(n), nil
 }
 
-func (a *API) setNASServices(ctx context.Context, tx store.Tx, c *Call, in setNASServicesRequest) (nasBody, error) {
+func (a *API) setNASServices(ctx context.Context, tx store.Tx, c *Call, in SetNASServicesRequest) (nasBody, error) {
 	before, after, err := a.Accounts.SetNASServicesTx(ctx, tx, accounts.NASServices{NAS: in.NAS, Service: in.Service, Calls: in.Calls})
 	if err != nil {
 		return nasBody{}, err
@@ -29,7 +29,7 @@ func (a *API) setNASServices(ctx context.Context, tx store.Tx, c *Call, in setNA
 }
 
 // changeNAS changes how a NAS is reached and known: what the body leaves out stays.
-func (a *API) changeNAS(ctx context.Context, tx store.Tx, c *Call, in changeNASRequest) (nasBody, error) {
+func (a *API) changeNAS(ctx context.Context, tx store.Tx, c *Call, in ChangeNASRequest) (nasBody, error) {
 	if err := a.checkVendorChange(ctx, tx, in.NAS, in.Vendor); err != nil {
 		return nasBody{}, err
 	}
@@ -41,7 +41,7 @@ func (a *API) changeNAS(ctx context.Context, tx store.Tx, c *Call, in changeNASR
 	return nasOf(after), nil
 }
 
-func (a *API) removeNAS(ctx context.Context, tx store.Tx, c *Call, in removeNASRequest) (nasBody, error) {
+func (a *API) removeNAS(ctx context.Context, tx store.Tx, c *Call, in RemoveNASRequest) (nasBody, error) {
 	before, after, err := a.Accounts.RemoveNASTx(ctx, tx, in.NAS)
 	if err != nil {
 		return nasBody{}, err

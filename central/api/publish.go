@@ -174,7 +174,7 @@ func (a *API) publishNow(ctx context.Context, tx store.Tx, c *Call, drafts []tar
 }
 
 // decide approves a proposal and carries it out, or rejects it.
-func (a *API) decide(ctx context.Context, tx store.Tx, c *Call, in decideRequest) (decidedBody, error) {
+func (a *API) decide(ctx context.Context, tx store.Tx, c *Call, in DecideRequest) (decidedBody, error) {
 	if in.Outcome != approvals.Approved && in.Outcome != approvals.Rejected {
 		return decidedBody{}, fault.Bad("outcome", string(in.Outcome), "unknown outcome", "use approved or rejected")
 	}

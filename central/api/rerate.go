@@ -11,22 +11,22 @@ import (
 	"meridian/central/core/rerating"
 )
 
-// rerateBody is a request to price usage records again. Without a run it is a dry
+// RerateBody is a request to price usage records again. Without a run it is a dry
 // run; with Propose it waits for another admin, whose approval makes it a run.
-type rerateBody struct {
-	Run     string `json:"run,omitempty"`
-	Propose bool   `json:"propose,omitempty"`
+type RerateBody struct {
+	Run     string `help:"apply the approved proposal with this {id}" json:"run,omitempty"`
+	Propose bool   `help:"propose the correction for approval" json:"propose,omitempty"`
 	After   string `json:"after,omitempty"` // page: accounts whose id comes after this one
 
-	Offering    string          `json:"offering,omitempty"`
-	Version     uint32          `json:"version,omitempty"`
-	Corrected   uint32          `json:"corrected,omitempty"`
-	Account     string          `json:"account,omitempty"`
+	Offering    string          `help:"{id} of the offering that rated the usage" json:"offering,omitempty"`
+	Version     uint32          `help:"the offering {version} that rated the usage" json:"version,omitempty"`
+	Corrected   uint32          `help:"the offering {version} with the right prices" json:"corrected,omitempty"`
+	Account     string          `help:"only the account with this {id}" json:"account,omitempty"`
 	From        string          `json:"from,omitempty"`
 	To          string          `json:"to,omitempty"`
-	Undercharge rerating.Policy `json:"undercharge,omitempty"`
-	Late        bool            `json:"late,omitempty"`
-	Reason      string          `json:"reason,omitempty"`
+	Undercharge rerating.Policy `help:"{policy} for an undercharge: receivable (the customer owes it) or waive" json:"undercharge,omitempty"`
+	Late        bool            `help:"also charge usage that was quarantined because it arrived too late" json:"late,omitempty"`
+	Reason      string          `help:"{text} that tells the approving admin why" json:"reason,omitempty"`
 }
 
 type rerateLine struct {
@@ -59,7 +59,7 @@ func rerateReportOf(r rerating.Report) rerateReport {
 	return out
 }
 
-func (in *rerateBody) request() (rerating.Request, error) {
+func (in *RerateBody) request() (rerating.Request, error) {
 	r := rerating.Request{Offering: in.Offering, Version: in.Version, Corrected: in.Corrected, Account: in.Account, Undercharge: in.Undercharge, Late: in.Late}
 	var err error
 	if r.From, err = parseInstant("from", in.From); err != nil {
@@ -70,7 +70,7 @@ func (in *rerateBody) request() (rerating.Request, error) {
 }
 
 // rerate prices a page of accounts again: dry, or under an approved run.
-func (a *API) rerate(ctx context.Context, tx store.Tx, c *Call, in rerateBody) (rerateReport, error) {
+func (a *API) rerate(ctx context.Context, tx store.Tx, c *Call, in RerateBody) (rerateReport, error) {
 	if in.Run != "" {
 		return a.rerateRun(ctx, tx, c, in)
 	}
@@ -115,7 +115,7 @@ func (a *API) rerate(ctx context.Context, tx store.Tx, c *Call, in rerateBody) (
 }
 
 // rerateRun corrects a page of accounts under a run that a second person approved.
-func (a *API) rerateRun(ctx context.Context, tx store.Tx, c *Call, in rerateBody) (rerateReport, error) {
+func (a *API) rerateRun(ctx context.Context, tx store.Tx, c *Call, in RerateBody) (rerateReport, error) {
 	if in.Offering != "" || in.Account != "" || in.From != "" || in.To != "" || in.Propose {
 		return rerateReport{}, fault.Bad("run", in.Run, "the parameters of an approved run cannot be changed", "send only run and after")
 	}

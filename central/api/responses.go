@@ -30,7 +30,7 @@ type catalogStatusResponse struct {
 }
 
 type ratesResponse struct {
-	Rates []rateBody `json:"rates"`
+	Rates []RateBody `json:"rates"`
 }
 
 type partnersResponse struct {

@@ -54,23 +54,23 @@ func taxesOf(list []revenue.Tax) []taxBody {
 	return out
 }
 
-// rateBody is a rate of a tax code. Of several from one day the newest holds.
-type rateBody struct {
-	Code     string `json:"code"`
-	Percent  string `json:"percent"`
-	From     string `json:"from,omitempty"` // "" = from the beginning
+// RateBody is a rate of a tax code. Of several from one day the newest holds.
+type RateBody struct {
+	Code     string `flag:",required" help:"the tax {code}, as price components name it" json:"code"`
+	Percent  string `flag:",required" help:"the {rate}, such as 20%" json:"percent"`
+	From     string `help:"first {day} of the rate, such as 2027-01-01, in each offering's time zone" json:"from,omitempty"` // "" = from the beginning
 	SetAt    string `json:"set_at,omitempty"`
 	Operator string `json:"operator,omitempty"`
 }
 
-func rateOf(r revenue.TaxRate) rateBody {
-	return rateBody{Code: r.Code, Percent: r.Percent.Text(), From: r.Day(), SetAt: instant(r.SetAt), Operator: r.Operator}
+func rateOf(r revenue.TaxRate) RateBody {
+	return RateBody{Code: r.Code, Percent: r.Percent.Text(), From: r.Day(), SetAt: instant(r.SetAt), Operator: r.Operator}
 }
 
 // getTaxes lists the table of tax codes with its history.
 func (a *API) getTaxes(ctx context.Context, _ *Call, _ struct{}) (ratesResponse, error) {
 	list, err := a.Revenue.TaxRates(ctx)
-	out := make([]rateBody, len(list))
+	out := make([]RateBody, len(list))
 	for i := range list {
 		out[i] = rateOf(list[i])
 	}
@@ -78,10 +78,10 @@ func (a *API) getTaxes(ctx context.Context, _ *Call, _ struct{}) (ratesResponse,
 }
 
 // setTax sets a code's rate from a day on.
-func (a *API) setTax(ctx context.Context, tx store.Tx, c *Call, in rateBody) (rateBody, error) {
+func (a *API) setTax(ctx context.Context, tx store.Tx, c *Call, in RateBody) (RateBody, error) {
 	set, err := a.Revenue.SetTaxTx(ctx, tx, in.Code, in.Percent, in.From, c.User.ID)
 	if err != nil {
-		return rateBody{}, err
+		return RateBody{}, err
 	}
 	c.Object = "tax/" + set.Code
 	return rateOf(set), nil

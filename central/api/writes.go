@@ -13,7 +13,7 @@ import (
 	"meridian/internal/pure/feed"
 )
 
-func (a *API) openAccount(ctx context.Context, tx store.Tx, c *Call, in openAccountRequest) (accountBody, error) {
+func (a *API) openAccount(ctx context.Context, tx store.Tx, c *Call, in OpenAccountRequest) (accountBody, error) {
 	got, err := a.Accounts.OpenAccountsTx(ctx, tx, []accounts.NewAccount{{ID: in.ID, Customer: in.Customer, Currency: cmp.Or(in.Currency, a.Installation.Currency)}})
 	if err != nil {
 		return accountBody{}, err
@@ -23,7 +23,7 @@ func (a *API) openAccount(ctx context.Context, tx store.Tx, c *Call, in openAcco
 }
 
 // setOverdue takes over from billing since when an account owes an invoice.
-func (a *API) setOverdue(ctx context.Context, tx store.Tx, c *Call, in setOverdueRequest) (accountBody, error) {
+func (a *API) setOverdue(ctx context.Context, tx store.Tx, c *Call, in SetOverdueRequest) (accountBody, error) {
 	since, err := parseInstant("since", in.Since)
 	if err != nil {
 		return accountBody{}, err
@@ -36,7 +36,7 @@ func (a *API) setOverdue(ctx context.Context, tx store.Tx, c *Call, in setOverdu
 	return accountOf(after), nil
 }
 
-func (a *API) subscribe(ctx context.Context, tx store.Tx, c *Call, in subscribeRequest) (subscriptionBody, error) {
+func (a *API) subscribe(ctx context.Context, tx store.Tx, c *Call, in SubscribeRequest) (subscriptionBody, error) {
 	got, err := a.Accounts.SubscribeTx(ctx, tx, []accounts.NewSubscription{{ID: in.ID, Account: in.Account, Home: in.Home,
 		Login: in.Login, Password: in.Password, Offering: in.Offering, Channel: in.Channel, Address: in.Address, Since: in.Since, Birthday: in.Birthday, ReferredBy: in.ReferredBy, PromoCode: in.PromoCode}})
 	if err != nil {
@@ -46,7 +46,7 @@ func (a *API) subscribe(ctx context.Context, tx store.Tx, c *Call, in subscribeR
 	return subscriptionOf(got[0]), nil
 }
 
-func (a *API) setAddress(ctx context.Context, tx store.Tx, c *Call, in setAddressRequest) (subscriptionBody, error) {
+func (a *API) setAddress(ctx context.Context, tx store.Tx, c *Call, in SetAddressRequest) (subscriptionBody, error) {
 	before, after, err := a.Accounts.SetAddressTx(ctx, tx, accounts.NewAddress{Subscription: in.Subscription, Address: in.Address})
 	if err != nil {
 		return subscriptionBody{}, err
@@ -55,7 +55,7 @@ func (a *API) setAddress(ctx context.Context, tx store.Tx, c *Call, in setAddres
 	return subscriptionOf(after), nil
 }
 
-func (a *API) setBirthday(ctx context.Context, tx store.Tx, c *Call, in setBirthdayRequest) (subscriptionBody, error) {
+func (a *API) setBirthday(ctx context.Context, tx store.Tx, c *Call, in SetBirthdayRequest) (subscriptionBody, error) {
 	before, after, err := a.Accounts.SetBirthdayTx(ctx, tx, accounts.NewBirthday{Subscription: in.Subscription, Birthday: in.Birthday})
 	if err != nil {
 		return subscriptionBody{}, err
@@ -64,7 +64,7 @@ func (a *API) setBirthday(ctx context.Context, tx store.Tx, c *Call, in setBirth
 	return subscriptionOf(after), nil
 }
 
-func (a *API) setPassword(ctx context.Context, tx store.Tx, c *Call, in setPasswordRequest) (passwordBody, error) {
+func (a *API) setPassword(ctx context.Context, tx store.Tx, c *Call, in SetPasswordRequest) (passwordBody, error) {
 	before, after, err := a.Accounts.SetPasswordTx(ctx, tx, accounts.NewPassword{Subscription: in.Subscription, Password: in.Password})
 	if err != nil {
 		return passwordBody{}, err
@@ -75,7 +75,7 @@ func (a *API) setPassword(ctx context.Context, tx store.Tx, c *Call, in setPassw
 }
 
 // chargeback books a payment that the bank or card company took back.
-func (a *API) chargeback(ctx context.Context, tx store.Tx, c *Call, in chargebackRequest) (claimBody, error) {
+func (a *API) chargeback(ctx context.Context, tx store.Tx, c *Call, in ChargebackRequest) (claimBody, error) {
 	taken := payments.Taken{Payment: in.Payment, Reason: in.Reason}
 	if in.Amount != "" {
 		var err error
@@ -94,7 +94,7 @@ func (a *API) chargeback(ctx context.Context, tx store.Tx, c *Call, in chargebac
 	return claimOf(claim), nil
 }
 
-func (a *API) placeOrder(ctx context.Context, tx store.Tx, c *Call, in placeOrderRequest) (orderBody, error) {
+func (a *API) placeOrder(ctx context.Context, tx store.Tx, c *Call, in PlaceOrderRequest) (orderBody, error) {
 	notBefore, err := parseInstant("not_before", in.NotBefore)
 	if err != nil {
 		return orderBody{}, err
@@ -126,7 +126,7 @@ func (a *API) placeOrder(ctx context.Context, tx store.Tx, c *Call, in placeOrde
 	return body, err
 }
 
-func (a *API) createRegion(ctx context.Context, tx store.Tx, c *Call, in createRegionRequest) (regionBody, error) {
+func (a *API) createRegion(ctx context.Context, tx store.Tx, c *Call, in CreateRegionRequest) (regionBody, error) {
 	created, err := a.Registry.CreateTx(ctx, tx, in.Name)
 	if err != nil {
 		return regionBody{}, err
@@ -136,7 +136,7 @@ func (a *API) createRegion(ctx context.Context, tx store.Tx, c *Call, in createR
 }
 
 // releaseRegion lets a region speak again that a signed head had put on hold.
-func (a *API) releaseRegion(ctx context.Context, tx store.Tx, c *Call, in releaseRegionRequest) (releaseBody, error) {
+func (a *API) releaseRegion(ctx context.Context, tx store.Tx, c *Call, in ReleaseRegionRequest) (releaseBody, error) {
 	if in.Reason == "" || len(in.Reason) > 500 {
 		return releaseBody{}, fault.Bad("reason", in.Reason, "a release needs a reason", "say what was found and done, in 1 to 500 bytes")
 	}

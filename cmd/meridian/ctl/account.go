@@ -6,10 +6,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"meridian/central/api"
+	"meridian/central/office/payments/intake"
 	"meridian/cmd/meridian/cli"
 	"meridian/cmd/meridian/cli/exitcode"
 	"meridian/cmd/meridian/cli/render"
-	"meridian/cmd/meridian/client/apiclient"
 )
 
 func (c *ctl) account() *cobra.Command {
@@ -19,21 +20,14 @@ func (c *ctl) account() *cobra.Command {
 }
 
 func (c *ctl) createAccount() *cobra.Command {
-	var b struct {
-		ID       string `json:"id"`
-		Customer string `json:"customer"`
-		Currency string `json:"currency"`
-	}
+	var b api.OpenAccountRequest
 	cmd := &cobra.Command{
 		Use: "create", Aliases: []string{"add"}, Short: "Create an account for a customer", Args: cobra.NoArgs,
 		Long:    "Creates an account, which holds a customer's money in one currency and pays for its subscriptions.",
 		Example: cli.Examples("ctl account create --dir .demo --id second-home --customer cus000001"),
 	}
-	cmd.Flags().StringVar(&b.ID, "id", "", "the new account's `id` (default: a random one)")
-	cmd.Flags().StringVar(&b.Customer, "customer", "", "the customer's `id`")
-	c.write(cmd, "/v1/accounts", func() any { return b })
+	c.write(cmd, "/v1/accounts", requestFlags(cmd, &b))
 	c.currencyFlag(cmd, &b.Currency)
-	cli.MustMark(cmd, "customer")
 	return cmd
 }
 
@@ -81,7 +75,7 @@ func (c *ctl) statement() *cobra.Command {
 }
 
 func (c *ctl) deposit() *cobra.Command {
-	var d apiclient.Deposit
+	d := intake.DepositRequest{Method: "desk"}
 	cmd := &cobra.Command{
 		Use: "deposit", Short: "Record a payment to an account", Args: cobra.NoArgs,
 		Long: "Credits a payment to an account. Use the receipt number as --key: the command can then be repeated safely,\n" +
@@ -89,58 +83,35 @@ func (c *ctl) deposit() *cobra.Command {
 		Example: cli.Examples("ctl deposit --dir .demo --login user000001 --amount 5.00 --key receipt-1001",
 			"ctl deposit --dir .demo --account acc000002 --amount 20.00 --method bank --reference 'invoice 17'"),
 	}
-	f := cmd.Flags()
-	f.StringVar(&d.Amount, "amount", "", "the amount as a `decimal`, such as 5.00")
-	f.StringVar(&d.Method, "method", "desk", "payment `method`, such as bank, card or desk")
-	f.StringVar(&d.Reference, "reference", "", "the payer's `reference`")
-	f.StringVar(&d.Channel, "channel", "", "the `name` of the channel that the payment came through")
-	f.StringVar(&d.ChannelID, "channel-payment-id", "", "the channel's `id` of the payment; with --channel, it is credited once for ever")
-	f.StringVar(&d.Invoice, "invoice", "", "the `number` of the invoice to settle first")
-	f.StringVar(&d.ReceivedOn, "received-on", "", "the `day` on which the bank got the money, as YYYY-MM-DD (default: today)")
-	f.BoolVar(&d.NotDuplicate, "not-duplicate", false, "credit it although it seems to repeat a statement's transfer or, after a restore, a voucher")
-	c.write(cmd, "/v1/deposits", func() any { return d })
+	c.write(cmd, "/v1/deposits", requestFlags(cmd, &d))
 	c.currencyFlag(cmd, &d.Currency)
 	c.ownerFlags(cmd, &d.Account, ownerAccount)
 	checkAmount(cmd, &d.Amount)
-	cli.MustMark(cmd, "amount")
 	return cmd
 }
 
 func (c *ctl) chargeback() *cobra.Command {
-	var b struct {
-		Payment string `json:"payment"`
-		Amount  string `json:"amount,omitempty"`
-		Reason  string `json:"reason"`
-	}
+	var b api.ChargebackRequest
 	cmd := &cobra.Command{
 		Use: "chargeback", Short: "Reverse a payment that the bank or card issuer took back", Args: cobra.NoArgs,
 		Long: "Debits the account at once. Money that the centre holds pays first. The rest becomes a debt, which is collected\n" +
 			"from money that regions return and from later payments. account statement --sources shows the id as payment/ID.",
 		Example: cli.Examples("ctl chargeback --dir .demo --payment PAYMENT_ID --reason 'card issuer, case 4711'"),
 	}
-	f := cmd.Flags()
-	f.StringVar(&b.Payment, "payment", "", "the payment's `id`")
-	f.StringVar(&b.Amount, "amount", "", "the amount as a `decimal` (default: all that has not been reversed yet)")
-	f.StringVar(&b.Reason, "reason", "", "`text` that says who reversed the payment and why")
-	c.write(cmd, "/v1/chargebacks", func() any { return b })
+	c.write(cmd, "/v1/chargebacks", requestFlags(cmd, &b))
 	checkAmount(cmd, &b.Amount)
-	cli.MustMark(cmd, "payment")
-	cli.MustMark(cmd, "reason")
 	return cmd
 }
 
 func (c *ctl) overdue() *cobra.Command {
-	var o struct {
-		Account string `json:"account"`
-		Since   string `json:"since,omitempty"`
-	}
+	var o api.SetOverdueRequest
 	cmd := &cobra.Command{
 		Use: "overdue", Short: "Mark an account as overdue, or as paid up", Args: cobra.NoArgs,
 		Long: "Records when an account's oldest unpaid invoice was due. An offering with an \"overdue\" condition can then slow,\n" +
 			"redirect or bar the service after a number of days. Without --since, the account is marked as paid up.",
 		Example: cli.Examples("ctl overdue --dir .demo --account acc000001 --since 2026-12-01", "ctl overdue --dir .demo --account acc000001"),
 	}
-	c.write(cmd, "/v1/accounts/overdue", func() any { return o })
+	c.write(cmd, "/v1/accounts/overdue", &o)
 	c.timeFlag(cmd, &o.Since, "since", "due `time` of the oldest unpaid invoice")
 	c.ownerFlags(cmd, &o.Account, ownerAccount)
 	return cmd

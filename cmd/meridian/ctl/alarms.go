@@ -12,7 +12,7 @@ func (c *ctl) alarms() *cobra.Command {
 	var name alerts.AlarmReceiverName
 	remove := &cobra.Command{Use: "remove-receiver", Short: "Stop sending a region's alarms to a receiver", Args: cobra.NoArgs,
 		Example: cli.Examples("ctl alarms remove-receiver --dir .demo --name NAME")}
-	c.write(remove, alerts.Path+"/receivers/remove", func() any { return name })
+	c.write(remove, alerts.Path+"/receivers/remove", &name)
 	c.receiverName(remove, &name)
 	return cli.Group("alarms", "Set the regions' early alarms, and where alarms are sent",
 		c.show("list", "List the regions' alarms, thresholds and receivers", "alarms list --dir .demo", 0, alerts.Path),
@@ -41,7 +41,7 @@ func (c *ctl) setThresholds() *cobra.Command {
 	f.IntVar(&in.Refusals, "refusals", d.Refusals, "the fewest rejected `logins` in five minutes that count as a surge")
 	f.IntVar(&in.HorizonHours, "horizon-hours", d.HorizonHours, "warn when disk or memory will reach its limit within these `hours`")
 	f.IntVar(&in.LatencyMS, "latency-ms", d.LatencyMS, "limit of the mean time to a RADIUS reply, in `milliseconds`")
-	c.write(cmd, alerts.Path+"/thresholds", func() any { return in })
+	c.write(cmd, alerts.Path+"/thresholds", &in)
 	c.regionFlag(cmd, &in.Region, "region", "the `region`")
 	return cmd
 }
@@ -71,7 +71,7 @@ func (c *ctl) setReceiver() *cobra.Command {
 		}
 		return secretTo(&in.Secret, "secret")(cmd, args)
 	}
-	c.write(cmd, alerts.Path+"/receivers", func() any { return in })
+	c.write(cmd, alerts.Path+"/receivers", &in)
 	c.receiverName(cmd, &in.AlarmReceiverName)
 	return cmd
 }

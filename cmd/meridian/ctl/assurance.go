@@ -25,31 +25,14 @@ func (c *ctl) assurance() *cobra.Command {
 		"owner": "only those of this staff `login`", "region": "only this `region`", "customer": "only the customer with this `id`",
 	}))
 
-	var owner assurance.CaseAssignment
 	assign := command("assign CASE_ID", "Give a case an owner", "assign CASE_ID --owner security", 1)
-	assign.Flags().StringVar(&owner.Owner, "owner", "", "the staff `login` (default: nobody)")
-	c.postByArgument(assign, cases+"/%s/assign", &owner)
+	c.write(assign, cases+"/%s/assign", requestFlags(assign, new(assurance.CaseAssignment)))
 
-	var outcome assurance.CaseOutcome
 	closeCase := command("close CASE_ID", "Record a case's outcome", "close CASE_ID --outcome fixed --recovered 20.00 --note 'payment reversed'", 1)
-	closeCase.Flags().StringVar(&outcome.Outcome, "outcome", "", "the `outcome`: fixed, accepted or false_alarm")
-	closeCase.Flags().StringVar(&outcome.Note, "note", "", "a `text` on what was found and done")
-	closeCase.Flags().StringVar(&outcome.Recovered, "recovered", "", "the `amount` that came back; nothing is booked")
-	c.postByArgument(closeCase, cases+"/%s/close", &outcome)
+	c.write(closeCase, cases+"/%s/close", requestFlags(closeCase, new(assurance.CaseOutcome)))
 
-	var change assurance.AssuranceRuleChange
 	rule := command("rule NAME", "Give a rule an owner, or turn it off", "rule cash-difference --owner admin", 1)
-	ruleOwner := rule.Flags().String("owner", "", "the staff `login` that gets its cases")
-	disabled := rule.Flags().Bool("disabled", false, "turn it off; --disabled=false turns it on")
-	rule.PreRun = func(cmd *cobra.Command, _ []string) {
-		if cmd.Flags().Changed("owner") {
-			change.Owner = ruleOwner
-		}
-		if cmd.Flags().Changed("disabled") {
-			change.Disabled = disabled
-		}
-	}
-	c.postByArgument(rule, route+"/rules/%s", &change)
+	c.write(rule, route+"/rules/%s", requestFlags(rule, new(assurance.AssuranceRuleChange)))
 
 	const hidden = "owners title effect totals"
 	return cli.Group("assurance", "Find lost revenue and fraud", withoutFields(run, hidden), list, assign, closeCase, rule,

@@ -21,14 +21,9 @@ import (
 )
 
 func (c *ctl) bank() *cobra.Command {
-	var agent bank.NewAgent
 	addAgent := &cobra.Command{Use: "add-agent", Short: "Add a bank account whose transfers are never credited to customers", Args: cobra.NoArgs,
 		Example: cli.Examples("ctl bank add-agent --dir .demo --name 'Kiosk Pay' --bank-account XX00KIOSK0000000001")}
-	addAgent.Flags().StringVar(&agent.Name, "name", "", "the agent's `name`")
-	addAgent.Flags().StringVar(&agent.BankAccount, "bank-account", "", "the `number` of the account that the agent pays from")
-	c.write(addAgent, "/v1/bank/agents", func() any { return agent })
-	cli.MustMark(addAgent, "name")
-	cli.MustMark(addAgent, "bank-account")
+	c.write(addAgent, "/v1/bank/agents", requestFlags(addAgent, new(bank.NewAgent)))
 	return cli.Group("bank", "Import bank statements", c.bankImport(), c.bankAccept(), addAgent)
 }
 

@@ -28,7 +28,7 @@ func (c *ctl) bankAccept() *cobra.Command {
 	remember := cmd.Flags().Bool("remember", false, "match these payers' later transfers to the same accounts")
 	cmd.MarkFlagsOneRequired("id", "all")
 	cmd.MarkFlagsMutuallyExclusive("id", "all")
-	c.write(cmd, "/v1/bank/suggestions/accept", func() any { return map[string]any{"items": items, "remember": *remember} })
+	c.write(cmd, "/v1/bank/suggestions/accept", map[string]any{"items": &items, "remember": remember})
 	send := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		matches, err := c.bankSuggestions(cmd)

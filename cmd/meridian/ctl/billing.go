@@ -2,10 +2,10 @@ package ctl
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
-	"fmt"
 	"net/url"
-	"strings"
+	"reflect"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -63,8 +63,9 @@ func (v timeOrNow) Set(text string) error {
 }
 
 func (c *ctl) billingRun() *cobra.Command {
-	var until, key string
-	var cycles, preview, wait bool
+	var in runs.BillingRunRequest
+	var key string
+	var wait bool
 	cmd := &cobra.Command{Use: "run", Short: "Bill the cycles that have ended, or every account up to an instant", Args: cobra.NoArgs,
 		Long: "Asks the regions to close their open usage records, and issues an invoice to every account whose cycle has ended.\n" +
 			"With --until, it also bills accounts in the middle of their cycle. No charge is billed twice, so it is safe to\n" +
@@ -76,23 +77,18 @@ func (c *ctl) billingRun() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			body := map[string]any{"preview": preview}
 			if cmd.Flags().Changed("until") {
-				body["until"] = cmp.Or(until, "now")
+				in.Until = cmp.Or(in.Until, "now")
 			}
-			if cmd.Flags().Changed("cycles") {
-				body["cycles"] = cycles
-			}
-			answer, err := client.Send(cmd.Context(), billingRuns, newKey(key), body)
+			answer, err := client.Send(cmd.Context(), billingRuns, newKey(key), in)
 			if err != nil || !wait {
 				return c.print(cmd, answer, err)
 			}
 			return c.awaitRun(cmd, client, answer)
 		}}
-	c.untilFlag(cmd, &until)
+	c.untilFlag(cmd, &in.Until)
+	requestFlags(cmd, &in)
 	f := cmd.Flags()
-	f.BoolVar(&cycles, "cycles", false, "bill each account only up to the end of its last cycle (default: on, unless --until is given)")
-	f.BoolVar(&preview, "preview", false, "issue nothing; meridian ctl billing accounts then lists the amounts")
 	f.BoolVar(&wait, "wait", false, "wait until the run has ended")
 	f.StringVar(&key, "key", "", keyUsage)
 	return cmd
@@ -141,89 +137,50 @@ func (c *ctl) awaitRun(cmd *cobra.Command, client *apiclient.Client, answer stri
 	return nil
 }
 
-// billingPost makes cmd post a body to a path, which its argument fills.
-func (c *ctl) billingPost(cmd *cobra.Command, path string, body func(client *apiclient.Client, id string) (any, error)) *cobra.Command {
-	var key string
-	cmd.Flags().StringVar(&key, "key", "", keyUsage)
-	cmd.Args, cmd.RunE = cobra.ExactArgs(1), func(cmd *cobra.Command, args []string) error {
-		client, err := c.client()
-		if err != nil {
-			return err
-		}
-		id := url.PathEscape(args[0])
-		in, err := body(client, id)
-		if err != nil {
-			return c.explain(err)
-		}
-		answer, err := client.Send(cmd.Context(), fmt.Sprintf(path, id), newKey(key), in)
-		return c.print(cmd, answer, err)
-	}
-	return cmd
-}
-
 func (c *ctl) billingAction(use, short, placeholder, path string) *cobra.Command {
-	cmd := &cobra.Command{Use: use, Short: short}
+	cmd := &cobra.Command{Use: use, Short: short, Args: cobra.ExactArgs(1)}
 	cmd.Example = cli.Examples("ctl billing " + cmd.Name() + " " + placeholder + " --dir .demo")
-	return c.billingPost(cmd, path, func(*apiclient.Client, string) (any, error) { return struct{}{}, nil })
+	return c.write(cmd, path, struct{}{})
 }
 
 func (c *ctl) billingInvoice() *cobra.Command {
 	var until string
 	cmd := &cobra.Command{
-		Use: "invoice ACCOUNT", Short: "Issue an off-cycle or final invoice to one account",
+		Use: "invoice ACCOUNT", Short: "Issue an off-cycle or final invoice to one account", Args: cobra.ExactArgs(1),
 		Example: cli.Examples("ctl billing invoice ACCOUNT --dir .demo"),
 	}
-	c.untilFlag(cmd, &until)
-	return c.billingPost(cmd, "/v1/accounts/%s/invoices", func(client *apiclient.Client, id string) (any, error) {
-		in := map[string]string{"until": until}
-		_, err := client.Send(cmd.Context(), "/v1/accounts/"+id+"/invoice-preview", newKey(""), in) // it collects the open usage
-		return in, err
-	})
-}
-
-func (c *ctl) billingProForma() *cobra.Command {
-	cmd := &cobra.Command{
-		Use: "pro-forma ACCOUNT", Short: "Issue a pro-forma invoice for a prepayment",
-		Example: cli.Examples("ctl billing pro-forma ACCOUNT --dir .demo --amount 120.00"),
-	}
-	f := cmd.Flags()
-	f.String("amount", "", "the `amount` to pay, with tax")
-	f.String("description", "", "the `text` of the line (default: Prepayment)")
-	f.String("tax-code", "", "the tax `code`, or none (default: that of the account's offering, or else the default tax)")
-	return c.billingPost(cmd, "/v1/accounts/%s/pro-formas", func(*apiclient.Client, string) (any, error) { return changedFlags(cmd), nil })
-}
-
-// changedFlags returns the command's own flags that were given, as JSON fields.
-func changedFlags(cmd *cobra.Command) map[string]any {
-	fields := map[string]any{}
-	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
-		name := strings.ReplaceAll(f.Name, "-", "_")
-		switch {
-		case !f.Changed || name == "key":
-		case f.Value.Type() == "string":
-			fields[name] = f.Value.String()
-		default:
-			fields[name] = json.RawMessage(f.Value.String())
-		}
-	})
-	return fields
-}
-
-// showOrChange makes cmd post the flags that were given, and without any read the same path.
-func (c *ctl) showOrChange(cmd *cobra.Command, path func(args []string) string) *cobra.Command {
-	var key string
-	cmd.Flags().StringVar(&key, "key", "", keyUsage)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		fields := changedFlags(cmd)
-		if len(fields) == 0 {
-			return c.get(cmd, path(args))
-		}
+	in := map[string]*string{"until": &until}
+	c.write(cmd, "/v1/accounts/%s/invoices", in)
+	prepare(cmd, func(ctx context.Context) error { // a preview collects the open usage
 		client, err := c.client()
 		if err != nil {
 			return err
 		}
-		answer, err := client.Send(cmd.Context(), path(args), newKey(key), fields)
-		return c.print(cmd, answer, err)
+		if _, err := client.Send(ctx, fillPath("/v1/accounts/%s/invoice-preview", cmd.Flags().Args()), newKey(""), in); err != nil {
+			return c.explain(err)
+		}
+		return nil
+	})
+	c.untilFlag(cmd, &until)
+	return cmd
+}
+
+func (c *ctl) billingProForma() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "pro-forma ACCOUNT", Short: "Issue a pro-forma invoice for a prepayment", Args: cobra.ExactArgs(1),
+		Example: cli.Examples("ctl billing pro-forma ACCOUNT --dir .demo --amount 120.00"),
+	}
+	return c.write(cmd, "/v1/accounts/%s/pro-formas", requestFlags(cmd, new(runs.ProFormaRequest)))
+}
+
+// showOrChange makes cmd post the flags that were given, and without any read the same path.
+func (c *ctl) showOrChange(cmd *cobra.Command, path string, change any) *cobra.Command {
+	post := c.write(cmd, path, requestFlags(cmd, change)).RunE
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if reflect.ValueOf(change).Elem().IsZero() {
+			return c.get(cmd, fillPath(path, args))
+		}
+		return post(cmd, args)
 	}
 	return cmd
 }
@@ -232,29 +189,13 @@ func (c *ctl) billingProfile() *cobra.Command {
 	cmd := &cobra.Command{Use: "profile ACCOUNT", Short: "Show or change how an account is billed", Args: cobra.ExactArgs(1),
 		Long:    "Changes only what the flags name. An empty value restores the default.",
 		Example: cli.Examples("ctl billing profile ACCOUNT --dir .demo --cycle quarterly --term-days 30")}
-	f := cmd.Flags()
-	f.String("cycle", "", "the cycle's `length`: half_monthly, monthly, quarterly or yearly")
-	f.String("anchor", "", "`when` cycles begin: calendar or anniversary")
-	f.String("anniversary", "", "a `date` on which a cycle begins")
-	f.String("zone", "", "the time `zone` of the cycle")
-	f.String("entity", "", "the `id` of the legal entity that issues the invoices")
-	f.String("language", "", "the `language` of invoices, such as en")
-	f.Int("term-days", -1, "the payment term in `days`; -1 for the installation's")
-	f.String("tax-exemption", "", "the `reason` why the account pays no tax")
-	f.Bool("reverse-charge", false, "the customer accounts for the VAT; --reverse-charge=false ends that")
-	f.Bool("consolidated", false, "take one invoice for the company and its branches")
-	return c.showOrChange(cmd, func(args []string) string { return "/v1/accounts/" + url.PathEscape(args[0]) + "/billing-profile" })
+	c.showOrChange(cmd, "/v1/accounts/%s/billing-profile", new(runs.BillingProfileChange))
+	cmd.Flag("term-days").DefValue = "-1" // that of a new account
+	return cmd
 }
 
 func (c *ctl) billingSettings() *cobra.Command {
 	cmd := &cobra.Command{Use: "settings", Short: "Show or change the settings of billing runs", Args: cobra.NoArgs,
 		Example: cli.Examples("ctl billing settings --dir .demo", "ctl billing settings --dir .demo --scheduled --wait-days 2")}
-	f := cmd.Flags()
-	f.Bool("scheduled", false, "bill each account when its cycle ends; --scheduled=false turns that off")
-	f.Int("wait-days", 0, "`days` that a scheduled run waits for an offline region")
-	f.Int("term-days", 0, "the default payment term in `days`")
-	f.Int("isolation-days", 0, "`days` for which an offline region leaves all fees out of usage limits")
-	f.Int("outlier-factor", 0, "hold an invoice that is this many `times` more or less than the previous cycle's; 0 holds none")
-	f.String("outlier-minimum", "", "hold no invoice that differs by less than this `amount`")
-	return c.showOrChange(cmd, func([]string) string { return "/v1/billing/settings" })
+	return c.showOrChange(cmd, "/v1/billing/settings", new(runs.BillingSettingsChange))
 }

@@ -1,10 +1,14 @@
 package ctl
 
 import (
+	"maps"
 	"net/url"
+	"slices"
 
 	"github.com/spf13/cobra"
 
+	"meridian/central/office/billing/entities"
+	"meridian/central/office/payments/books"
 	"meridian/cmd/meridian/cli"
 )
 
@@ -44,61 +48,28 @@ func bookFilters(cmd *cobra.Command, names []string) func() url.Values {
 		"entity": "only the legal entity with this `id`", "region": "only this `region`", "month": "the `month`, as YYYY-MM (default: this one)",
 		"account": "only this `account` and its sub-accounts, such as asset/cash", "kind": "only journals of this `kind`, such as deposit",
 	}
-	values := map[string]*string{}
-	for _, name := range names {
-		values[name] = cmd.Flags().String(name, "", usage[name])
-	}
-	return func() url.Values {
-		query := url.Values{}
-		for name, value := range values {
-			query.Set(name, *value)
-		}
-		return given(query)
-	}
-}
-
-// writePeriod makes cmd post to an action of the month in its argument.
-func (c *ctl) writePeriod(cmd *cobra.Command, action string, body func() any) *cobra.Command {
-	key := cmd.Flags().String("key", "", keyUsage)
-	cmd.Args = cobra.ExactArgs(1)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		client, err := c.client()
-		if err != nil {
-			return err
-		}
-		answer, err := client.Send(cmd.Context(), "/v1/books/periods/"+url.PathEscape(args[0])+"/"+action, newKey(*key), body())
-		return c.print(cmd, answer, err)
-	}
-	return cmd
+	maps.DeleteFunc(usage, func(name, _ string) bool { return !slices.Contains(names, name) })
+	return queryFlags(cmd, usage)
 }
 
 func (c *ctl) closeBooks() *cobra.Command {
-	cmd := &cobra.Command{Use: "close MONTH", Short: "Close a month and all before it",
+	cmd := &cobra.Command{Use: "close MONTH", Short: "Close a month and all before it", Args: cobra.ExactArgs(1),
 		Long:    "MONTH is YYYY-MM. Its figures become final. Usage that arrives later is reported in the first open month.",
 		Example: cli.Examples("ctl books close MONTH --dir .demo")}
-	now := cmd.Flags().Bool("without-waiting", false, "close although a region may still send usage of the month")
-	return c.writePeriod(cmd, "close", func() any { return map[string]bool{"without_waiting": *now} })
+	return c.write(cmd, "/v1/books/periods/%s/close", requestFlags(cmd, new(books.CloseRequest)))
 }
 
 func (c *ctl) reopenBooks() *cobra.Command {
-	cmd := &cobra.Command{Use: "reopen MONTH", Short: "Propose to reopen the last closed month",
+	cmd := &cobra.Command{Use: "reopen MONTH", Short: "Propose to reopen the last closed month", Args: cobra.ExactArgs(1),
 		Example: cli.Examples(`ctl books reopen MONTH --dir .demo --reason "an invoice is missing"`)}
-	reason := cmd.Flags().String("reason", "", "`text` for the approver and the audit log")
-	return c.writePeriod(cmd, "reopen", func() any { return map[string]string{"reason": *reason} })
+	return c.write(cmd, "/v1/books/periods/%s/reopen", requestFlags(cmd, new(books.ReopenRequest)))
 }
 
 func (c *ctl) payPartner() *cobra.Command {
 	cmd := &cobra.Command{Use: "pay-partner", Short: "Book the payout of a partner's statement", Args: cobra.NoArgs,
 		Long:    "Books a transfer that was made at the bank. A statement is paid once.",
 		Example: cli.Examples(`ctl books pay-partner --dir .demo --partner NAME --month MONTH --currency EUR --amount 120.00 --reference "transfer 17"`)}
-	f := cmd.Flags()
-	body := map[string]*string{
-		"partner": f.String("partner", "", "the partner's `name`"), "month": f.String("month", "", "the statement's `month`, as YYYY-MM"),
-		"currency": f.String("currency", "", "the statement's `currency`"), "amount": f.String("amount", "", "the `amount` that was sent"),
-		"reference": f.String("reference", "", "`text` that identifies the bank transfer"),
-	}
-	c.write(cmd, "/v1/books/partner-payouts", func() any { return body })
-	return cmd
+	return c.write(cmd, "/v1/books/partner-payouts", requestFlags(cmd, new(books.PayoutRequest)))
 }
 
 func (c *ctl) series() *cobra.Command {
@@ -112,20 +83,8 @@ func (c *ctl) series() *cobra.Command {
 		Long: "After a restore of the centre, a series gives no number until a person confirms the last one that was used.\n" +
 			"For INV-2027-000101, give --last 101.",
 		Example: cli.Examples("ctl series confirm --dir .demo --entity ENTITY --kind invoice --last 101")}
-	f := confirm.Flags()
-	body := map[string]any{
-		"entity": f.String("entity", "default", "the legal entity's `id`"),
-		"kind":   f.String("kind", "", "the `kind` of document: invoice, credit_note, debit_note or pro_forma"),
-		"last":   f.Int64("last", 0, "the `number` of the last document that was issued before the restore, without its prefix"),
-	}
-	year := f.Int("year", 0, "the `year` of a series that restarts each year (default: this year)")
+	c.write(confirm, "/v1/number-series/confirm", requestFlags(confirm, &entities.ConfirmRequest{Entity: "default"}))
 	confirm.MarkFlagsOneRequired("last")
-	c.write(confirm, "/v1/number-series/confirm", func() any {
-		if *year != 0 {
-			body["year"] = year
-		}
-		return body
-	})
 
 	return cli.Group("series", "List and confirm the number series of invoices", withColumns(list, "entity kind active last next_number unconfirmed"), confirm)
 }

@@ -1,7 +1,6 @@
 package ctl
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -18,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/central/api"
+	"meridian/central/core/access/approvals"
 	"meridian/cmd/meridian/cli"
 	"meridian/cmd/meridian/cli/exitcode"
 	"meridian/cmd/meridian/client/apiclient"
@@ -177,7 +177,7 @@ type catalogAnswer struct {
 		Version   uint32 `json:"version"`
 		ValidFrom string `json:"valid_from"`
 		InForce   bool   `json:"in_force"`
-		Stage     string `json:"stage"` // an older centre sends none
+		Stage     string `json:"stage"`
 		Applied   int    `json:"applied"`
 		Regions   []struct {
 			Region string `json:"region"`
@@ -254,17 +254,13 @@ func (in *catalogAnswer) print(out io.Writer) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "OFFERING\tVERSION\tVALID FROM\t\tAPPLIED\tNOT YET")
 	for _, v := range in.Versions {
-		force, missing := "to come", []string{}
-		if v.InForce {
-			force = "in force"
-		}
-		force = cmp.Or(strings.ReplaceAll(v.Stage, "_", " "), force)
+		stage, missing := strings.ReplaceAll(v.Stage, "_", " "), []string{}
 		for _, r := range v.Regions {
 			if r.State != "applied" {
 				missing = append(missing, r.Region+" ("+r.State+")")
 			}
 		}
-		fmt.Fprintf(w, "%s\t%d\t%s\t%s\t%d of %d\t%s\n", v.ID, v.Version, in.local(v.ValidFrom), force, v.Applied, len(v.Regions), strings.Join(missing, ", "))
+		fmt.Fprintf(w, "%s\t%d\t%s\t%s\t%d of %d\t%s\n", v.ID, v.Version, in.local(v.ValidFrom), stage, v.Applied, len(v.Regions), strings.Join(missing, ", "))
 		if v.InForce {
 			if behind[v.ID] = ""; len(missing) > 0 {
 				behind[v.ID] = fmt.Sprintf("%s version %d is in force, and regions that lack it go on by what they have: %s\n", v.ID, v.Version, strings.Join(missing, ", "))
@@ -283,23 +279,19 @@ func (in *catalogAnswer) print(out io.Writer) error {
 }
 
 func (c *ctl) proposals() *cobra.Command {
-	decide := func(use, outcome, short string) *cobra.Command {
-		var d struct {
-			ID      string `json:"id"`
-			Outcome string `json:"outcome"`
-		}
-		d.Outcome = outcome
+	decide := func(use string, outcome approvals.Outcome, short string) *cobra.Command {
+		d := api.DecideRequest{Outcome: outcome}
 		cmd := &cobra.Command{Use: use + " ID", Short: short, Args: cobra.ExactArgs(1), Example: "  meridian ctl proposal " + use + " PROPOSAL_ID --dir .demo"}
 		cmd.PreRun = func(_ *cobra.Command, args []string) { d.ID = args[0] }
-		c.write(cmd, "/v1/proposals/decide", func() any { return d })
+		c.write(cmd, "/v1/proposals/decide", &d)
 		return cmd
 	}
 	list := c.show("list", "List the proposals that wait for approval", "proposal list --dir .demo", 0, "")
 	c.list(list, "/v1/approvals", queryFlags(list, nil))
 	return cli.Group("proposal", "Approve or reject changes that need a second admin",
 		withColumns(list, "id kind says reason proposed_by proposed_at"),
-		decide("approve", "approved", "Approve another admin's proposal and carry it out"),
-		decide("reject", "rejected", "Reject a proposal, or withdraw your own"))
+		decide("approve", approvals.Approved, "Approve another admin's proposal and carry it out"),
+		decide("reject", approvals.Rejected, "Reject a proposal, or withdraw your own"))
 }
 
 // CatalogStatusCommand is the one subcommand of meridian catalog that calls a server.

@@ -16,7 +16,7 @@ func TestCatalogStatusNamesTheRegionsThatLackAVersion(t *testing.T) {
 			t.Errorf("asked for %s", r.URL)
 		}
 		_, _ = w.Write([]byte(`{"tzdata":"2025c","lead_time_seconds":3600,"regions":[{"region":"north","connected":true,"heard_at":"2026-11-25T10:00:00Z"},{"region":"south"}],
-"versions":[{"id":"flat","version":1,"valid_from":"2026-11-01T00:00:00Z","in_force":true,"applied":1,"regions":[{"region":"north","state":"applied"},{"region":"south","state":"unheard"}]},{"id":"flat","version":2,"valid_from":"2026-12-01T00:00:00Z","applied":1,"regions":[{"region":"north","state":"applied"},{"region":"south","state":"waiting"}]}]}`))
+"versions":[{"id":"flat","version":1,"valid_from":"2026-11-01T00:00:00Z","in_force":true,"stage":"in_force","applied":1,"regions":[{"region":"north","state":"applied"},{"region":"south","state":"unheard"}]},{"id":"flat","version":2,"valid_from":"2026-12-01T00:00:00Z","stage":"to_come","applied":1,"regions":[{"region":"north","state":"applied"},{"region":"south","state":"waiting"}]}]}`))
 	}))
 	defer server.Close()
 	var out, errs bytes.Buffer

@@ -36,13 +36,13 @@ func (c *ctl) cdrSources() *cobra.Command {
 	f.IntVar(&in.MaxAgeDays, "max-age-days", cdr.DefaultMaxAgeDays, "records that are more `days` old are not charged")
 	cli.MustMark(set, "format")
 	cli.MustMark(set, "zone")
-	c.write(set, cdrsources.Path, func() any { return in })
+	c.write(set, cdrsources.Path, &in)
 
 	remove := &cobra.Command{
 		Use: "remove", Short: "Stop reading the CDR files of a NAS", Args: cobra.NoArgs,
 		Example: cli.Examples("ctl cdr-source remove --dir .demo --nas NAS_ID"),
 	}
-	c.write(remove, cdrsources.Path+"/remove", func() any { return in.CDRSourceName })
+	c.write(remove, cdrsources.Path+"/remove", &in.CDRSourceName)
 	for _, cmd := range []*cobra.Command{set, remove} {
 		cmd.Flags().StringVar(&in.NAS, "nas", "", "`id` of the NAS whose usage the files hold")
 		cli.MustMark(cmd, "nas")
@@ -106,11 +106,5 @@ func (c *ctl) uploadCDR() *cobra.Command {
 }
 
 func (c *ctl) postCDR(cmd *cobra.Command, path string, body any) error {
-	client, err := c.client()
-	if err != nil {
-		return err
-	}
-	defer client.Close()
-	answer, err := client.Send(cmd.Context(), "/v1/cdr/"+path, "", body)
-	return c.print(cmd, answer, err)
+	return c.send(cmd, "/v1/cdr/"+path, "", body)
 }

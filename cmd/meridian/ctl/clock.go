@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"meridian/central/office/insight/simulation"
 	"meridian/cmd/meridian/cli"
 	"meridian/cmd/meridian/cli/exitcode"
 	"meridian/cmd/meridian/cli/render"
@@ -45,7 +46,7 @@ func (c *ctl) withClient(run func(*cobra.Command, *apiclient.Client) error) func
 func (c *ctl) advanceClock() *cobra.Command {
 	var to, by, key string
 	var without []string
-	var simulation simulationFlags
+	var change simulation.SimulationChange
 	cmd := &cobra.Command{Use: "advance", Short: "Move a sandbox's clock forward, and do all that falls due", Args: cobra.NoArgs,
 		Long: "Goes from one due time to the next: renewals, billing runs, collections, card payments, messages and all other timed\n" +
 			"work happen in order. It returns when the clock is there, and prints what happened. The clock never goes back.\n\n" +
@@ -53,7 +54,7 @@ func (c *ctl) advanceClock() *cobra.Command {
 		Example: cli.Examples("ctl clock advance --dir .demo --by 3days", "ctl clock advance --dir .demo --to DATE",
 			"ctl clock advance --dir .demo --by 2days --simulate --seed 7 --habit acc000003=never"),
 		RunE: c.withClient(func(cmd *cobra.Command, client *apiclient.Client) error {
-			if err := simulation.send(cmd, client); err != nil {
+			if err := sendSimulation(cmd, client, &change); err != nil {
 				return c.explain(err)
 			}
 			body := map[string]any{"to": to, "by": by, "without": append([]string{}, without...)}
@@ -67,7 +68,7 @@ func (c *ctl) advanceClock() *cobra.Command {
 	f.StringVar(&by, "by", "", "how far to go: a `number` with minutes, hours, days, weeks, months or years, such as 3months")
 	f.StringSliceVar(&without, "without", nil, "`regions` not to wait for, as if they were cut off")
 	f.StringVar(&key, "key", "", keyUsage)
-	simulation.add(cmd)
+	requestFlags(cmd, &change)
 	cmd.MarkFlagsMutuallyExclusive("to", "by")
 	return cmd
 }

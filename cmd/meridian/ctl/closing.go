@@ -3,34 +3,11 @@ package ctl
 import (
 	"github.com/spf13/cobra"
 
-	"meridian/cmd/meridian/cli"
+	"meridian/central/api"
 )
 
-// aboutRegion is what a request about a region says.
-type aboutRegion struct {
-	Region string `json:"region"`
-	Reason string `json:"reason,omitempty"`
-	After  string `json:"after,omitempty"`
-	Epoch  uint64 `json:"epoch,omitempty"`
-	Heir   string `json:"heir,omitempty"`
-
-	Through uint64 `json:"through,omitempty"`
-	Hash    string `json:"hash,omitempty"`
-
-	Contradicted int `json:"contradicted,omitempty"`
-
-	Seq uint64 `json:"seq,omitempty"`
-	To  string `json:"to,omitempty"`
-}
-
-func (b *aboutRegion) flags(cmd *cobra.Command) {
-	f := cmd.Flags()
-	f.StringVar(&b.Region, "region", "", "the region's `name`")
-	f.StringVar(&b.Reason, "reason", "", "`text` that says what happened and what was decided")
-}
-
 func (c *ctl) closeRegion() *cobra.Command {
-	var b aboutRegion
+	var b api.RegionReason
 	cmd := &cobra.Command{
 		Use: "close", Short: "Close a region that is permanently lost", Args: cobra.NoArgs,
 		Long: "Proposes to close a region; another admin must approve (meridian ctl proposal). The centre then accepts nothing more\n" +
@@ -38,15 +15,12 @@ func (c *ctl) closeRegion() *cobra.Command {
 			"suspense, because nobody knows how much of it was spent.",
 		Example: "  meridian ctl region close --dir .demo --region north --reason 'the site burnt down and no disk was saved'",
 	}
-	b.flags(cmd)
-	c.write(cmd, "/v1/regions/close", func() any { return b })
-	cli.MustMark(cmd, "region")
-	cli.MustMark(cmd, "reason")
-	return cmd
+	requestFlags(cmd, &b, "region", "reason")
+	return c.write(cmd, "/v1/regions/close", &b)
 }
 
 func (c *ctl) releaseSuspense() *cobra.Command {
-	var b aboutRegion
+	var b api.RegionReason
 	cmd := &cobra.Command{
 		Use: "release-suspense", Short: "Return an ended epoch's suspended money to customers", Args: cobra.NoArgs,
 		Long: "Returns the money in suspense to its accounts. Whatever the region spent without reporting it is the provider's loss.\n\n" +
@@ -54,17 +28,12 @@ func (c *ctl) releaseSuspense() *cobra.Command {
 			"time. Repeating it returns nothing twice; --after resumes an interrupted run.",
 		Example: "  meridian ctl region release-suspense --dir .demo --region north --reason 'no disk was found'",
 	}
-	b.flags(cmd)
-	cmd.Flags().StringVar(&b.After, "after", "", "resume after this `bucket`")
-	cmd.Flags().Uint64Var(&b.Epoch, "epoch", 0, "`number` of the ended epoch (default: the latest)")
-	c.writePages(cmd, "/v1/regions/release-suspense", &b)
-	cli.MustMark(cmd, "region")
-	cli.MustMark(cmd, "reason")
+	requestFlags(cmd, &b, "region", "reason", "after", "epoch")
+	c.writePages(cmd, "/v1/regions/release-suspense", &b, &b.After)
 	return cmd
 }
 
 func (c *ctl) reseal() *cobra.Command {
-	var b aboutRegion
 	cmd := &cobra.Command{
 		Use: "reseal", Short: "Re-encrypt a region's passwords and NAS secrets with its newest key", Args: cobra.NoArgs,
 		Long: "Re-encrypts credentials, 500 at a time, except those of accounts that are moving to another region. Run it again to\n" +
@@ -74,14 +43,12 @@ func (c *ctl) reseal() *cobra.Command {
 			"from the nodes' once the region has received all changes.",
 		Example: "  meridian ctl region reseal --dir .demo --region north",
 	}
-	cmd.Flags().StringVar(&b.Region, "region", "", "the region's `name`")
-	c.writePages(cmd, "/v1/regions/reseal", &b)
-	cli.MustMark(cmd, "region")
+	c.writePages(cmd, "/v1/regions/reseal", requestFlags(cmd, new(api.ResealRequest)), new(string))
 	return cmd
 }
 
 func (c *ctl) newEpoch() *cobra.Command {
-	var b aboutRegion
+	var b api.RegionReason
 	cmd := &cobra.Command{
 		Use: "new-epoch", Short: "Start a new epoch for a region that was restored or rebuilt", Args: cobra.NoArgs,
 		Long: "The first call makes a proposal, which another admin approves. The current epoch then ends at the last accepted\n" +
@@ -93,16 +60,13 @@ func (c *ctl) newEpoch() *cobra.Command {
 		Example: "  meridian ctl region new-epoch --dir .demo --region north --heir EPOCH/SEQ/HASH --reason 'restored from backup'\n" +
 			"  meridian ctl region new-epoch --dir .demo --region north --heir new --reason 'the site was rebuilt'",
 	}
-	b.flags(cmd)
-	cmd.Flags().StringVar(&b.Heir, "heir", "", "the successor `ledger`: EPOCH/SEQ/HASH, or new")
-	c.writePages(cmd, "/v1/regions/new-epoch", &b)
-	cli.MustMark(cmd, "region")
-	cli.MustMark(cmd, "reason")
+	requestFlags(cmd, &b, "region", "reason", "heir")
+	c.writePages(cmd, "/v1/regions/new-epoch", &b, &b.After)
 	return cmd
 }
 
 func (c *ctl) takeRelease() *cobra.Command {
-	var b aboutRegion
+	var b api.RegionReason
 	cmd := &cobra.Command{
 		Use: "take-release", Short: "Complete an account move that is held for review", Args: cobra.NoArgs,
 		Long: "When the centre cannot accept the ledger entry by which a region released a moving account, no region serves that\n" +
@@ -110,13 +74,7 @@ func (c *ctl) takeRelease() *cobra.Command {
 			"approves, the account's home is the region it was moving to, or the one that --to names.",
 		Example: "  meridian ctl region take-release --dir .demo --region north --epoch 1 --seq 1207 --reason 'checked against the order'",
 	}
-	b.flags(cmd)
+	requestFlags(cmd, &b, "region", "reason", "seq", "to")
 	cmd.Flags().Uint64Var(&b.Epoch, "epoch", 1, "the entry's `epoch`")
-	cmd.Flags().Uint64Var(&b.Seq, "seq", 0, "sequence `number` of the entry that released the account")
-	cmd.Flags().StringVar(&b.To, "to", "", "the new home `region` (default: the one it was moving to)")
-	c.write(cmd, "/v1/regions/take-release", func() any { return b })
-	cli.MustMark(cmd, "region")
-	cli.MustMark(cmd, "seq")
-	cli.MustMark(cmd, "reason")
-	return cmd
+	return c.write(cmd, "/v1/regions/take-release", &b)
 }

@@ -175,7 +175,7 @@ func TestCtlAppliesInstallationDefaults(t *testing.T) {
 			t.Errorf("ctl %s: status %d, want %d and %s in %s", args, status, wantStatus, want, out)
 		}
 	}
-	check("deposit --login ann --amount 5", 0, `"account": "a1", "amount": "5", "currency": "CLP"`)
+	check("deposit --login ann --amount 5", 0, `"account": "a1", "amount": "5", "method": "desk" }`)
 	check("deposit --login ann --amount 500,00", 0, `"amount": "500.00"`)
 	check("deposit --login ann --amount 1,250", exitcode.Usage, "write it like 1250.50")
 	check("account add --customer c --currency USD", 0, `"currency": "USD"`)
@@ -198,18 +198,6 @@ func TestServersIgnoreTheVariablesOfCtl(t *testing.T) {
 	for _, err := range []error{centreErr, edgeErr} {
 		if text := fmt.Sprint(err); strings.Count(text, "environment: ") != 1 || !strings.Contains(text, "MERIDIAN_TYPO") {
 			t.Errorf("only MERIDIAN_TYPO should be refused: %v", err)
-		}
-	}
-}
-
-func TestVerifyTakesTheDirectoryFromTheEnvironment(t *testing.T) {
-	dir := t.TempDir()
-	setClientVariables(t, map[string]string{config.EnvDir: dir})
-	for args, want := range map[string]string{"verify": dir, "verify --store-url x --edge a:1": "--token-file"} {
-		var out bytes.Buffer
-		run(strings.Fields(args), &out, &out)
-		if !strings.Contains(out.String(), want) {
-			t.Errorf("%s: want %q in %s", args, want, &out)
 		}
 	}
 }

@@ -1,9 +1,6 @@
 package ctl
 
 import (
-	"fmt"
-	"net/url"
-
 	"github.com/spf13/cobra"
 
 	"meridian/cmd/meridian/cli"
@@ -88,32 +85,7 @@ func (c *ctl) show(use, short, example string, args int, path string) *cobra.Com
 	return &cobra.Command{
 		Use: use, Short: short, Example: "  meridian ctl " + example, Args: cobra.ExactArgs(args),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 1 {
-				return c.get(cmd, fmt.Sprintf(path, url.PathEscape(args[0])))
-			}
-			return c.get(cmd, path)
+			return c.get(cmd, fillPath(path, args))
 		},
-	}
-}
-
-// keyUsage describes --key.
-const keyUsage = "idempotency `key`: a command repeated with the same key takes effect once (default: a new key)"
-
-// write makes cmd post a body under an idempotency key.
-func (c *ctl) write(cmd *cobra.Command, path string, body func() any) {
-	c.writeTo(cmd, func() string { return path }, body)
-}
-
-// writeTo is write for a path that depends on the command line.
-func (c *ctl) writeTo(cmd *cobra.Command, path func() string, body func() any) {
-	var key string
-	cmd.Flags().StringVar(&key, "key", "", keyUsage)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		client, err := c.client()
-		if err != nil {
-			return err
-		}
-		answer, err := client.Send(cmd.Context(), path(), newKey(key), body())
-		return c.print(cmd, answer, err)
 	}
 }

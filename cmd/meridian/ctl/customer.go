@@ -20,31 +20,16 @@ func (c *ctl) customer() *cobra.Command {
 }
 
 func (c *ctl) createCustomer() *cobra.Command {
-	var b struct {
-		ID      string `json:"id"`
-		Kind    string `json:"kind"`
-		Name    string `json:"name"`
-		Segment string `json:"segment,omitempty"`
-		records.Fields
-	}
+	b := records.NewCustomer{Kind: "individual"}
 	cmd := &cobra.Command{
 		Use: "create", Aliases: []string{"add"}, Short: "Create a customer", Args: cobra.NoArgs,
 		Long: "Creates a person or a company. To get online, they also need an account (meridian ctl account create) and a\n" +
 			"subscription (meridian ctl subscription create).",
 		Example: cli.Examples("ctl customer create --dir .demo --id lee --name 'Ann Lee' --phone '+44 7700 900123' --email ann@example.com"),
 	}
-	f := cmd.Flags()
-	f.StringVar(&b.ID, "id", "", "the new customer's `id` (default: a random one)")
-	f.StringVar(&b.Name, "name", "", "the customer's `name`")
-	f.StringVar(&b.Kind, "kind", "individual", "`kind` of customer: individual or company")
-	f.StringVar(&b.Segment, "segment", "", "market `segment`, for offerings that are sold to one segment only")
-	fields := detailFlags(f)
-	c.write(cmd, "/v1/customers", func() any {
-		b.Fields = fields()
-		return b
-	})
-	cli.MustMark(cmd, "name")
-	return cmd
+	fields := detailFlags(cmd.Flags())
+	cmd.PreRun = func(*cobra.Command, []string) { b.Fields = fields() }
+	return c.write(cmd, "/v1/customers", requestFlags(cmd, &b))
 }
 
 func (c *ctl) listCustomers() *cobra.Command {
@@ -52,26 +37,21 @@ func (c *ctl) listCustomers() *cobra.Command {
 		Use: "list", Short: "List customers by id, or search them by name", Args: cobra.NoArgs,
 		Example: cli.Examples("ctl customer list --dir .demo", "ctl customer list --dir .demo --search lee"),
 	}
-	query := customerFilters(cmd.Flags())
+	query := customerFilters(cmd)
 	c.list(cmd, "/v1/customers", func() url.Values { return query(nil) })
 	return withColumns(cmd, customerColumns)
 }
 
 func (c *ctl) changeCustomer() *cobra.Command {
+	var b records.Change
 	cmd := &cobra.Command{
 		Use: "change", Short: "Change a customer's name, segment or details", Args: cobra.NoArgs,
 		Long:    "Changes what the flags name. --phone, --email, --tag and the postal address replace the whole list; '' empties it.",
 		Example: cli.Examples("ctl customer change --dir .demo --customer cus000001 --name 'Maria Weber'"),
 	}
-	f := cmd.Flags()
-	id := f.String("customer", "", "the customer's `id`")
-	name := f.String("name", "", "the new `name`")
-	segment := f.String("segment", "", "the new market `segment`; '' removes it")
-	fields := detailFlags(f)
-	c.write(cmd, "/v1/customers/change", func() any {
-		return records.Change{Customer: *id, Name: ifGiven(f, name, "name"), Segment: ifGiven(f, segment, "segment"), Fields: fields()}
-	})
-	cli.MustMark(cmd, "customer")
+	fields := detailFlags(cmd.Flags())
+	cmd.PreRun = func(*cobra.Command, []string) { b.Fields = fields() }
+	c.write(cmd, "/v1/customers/change", requestFlags(cmd, &b))
 	cmd.MarkFlagsOneRequired("name", "segment", "phone", "email", "tag", "street", "city", "postcode", "country", "document", "tax-number",
 		"language", "credit-class", "parent", "unit", "consent")
 	return cmd

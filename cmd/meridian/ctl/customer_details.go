@@ -74,9 +74,8 @@ func ifGiven[T any](f *pflag.FlagSet, value *T, flags ...string) *T {
 }
 
 // customerFilters adds the filters of the list of customers.
-func customerFilters(f *pflag.FlagSet) (query func(words []string) url.Values) {
-	values := map[string]*string{}
-	for name, usage := range map[string]string{
+func customerFilters(cmd *cobra.Command) (query func(words []string) url.Values) {
+	filters := queryFlags(cmd, map[string]string{
 		"search":   "only customers whose name contains this `text`, in any letter case",
 		"region":   "only those with a subscription in this `region`",
 		"offering": "only those with a subscription of the offering with this `id`",
@@ -86,16 +85,9 @@ func customerFilters(f *pflag.FlagSet) (query func(words []string) url.Values) {
 		"balance":  "only those with an account whose balance has this `sign`: negative, zero or positive",
 		"tag":      "only those with this `tag`",
 		"sort":     "sort by this `key`: id, name or created; a leading - reverses",
-	} {
-		values[name] = f.String(name, "", usage)
-	}
+	})
 	return func(words []string) url.Values {
-		q := url.Values{}
-		for name, value := range values {
-			if *value != "" {
-				q.Set(name, *value)
-			}
-		}
+		q := filters()
 		if len(words) > 0 {
 			q.Set("q", strings.Join(words, " "))
 		}
@@ -114,7 +106,7 @@ func (c *ctl) searchCustomers() *cobra.Command {
 			"or by their last four or more digits.",
 		Example: cli.Examples("ctl customer search --dir .demo user000001"),
 	}
-	query := customerFilters(cmd.Flags())
+	query := customerFilters(cmd)
 	c.list(cmd, "/v1/customers", func() url.Values { return query(cmd.Flags().Args()) })
 	return withColumns(cmd, customerColumns)
 }
@@ -134,12 +126,7 @@ func (c *ctl) eraseCustomer() *cobra.Command {
 		if !*yes {
 			return exitcode.Misuse("an erasure cannot be undone: add --yes to confirm it")
 		}
-		client, err := c.client()
-		if err != nil {
-			return err
-		}
-		answer, err := client.Send(cmd.Context(), "/v1/customers/"+url.PathEscape(args[0])+"/erase", newKey(*key), map[string][]string{"keep": *keep})
-		return c.print(cmd, answer, err)
+		return c.send(cmd, "/v1/customers/"+url.PathEscape(args[0])+"/erase", newKey(*key), records.EraseRequest{Keep: *keep})
 	}
 	return cmd
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"meridian/central/office/takeover/merging"
 	"meridian/cmd/meridian/cli"
 	"meridian/cmd/meridian/cli/exitcode"
 )
@@ -25,13 +26,13 @@ func (c *ctl) differentCustomers() *cobra.Command {
 		Use: "different ID OTHER", Short: "Record that two possible duplicates are different people", Args: cobra.ExactArgs(2),
 		Example: cli.Examples("ctl customer different cus000001 cus000002 --dir .demo"),
 	}
-	c.write(cmd, "/v1/duplicate-customers/different", func() any {
-		return map[string]string{"customer": cmd.Flags().Arg(0), "other": cmd.Flags().Arg(1)}
-	})
-	return cmd
+	pair := map[string]string{}
+	cmd.PreRun = func(_ *cobra.Command, args []string) { pair["customer"], pair["other"] = args[0], args[1] }
+	return c.write(cmd, "/v1/duplicate-customers/different", pair)
 }
 
 func (c *ctl) mergeCustomer() *cobra.Command {
+	var in merging.MergeRequest
 	cmd := &cobra.Command{
 		Use: "merge DUPLICATE", Short: "Merge a duplicate into another customer; without --yes, show the preview", Args: cobra.ExactArgs(1),
 		Long: "Gives the duplicate's accounts, contacts, documents and history to the other customer, and closes its record. No\n" +
@@ -39,30 +40,23 @@ func (c *ctl) mergeCustomer() *cobra.Command {
 		Example: cli.Examples("ctl customer create --dir .demo --id dale --name 'Cy Dale'", "ctl customer create --dir .demo --id twin --name 'Dale, Cy'",
 			"ctl customer merge twin --into dale --dir .demo", "ctl customer merge twin --into dale --dir .demo --reason 'Confirmed by phone' --yes"),
 	}
+	requestFlags(cmd, &in)
 	f := cmd.Flags()
-	into := f.String("into", "", "the `id` of the customer who stays")
-	reason := f.String("reason", "", "the `text` for the audit log and the customer's history")
 	yes := f.Bool("yes", false, "merge them, which cannot be undone")
 	key := f.String("key", "", keyUsage)
-	cli.MustMark(cmd, "into")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		path := "/v1/customers/" + url.PathEscape(args[0])
 		if !*yes {
-			err := c.get(cmd, path+"/merge-preview?into="+url.QueryEscape(*into))
+			err := c.get(cmd, path+"/merge-preview?into="+url.QueryEscape(in.Into))
 			if err == nil {
 				cmd.PrintErrln("Nothing has changed. To merge them, add --reason and --yes.")
 			}
 			return err
 		}
-		if *reason == "" {
+		if in.Reason == "" {
 			return exitcode.Misuse("a merge needs a reason: add --reason")
 		}
-		client, err := c.client()
-		if err != nil {
-			return err
-		}
-		answer, err := client.Send(cmd.Context(), path+"/merge", newKey(*key), map[string]string{"into": *into, "reason": *reason})
-		return c.print(cmd, answer, err)
+		return c.send(cmd, path+"/merge", newKey(*key), in)
 	}
 	return cmd
 }

@@ -1,7 +1,6 @@
 package ctl
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"net/url"
@@ -11,6 +10,7 @@ import (
 
 	"meridian/cmd/meridian/cli/exitcode"
 	"meridian/cmd/meridian/client/apiclient"
+	"meridian/internal/pure/money"
 	"meridian/internal/pure/zones"
 )
 
@@ -56,14 +56,16 @@ func (c *ctl) zone(ctx context.Context, fallback *time.Location) (*time.Location
 }
 
 // currencyFlag adds --currency, which defaults to the installation's currency and then to EUR.
-func (c *ctl) currencyFlag(cmd *cobra.Command, currency *string) {
-	cmd.Flags().StringVar(currency, "currency", "", "the account's currency `code` (default: the installation's currency, or EUR if it has none)")
+func (c *ctl) currencyFlag(cmd *cobra.Command, currency *money.Currency) {
+	cmd.Flags().StringVar((*string)(currency), "currency", "", "the account's currency `code` (default: the installation's currency, or EUR if it has none)")
 	prepare(cmd, func(ctx context.Context) error {
 		if *currency != "" {
 			return nil
 		}
 		defaults, err := c.installation(ctx)
-		*currency = cmp.Or(defaults.Currency, "EUR")
+		if defaults.Currency == "" { // otherwise the centre fills it in
+			*currency = "EUR"
+		}
 		return err
 	})
 }
@@ -101,6 +103,19 @@ func (c *ctl) timeFlag(cmd *cobra.Command, value *string, flag, usage string) {
 		}
 		return exitcode.Misuse("--%s %q is not a time: write 2026-12-01, '2026-12-01 18:30' or 2026-12-01T18:30:00Z", flag, *value)
 	})
+}
+
+// instantFlag is timeFlag for a field that stays nil without the flag.
+func (c *ctl) instantFlag(cmd *cobra.Command, field **time.Time, flag, usage string) {
+	var text string
+	prepare(cmd, func(context.Context) error {
+		if text == "" {
+			return nil
+		}
+		*field = new(time.Time)
+		return (*field).UnmarshalText([]byte(text))
+	})
+	c.timeFlag(cmd, &text, flag, usage) // added last, so it runs first
 }
 
 // wallTime is the instant, in RFC 3339, at which clocks in zone show what t shows.

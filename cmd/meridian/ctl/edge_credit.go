@@ -44,12 +44,7 @@ func (c *ctl) helping(cmd *cobra.Command, path string, request func(args []strin
 		if amount := cmd.Flags().Lookup("amount"); amount != nil && amount.Changed && amount.Value.String() == "" {
 			return exitcode.Misuse("--amount is empty: give it a value or leave it out")
 		}
-		client, err := c.client()
-		if err != nil {
-			return err
-		}
-		answer, err := client.Send(cmd.Context(), path, "", request(args, *reason))
-		return c.print(cmd, answer, err)
+		return c.send(cmd, path, "", request(args, *reason))
 	}
 	return cmd
 }

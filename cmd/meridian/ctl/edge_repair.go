@@ -22,13 +22,8 @@ func (c *ctl) repairing(cmd *cobra.Command, path string, body any, common *edge.
 	cli.MustMark(cmd, "reason")
 	cmd.Args = cobra.ExactArgs(1)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		client, err := c.client()
-		if err != nil {
-			return err
-		}
 		*name = args[0]
-		answer, err := client.Send(cmd.Context(), path, "", body)
-		return c.print(cmd, answer, err)
+		return c.send(cmd, path, "", body)
 	}
 	return cmd
 }

@@ -49,7 +49,6 @@ func (c *ctl) regionNodes() *cobra.Command {
 }
 
 func (c *ctl) revokeCertificate() *cobra.Command {
-	var in live.CertificateRevocation
 	cmd := &cobra.Command{
 		Use: "revoke-certificate", Short: "Revoke the certificate of a node, or of all nodes of a region", Args: cobra.NoArgs,
 		Long: "Revokes every certificate that the node has been given so far. The centre ends its link and renews nothing, and the\n" +
@@ -57,13 +56,5 @@ func (c *ctl) revokeCertificate() *cobra.Command {
 			"node (meridian ctl region invite --replace), or give it a new certificate (meridian certify).",
 		Example: cli.Examples("ctl region revoke-certificate --dir centre --region north --node north-2 --reason 'the server was stolen'"),
 	}
-	f := cmd.Flags()
-	f.StringVar(&in.Region, "region", "", "the region's `name`")
-	f.StringVar(&in.Node, "node", "", "the node's `name`, or \"all\"")
-	f.StringVar(&in.Reason, "reason", "", "`text` for the audit log")
-	c.write(cmd, live.RevokePath, func() any { return in })
-	for _, name := range []string{"region", "node", "reason"} {
-		cli.MustMark(cmd, name)
-	}
-	return cmd
+	return c.write(cmd, live.RevokePath, requestFlags(cmd, new(live.CertificateRevocation)))
 }

@@ -19,10 +19,6 @@ func (c *ctl) entries() *cobra.Command {
 			"only at the centre: see meridian ctl account statement. For the next page, pass the response's \"before\" to --before.",
 		Example: "  meridian ctl edge entries sub000001 --dir .demo --lang en",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			client, err := c.client()
-			if err != nil {
-				return err
-			}
 			q := url.Values{}
 			if limit != 0 {
 				q.Set("limit", strconv.Itoa(limit))
@@ -33,8 +29,7 @@ func (c *ctl) entries() *cobra.Command {
 			if lang != "" {
 				q.Set("lang", lang)
 			}
-			answer, err := client.Raw(cmd.Context(), fmt.Sprintf("/v1/subscriptions/%s/entries?%s", url.PathEscape(args[0]), q.Encode()))
-			return c.print(cmd, answer, err)
+			return c.get(cmd, fmt.Sprintf("/v1/subscriptions/%s/entries?%s", url.PathEscape(args[0]), q.Encode()))
 		},
 	}
 	f := cmd.Flags()

@@ -36,7 +36,7 @@ func (c *ctl) raiseLevel() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&in.Region, "region", "", "the region's `name`")
 	cmd.Flags().Uint64Var(&in.Level, "level", 0, "the feature `level`")
-	c.write(cmd, "/v1/regions/raise-level", func() any { return in })
+	c.write(cmd, "/v1/regions/raise-level", &in)
 	cli.MustMark(cmd, "region")
 	cli.MustMark(cmd, "level")
 	return cmd
@@ -80,7 +80,8 @@ func (c *ctl) prepareStop() *cobra.Command {
 	return cmd
 }
 
-// stopPlan prepares the stop of a node. It uses only routes of 0.4.0, because it runs before a node is upgraded.
+// stopPlan prepares the stop of a node. It uses only routes of the previous release, because it runs
+// before a node is upgraded.
 type stopPlan struct {
 	client    *apiclient.Client
 	clientOf  func(url string) (*apiclient.Client, error)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"meridian/central/office/network/exporters"
 	"meridian/cmd/meridian/cli"
 	"meridian/cmd/meridian/cli/exitcode"
 	"meridian/internal/format/tabular"
@@ -50,27 +51,18 @@ func (c *ctl) nasFlows() *cobra.Command {
 	f.StringVar(&in.Direction, "direction", flowrule.Auto, "the `records` that count: auto, ingress or egress")
 	f.StringVar(&in.Source, "source", "", "`address` or prefix from which the flows come (default: that of the NAS)")
 	f.StringSliceVar(&in.Networks, "network", nil, "count only subscribers' addresses in these `prefixes`")
-	c.postByArgument(set, path, &in)
+	c.write(set, path, &in)
 	show := c.show("show", "Show how a NAS exports flows, and what has arrived", "nas flows show --dir .demo --nas nas-1", 0, path)
 	remove := &cobra.Command{Use: "remove", Short: "Stop taking a NAS's flows", Example: cli.Examples("ctl nas flows remove --dir .demo --nas nas-1")}
-	c.postByArgument(remove, path+"/remove", struct{}{})
+	c.write(remove, path+"/remove", struct{}{})
 	for _, cmd := range []*cobra.Command{set, show, remove} {
-		id, run := cmd.Flags().String("nas", "", "the NAS's `id`"), cmd.RunE
-		cmd.Args, cmd.RunE = cobra.NoArgs, func(cmd *cobra.Command, _ []string) error { return run(cmd, []string{*id}) }
-		cli.MustMark(cmd, "nas")
+		flagAsArgument(cmd, "nas", "the NAS's `id`")
 	}
 	return cli.Group("flows", "Collect NetFlow and IPFIX from a NAS", set, show, remove)
 }
 
 func (c *ctl) trafficClasses() *cobra.Command {
-	var in struct {
-		Region  string    `json:"region,omitempty"`
-		From    time.Time `json:"from,omitzero"`
-		Default string    `json:"default,omitempty"`
-		Name    string    `json:"name,omitempty"`
-		Content []byte    `json:"content,omitempty"`
-		tabular.Options
-	}
+	var in exporters.NewClassTable
 	var when string
 	load := &cobra.Command{
 		Use: "load FILE", Short: "Publish a table from prefix to class", Args: cobra.ExactArgs(1),
@@ -84,13 +76,13 @@ func (c *ctl) trafficClasses() *cobra.Command {
 	f.StringVar(&in.Separator, "separator", "", "`character` between cells, or comma, semicolon, tab, pipe (default: detected)")
 	f.StringVar(&in.Sheet, "sheet", "", "`name` or number of the XLSX worksheet (default: the one that has the columns)")
 	f.StringVar(&when, "from", "", "day or `time` from which it applies (default: now)")
-	c.write(load, classesPath, func() any { return in })
+	c.write(load, classesPath, &in)
 
 	remove := &cobra.Command{Use: "remove", Short: "Withdraw a table that has not begun", Args: cobra.NoArgs,
 		Example: cli.Examples("ctl traffic-classes remove --dir .demo --from FROM_TIME")}
 	remove.Flags().StringVar(&when, "from", "", "the table's day or `time`")
 	cli.MustMark(remove, "from")
-	c.write(remove, classesPath+"/remove", func() any { return in })
+	c.write(remove, classesPath+"/remove", &in) // it has only the region and the time
 
 	show := &cobra.Command{Use: "show", Short: "Show the table that applies at a time", Args: cobra.NoArgs,
 		Example: cli.Examples("ctl traffic-classes show --dir .demo --at AT_TIME"),
@@ -106,7 +98,8 @@ func (c *ctl) trafficClasses() *cobra.Command {
 		cmd.Flags().StringVar(&in.Region, "region", "", "the region's `name` (default: all regions)")
 		cmd.PreRunE = func(cmd *cobra.Command, args []string) (err error) {
 			if when != "" {
-				if in.From, err = tabular.ParseTime(when, "", c.displayZone(cmd)); err != nil {
+				in.From = new(time.Time)
+				if *in.From, err = tabular.ParseTime(when, "", c.displayZone(cmd)); err != nil {
 					return exitcode.Misuse("the time %q %w", when, err)
 				}
 			}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"meridian/central/api"
 	"meridian/cmd/meridian/audit/latefile"
 	"meridian/cmd/meridian/cli"
 	"meridian/cmd/meridian/cli/exitcode"
@@ -202,14 +203,10 @@ func (c *ctl) sendLate(cmd *cobra.Command, l *latefile.Ledger, key string) error
 			octets += len(l.Entries[at+n])
 			n++
 		}
-		body := struct {
-			Region   string   `json:"region"`
-			Epoch    uint64   `json:"epoch"`
-			First    uint64   `json:"first"`
-			Previous string   `json:"previous"`
-			Entries  [][]byte `json:"entries"`
-			Heads    [][]byte `json:"heads"`
-		}{l.Region, l.Epoch, l.First + uint64(at), hex.EncodeToString(previous[:]), l.Entries[at : at+n], heads[:min(len(heads), lateHeads)]}
+		body := api.LateBatchBody{
+			Region: l.Region, Epoch: l.Epoch, First: l.First + uint64(at), Previous: hex.EncodeToString(previous[:]),
+			Entries: l.Entries[at : at+n], Heads: heads[:min(len(heads), lateHeads)],
+		}
 		heads = heads[len(body.Heads):]
 		answer, err := client.Send(cmd.Context(), "/v1/regions/late", fmt.Sprintf("%s-%d-%d", key, body.First, len(heads)), body)
 		if err := c.print(cmd, answer, err); err != nil {
@@ -236,7 +233,7 @@ func (c *ctl) sendLate(cmd *cobra.Command, l *latefile.Ledger, key string) error
 }
 
 func (c *ctl) lateShow() *cobra.Command {
-	var b aboutRegion
+	var b api.RegionReason
 	cmd := &cobra.Command{
 		Use: "show", Short: "Preview the settlement of an ended epoch's late entries", Args: cobra.NoArgs,
 		Long: "Shows up to which entry the nodes' signed checkpoints confirm the ledger, and any node that signed a different one.\n\n" +
@@ -245,9 +242,7 @@ func (c *ctl) lateShow() *cobra.Command {
 			"are listed with the reason.",
 		Example: "  meridian ctl region late show --dir .demo --region north --epoch 1",
 	}
-	cmd.Flags().StringVar(&b.Region, "region", "", "the region's `name`")
-	cmd.Flags().Uint64Var(&b.Epoch, "epoch", 0, "`number` of the ended epoch (default: the latest)")
-	cli.MustMark(cmd, "region")
+	requestFlags(cmd, &b, "region", "epoch")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		client, err := c.client()
 		if err != nil {
@@ -273,7 +268,7 @@ func (c *ctl) lateShow() *cobra.Command {
 }
 
 func (c *ctl) lateReconcile() *cobra.Command {
-	var b aboutRegion
+	var b api.RegionReason
 	cmd := &cobra.Command{
 		Use: "reconcile", Short: "Propose to settle late entries as previewed", Args: cobra.NoArgs,
 		Long: "Take --through and --hash from meridian ctl region late show. Once another admin has approved the proposal, run\n" +
@@ -282,30 +277,18 @@ func (c *ctl) lateReconcile() *cobra.Command {
 			"out which is right and give the number of contradicting checkpoints with --contradicted.",
 		Example: "  meridian ctl region late reconcile --dir .demo --region north --epoch 1 --through 1200 --hash HASH --reason 'the disk of north-2 was found'",
 	}
-	b.flags(cmd)
-	f := cmd.Flags()
-	f.Uint64Var(&b.Epoch, "epoch", 0, "`number` of the ended epoch (default: the latest)")
-	f.Uint64Var(&b.Through, "through", 0, "sequence `number` of the last entry to settle")
-	f.StringVar(&b.Hash, "hash", "", "that entry's `hash`")
-	f.IntVar(&b.Contradicted, "contradicted", 0, "`number` of contradicting signed checkpoints that you have examined and accept")
-	c.write(cmd, "/v1/regions/late/reconcile", func() any { return b })
-	for _, name := range []string{"region", "reason", "through", "hash"} {
-		cli.MustMark(cmd, name)
-	}
-	return cmd
+	requestFlags(cmd, &b, "region", "reason", "epoch", "through", "hash", "contradicted")
+	return c.write(cmd, "/v1/regions/late/reconcile", &b)
 }
 
 func (c *ctl) lateSettle() *cobra.Command {
-	var b aboutRegion
+	var b api.RegionReason
 	cmd := &cobra.Command{
 		Use: "settle", Short: "Settle approved late entries and refund the remaining suspense", Args: cobra.NoArgs,
 		Long:    "Works page by page until done. Each entry is settled once, so an interrupted run can be repeated.",
 		Example: "  meridian ctl region late settle --dir .demo --region north --epoch 1 --reason 'the disk of north-2 was found'",
 	}
-	b.flags(cmd)
-	cmd.Flags().Uint64Var(&b.Epoch, "epoch", 0, "`number` of the ended epoch (default: the latest)")
-	c.writePages(cmd, "/v1/regions/late/settle", &b)
-	cli.MustMark(cmd, "region")
-	cli.MustMark(cmd, "reason")
+	requestFlags(cmd, &b, "region", "reason", "epoch")
+	c.writePages(cmd, "/v1/regions/late/settle", &b, &b.After)
 	return cmd
 }

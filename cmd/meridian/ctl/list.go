@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/url"
 	"strconv"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -24,10 +23,7 @@ func (c *ctl) list(cmd *cobra.Command, path string, filters func() url.Values) {
 	all := f.Bool("all", false, "show every row, not just one page")
 	cmd.MarkFlagsMutuallyExclusive("all", "limit")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		q, path := filters(), path
-		if strings.Contains(path, "%s") {
-			path = fmt.Sprintf(path, url.PathEscape(args[0]))
-		}
+		q, path := filters(), fillPath(path, args)
 		if *all {
 			*limit = maxPage
 		}

@@ -25,13 +25,13 @@ func (c *ctl) loginRules() *cobra.Command {
 	f.BoolVar(&in.BindMAC, "bind-mac", false, "bind a subscription to the MAC address of its first login")
 	f.BoolVar(&in.BindLine, "bind-line", false, "bind a subscription to the line of its first login")
 	f.BoolVar(&in.AuthorizeOnly, "authorize-only", false, "accept Service-Type Authorize-Only without a password")
-	c.write(set, loginrules.Path, func() any { return in })
+	c.write(set, loginrules.Path, &in)
 
 	remove := &cobra.Command{
 		Use: "remove", Short: "Remove the login rules of a region or NAS", Args: cobra.NoArgs,
 		Example: cli.Examples("ctl login-rules remove --dir .demo --region north --nas nas-1"),
 	}
-	c.write(remove, loginrules.Path+"/remove", func() any { return in.RulesScope })
+	c.write(remove, loginrules.Path+"/remove", &in.RulesScope)
 	for _, cmd := range []*cobra.Command{set, remove} {
 		cmd.Flags().StringVar(&in.Region, "region", "", "the region's `name`")
 		cmd.Flags().StringVar(&in.NAS, "nas", "", "the `id` of one NAS (default: the whole region)")
@@ -53,7 +53,7 @@ func (c *ctl) identifier() *cobra.Command {
 		cmd.Flags().StringVar(&id.Within, "within", "", "the `id` of a port's NAS, or optionally a circuit's remote id")
 		cli.MustMark(cmd, "type")
 		cli.MustMark(cmd, "value")
-		c.postByArgument(cmd, route, &id)
+		c.write(cmd, route, &id)
 		return c.orLogin(cmd, ownerSubscription)
 	}
 	list := c.show("list [SUBSCRIPTION_ID]", "List a subscription's identifiers", "identifier list --dir .demo --login user000001", 1, path)
@@ -63,12 +63,9 @@ func (c *ctl) identifier() *cobra.Command {
 
 func (c *ctl) binding() *cobra.Command {
 	const path = "/v1/subscriptions/%s/binding"
-	var in loginrules.BindingChange
 	reset := &cobra.Command{Use: "reset [SUBSCRIPTION_ID]", Short: "Forget the device and line to which a subscription is bound",
 		Example: cli.Examples("ctl binding reset --dir .demo --login user000001")}
-	reset.Flags().StringVar(&in.MAC, "mac", "", "from now on, allow only this MAC `address`")
-	reset.Flags().BoolVar(&in.Exempt, "exempt", false, "from now on, allow any device and line")
-	c.postByArgument(reset, path, &in)
+	c.write(reset, path, requestFlags(reset, new(loginrules.BindingChange)))
 	show := c.show("show [SUBSCRIPTION_ID]", "Show a subscription's binding", "binding show --dir .demo --login user000001", 1, path)
 	return cli.Group("binding", "Show and reset a subscription's binding to a device or line",
 		c.orLogin(show, ownerSubscription), c.orLogin(reset, ownerSubscription))
@@ -82,7 +79,7 @@ func (c *ctl) nasSecurity() []*cobra.Command {
 	security.Flags().StringVar(&policy.MessageAuthenticator, "message-authenticator", "",
 		"the `policy`: require, optional, or auto (required once the NAS has sent one)")
 	show := security.RunE
-	c.postByArgument(security, "/v1/nas/%s/security", &policy)
+	c.write(security, "/v1/nas/%s/security", &policy)
 	set := security.RunE
 	security.RunE = func(cmd *cobra.Command, args []string) error {
 		if policy.MessageAuthenticator == "" {
@@ -97,17 +94,14 @@ func (c *ctl) nasSecurity() []*cobra.Command {
 		Long:    "Reads the new secret from standard input. The region accepts both secrets until the overlap ends.",
 		Example: "  echo 'the-next-shared-secret' | meridian ctl nas rotate-secret --dir .demo --nas nas-1 --overlap-hours 48",
 	}
-	in.OverlapHours = rotate.Flags().Int("overlap-hours", loginrules.DefaultOverlapHours, "`hours` for which the old secret still works")
-	c.postByArgument(rotate, "/v1/nas/%s/rotate-secret", &in)
+	c.write(rotate, "/v1/nas/%s/rotate-secret", requestFlags(rotate, &in))
 
 	end := &cobra.Command{Use: "end-overlap", Short: "Stop accepting a NAS's old secret", Example: cli.Examples("ctl nas end-overlap --dir .demo --nas nas-1")}
-	c.postByArgument(end, "/v1/nas/%s/end-overlap", struct{}{})
+	c.write(end, "/v1/nas/%s/end-overlap", struct{}{})
 
 	all := []*cobra.Command{security, rotate, end}
 	for _, cmd := range all {
-		id, run := cmd.Flags().String("nas", "", "the NAS's `id`"), cmd.RunE
-		cmd.Args, cmd.RunE = cobra.NoArgs, func(cmd *cobra.Command, _ []string) error { return run(cmd, []string{*id}) }
-		cli.MustMark(cmd, "nas")
+		flagAsArgument(cmd, "nas", "the NAS's `id`")
 	}
 	return all
 }

@@ -1,6 +1,7 @@
 package ctl
 
 import (
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"net/url"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"meridian/central/office/sales/mass"
 	"meridian/cmd/meridian/cli"
 	"meridian/cmd/meridian/cli/exitcode"
 )
@@ -71,56 +73,27 @@ func (c *ctl) previewMassChange() *cobra.Command {
 			"credit, charge, credit_limit, pause, resume, bar, unbar, tag, untag, message and terminate.\n" +
 			"With --branch, catch_up applies what \"ctl branch changes\" lists, and convert_bars what \"ctl branch bars\" lists.",
 		Example: cli.Examples(`ctl mass-change preview credit --dir .demo --list accounts --all --amount 5 --reason "Outage"`)}
-	fields := textFields(cmd,
-		"list", "select from this `list`: customers, accounts or subscriptions",
-		"filter", "the list's `query`, such as region=north&offering=home",
-		"rows-of", "select the rows that the mass change with this `id` has changed",
-		"when", "`time`: now, period_end, or a day such as 2027-07-01",
-		"reason", "`text` that says why; invoices show that of a credit or a charge",
-		"offering", "`id` of the new plan",
-		"percent", "a discount's `number` of percent",
-		"amount", "`amount` for each row",
-		"currency", "`code` of the amount's currency; the default is the installation's",
-		"tax-code", "`code` of a credit or a charge, or none; the default is the default tax",
-		"until", "a discount's last `day`, or the day on which a pause ends",
-		"kind", "a credit limit's `kind`: fixed or usage",
-		"branch", "`id` of the acquired branch, for catch_up and convert_bars",
-		"only", onlyUsage,
-		"tag", "the `tag` to add or remove",
-		"channel", "a message's `channel`: email, sms or telegram",
-		"subject", "an e-mail's subject `text`",
-		"text", "a message's `text`",
-		"caused-by", "`who` ends the services: customer (the default), collections, or operator, which waives exit fees",
-		"cause", "a termination's reason `code`")
+	var in mass.MassRequest
+	requestFlags(cmd, &in)
 	f := cmd.Flags()
-	ids := f.StringSlice("ids", nil, "select these `ids` of the list")
-	all := f.Bool("all", false, "select all of the list that the filter matches")
 	file := f.String("file", "",
 		"select by a CSV or XLSX `file` with a column subscription, login, account, contract_number or customer")
-	force := f.Bool("force", false, "do not skip rows for a warning, such as a minimum term")
-	fromToday := f.Bool("from-today", false, "for catch_up: apply undated changes from today, and leave earlier fees alone")
 	key := f.String("key", "", keyUsage)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		request := fields()
-		if *fromToday {
-			request["from_today"] = true
-		}
-		if request["action"], request["all"], request["force"] = args[0], *all, *force; len(*ids) > 0 {
-			request["ids"] = *ids
-		}
+		in.Action = args[0]
 		if *file != "" {
 			data, err := os.ReadFile(*file)
 			if err != nil {
 				return exitcode.Misuse("--file: %w", err)
 			}
-			request["file"] = data
+			in.File = base64.StdEncoding.EncodeToString(data)
 		}
-		return c.awaitPreview(cmd, massPath, *key, request)
+		return c.awaitPreview(cmd, massPath, *key, in)
 	}
 	return cmd
 }
 
-func (c *ctl) awaitPreview(cmd *cobra.Command, path, key string, request map[string]any) error {
+func (c *ctl) awaitPreview(cmd *cobra.Command, path, key string, request any) error {
 	client, err := c.client()
 	if err != nil {
 		return err

@@ -9,26 +9,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"meridian/central/office/sales/mass/retire"
 	"meridian/cmd/meridian/cli"
 	"meridian/cmd/meridian/cli/exitcode"
 )
 
 const forecastsPath = "/v1/plan-forecasts"
-
-// retirementTerms is the request for a forecast.
-type retirementTerms struct {
-	Name        string   `json:"name"`
-	Plans       []string `json:"plans"`
-	Targets     []string `json:"targets"`
-	Prefer      string   `json:"prefer"`
-	MaxRise     string   `json:"max_rise,omitempty"`
-	AllowSlower bool     `json:"allow_slower"`
-	InTerm      bool     `json:"in_term"`
-	TaperMonths int      `json:"taper_months"`
-	NoticeDays  int      `json:"notice_days"`
-	Months      int      `json:"months"`
-	Day         string   `json:"day,omitempty"`
-}
 
 // forecastRetirement has the defaults of the console's form.
 func (c *ctl) forecastRetirement() *cobra.Command {
@@ -36,22 +22,9 @@ func (c *ctl) forecastRetirement() *cobra.Command {
 		Long: "It changes nothing, and prints who would move to which plan. \"ctl catalog forecast NUMBER\" prints it again, later\n" +
 			"with the result of its waves. See docs/office/retiring-plans.md.",
 		Example: cli.Examples("ctl mass-change forecast --dir .demo --plans 'lake-*' --targets OFFERING --max-rise 15")}
-	var in retirementTerms
-	f := cmd.Flags()
-	f.StringSliceVar(&in.Plans, "plans", nil, "the `ids` of the old plans; * matches any text, so BRANCH-* names a branch's plans")
-	f.StringSliceVar(&in.Targets, "targets", nil, "the `ids` of the plans that may replace them; * matches any text")
-	f.StringVar(&in.Name, "name", "Retire plans", "the forecast's `title`")
-	f.StringVar(&in.Prefer, "prefer", "closest", "the `choice` among the plans that fit: closest in price, or cheapest")
-	f.StringVar(&in.MaxRise, "max-rise", "10", "the highest rise of a bill, in `percent`; empty for no limit")
-	f.BoolVar(&in.AllowSlower, "allow-slower", false, "allow a slower plan")
-	f.BoolVar(&in.InTerm, "in-term", false, "also move services within a minimum term")
-	f.IntVar(&in.TaperMonths, "taper-months", 3, "a discount spreads a rise over so many `months`")
-	f.IntVar(&in.NoticeDays, "notice-days", 30, "notify customers this many `days` before their plan changes")
-	f.IntVar(&in.Months, "months", 3, "rate the usage of so many `months`")
-	f.StringVar(&in.Day, "day", "", "the first `day` of the moves (default: a week after the notice period)")
-	key := f.String("key", "", keyUsage)
-	cli.MustMark(cmd, "plans")
-	cli.MustMark(cmd, "targets")
+	in := retire.ForecastTerms{Name: "Retire plans", MaxRise: "10", TaperMonths: 3}
+	requestFlags(cmd, &in)
+	key := cmd.Flags().String("key", "", keyUsage)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {
 		if in.Plans, err = c.matchPlans(cmd, "--plans", in.Plans); err != nil {
 			return err
@@ -96,7 +69,7 @@ func (c *ctl) matchPlans(cmd *cobra.Command, flag string, patterns []string) ([]
 	return ids, nil
 }
 
-func (c *ctl) awaitForecast(cmd *cobra.Command, key string, in *retirementTerms) error {
+func (c *ctl) awaitForecast(cmd *cobra.Command, key string, in *retire.ForecastTerms) error {
 	client, err := c.client()
 	if err != nil {
 		return err
@@ -138,9 +111,9 @@ func (c *ctl) previewWave() *cobra.Command {
 	key := cmd.Flags().String("key", "", keyUsage)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		waves := forecastsPath + "/" + url.PathEscape(args[0]) + "/waves"
-		body := map[string]any{}
+		var body retire.NextWaveRequest
 		if cmd.Flags().Changed("services") {
-			body["services"] = *services
+			body.Services = new(int64(*services))
 		}
 		return c.awaitPreview(cmd, waves, *key, body)
 	}

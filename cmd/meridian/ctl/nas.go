@@ -5,16 +5,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"meridian/central/api"
 	"meridian/cmd/meridian/cli"
 )
 
 // nas says which services a NAS gives; its subcommands change the rest and take it out.
 func (c *ctl) nas() *cobra.Command {
-	var n struct {
-		NAS     string `json:"nas"`
-		Service string `json:"service"`
-		Calls   string `json:"calls"`
-	}
 	cmd := &cobra.Command{
 		Use: "nas", Short: "Register, list, change and remove NAS", Args: cli.SubcommandOnly,
 		Long: "Manages the NAS that may send RADIUS packets to a region.\n\n" +
@@ -23,12 +19,7 @@ func (c *ctl) nas() *cobra.Command {
 		Example: "  meridian ctl nas list --dir .demo\n" +
 			"  meridian ctl nas --dir .demo --nas nas-1 --service internet --calls voice",
 	}
-	f := cmd.Flags()
-	f.StringVar(&n.NAS, "nas", "", "the NAS's `id`")
-	f.StringVar(&n.Service, "service", "", serviceUsage)
-	f.StringVar(&n.Calls, "calls", "", callsUsage)
-	c.write(cmd, "/v1/nas/services", func() any { return n })
-	cli.MustMark(cmd, "nas")
+	c.write(cmd, "/v1/nas/services", requestFlags(cmd, new(api.SetNASServicesRequest)))
 	cmd.AddCommand(c.createNAS(), c.listNAS(), c.changeNAS(), c.removeNAS())
 	cmd.AddCommand(c.nasSecurity()...)
 	cmd.AddCommand(c.nasDiameter())
@@ -43,12 +34,7 @@ func (c *ctl) listNAS() *cobra.Command {
 		Example: "  meridian ctl nas list --dir .demo\n" +
 			"  meridian ctl nas list --dir .demo --region north --after nas-1",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			client, err := c.client()
-			if err != nil {
-				return err
-			}
-			answer, err := client.Raw(cmd.Context(), "/v1/nas?"+url.Values{"region": {region}, "after": {after}, "limit": {"500"}}.Encode())
-			return c.print(cmd, answer, err)
+			return c.get(cmd, "/v1/nas?"+url.Values{"region": {region}, "after": {after}, "limit": {"500"}}.Encode())
 		},
 	}
 	cmd.Flags().StringVar(&region, "region", "", "only the NAS of this `region`")
@@ -57,29 +43,17 @@ func (c *ctl) listNAS() *cobra.Command {
 }
 
 func (c *ctl) removeNAS() *cobra.Command {
-	var n struct {
-		NAS string `json:"nas"`
-	}
 	cmd := &cobra.Command{
 		Use: "remove", Short: "Remove a NAS", Args: cobra.NoArgs,
 		Long: "Removes a NAS. Its region then refuses its packets, and charges and closes its sessions. The NAS itself is not\n" +
 			"notified, so move its subscribers elsewhere first. Another NAS may then use its address.",
 		Example: "  meridian ctl nas remove --dir .demo --nas nas-2",
 	}
-	cmd.Flags().StringVar(&n.NAS, "nas", "", "the NAS's `id`")
-	c.write(cmd, "/v1/nas/remove", func() any { return n })
-	cli.MustMark(cmd, "nas")
-	return cmd
+	return c.write(cmd, "/v1/nas/remove", requestFlags(cmd, new(api.RemoveNASRequest)))
 }
 
 func (c *ctl) changeNAS() *cobra.Command {
-	var n struct {
-		NAS     string `json:"nas"`
-		Address string `json:"address,omitempty"`
-		Vendor  string `json:"vendor,omitempty"`
-		Secret  string `json:"secret,omitempty"`
-		CoA     string `json:"coa,omitempty"`
-	}
+	var n api.ChangeNASRequest
 	cmd := &cobra.Command{
 		Use: "change", Short: "Change a NAS's address, vendor, CoA address or shared secret", Args: cobra.NoArgs,
 		Long: "Changes only what the flags name. The change applies as soon as the region receives it. A new secret replaces the\n" +
@@ -88,10 +62,7 @@ func (c *ctl) changeNAS() *cobra.Command {
 			"  echo 'another-shared-secret' | meridian ctl nas change --dir .demo --nas nas-2 --new-secret",
 	}
 	f := cmd.Flags()
-	f.StringVar(&n.NAS, "nas", "", "the NAS's `id`")
-	f.StringVar(&n.Address, "address", "", "source IP `address` of its RADIUS packets, or a prefix for many devices")
 	f.StringVar(&n.Vendor, "vendor", "", vendorUsage())
-	f.StringVar(&n.CoA, "coa", "", coaUsage)
 	secret := f.Bool("new-secret", false, "read a new shared secret from standard input")
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
 		if !*secret {
@@ -99,7 +70,5 @@ func (c *ctl) changeNAS() *cobra.Command {
 		}
 		return secretTo(&n.Secret, "new shared secret")(cmd, args)
 	}
-	c.write(cmd, "/v1/nas/change", func() any { return n })
-	cli.MustMark(cmd, "nas")
-	return cmd
+	return c.write(cmd, "/v1/nas/change", requestFlags(cmd, &n))
 }

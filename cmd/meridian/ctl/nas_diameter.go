@@ -85,12 +85,7 @@ func (c *ctl) nasDiameter() *cobra.Command {
 }
 
 func (c *ctl) setDiameter(cmd *cobra.Command, nas, key string, p live.DiameterPeer) error {
-	client, err := c.client()
-	if err != nil {
-		return err
-	}
-	answer, err := client.Send(cmd.Context(), diameterPath(nas), newKey(key), p)
-	return c.print(cmd, answer, err)
+	return c.send(cmd, diameterPath(nas), newKey(key), p)
 }
 
 // orDiameter lets nas create register a Diameter peer, which needs neither a vendor nor a secret that anybody knows.

@@ -1,10 +1,9 @@
 package ctl
 
 import (
-	"net/url"
-
 	"github.com/spf13/cobra"
 
+	"meridian/central/office/staff/roles"
 	"meridian/cmd/meridian/cli"
 )
 
@@ -23,15 +22,7 @@ func (c *ctl) operator() *cobra.Command {
 }
 
 func (c *ctl) addOperator() *cobra.Command {
-	var o struct {
-		Login string `json:"login"`
-		Role  string `json:"role"`
-		Token string `json:"token"`
-
-		Regions []string `json:"regions,omitempty"`
-		Reuse   bool     `json:"reuse_login"`
-	}
-	o.Reuse = true
+	o := roles.NewUser{ReuseLogin: true}
 	cmd := &cobra.Command{
 		Use: "create", Aliases: []string{"add"}, Short: "Create a staff user with an API token", Args: cobra.NoArgs,
 		Long: "Creates a staff user. Their token is generated (--new-token-file) or read from standard input, where it must be at\n" +
@@ -40,13 +31,8 @@ func (c *ctl) addOperator() *cobra.Command {
 			"Creating a second admin ends the single-admin waiver for good: from then on, a proposal needs two admins.",
 		Example: "  meridian ctl operator create --dir .demo --login ann --role operator --new-token-file ann.token",
 	}
-	cmd.Flags().StringVar(&o.Login, "login", "", "the user's `name`, as the audit log will show it")
-	cmd.Flags().StringVar(&o.Role, "role", "", "`role`: admin, agent, cashier, finance, marketer, noc, analyst, security, operator, auditor, or one of your own")
-	cmd.Flags().StringSliceVar(&o.Regions, "regions", nil, "the only `regions` that the user may see, separated by commas (default: all)")
-	c.write(cmd, "/v1/users", func() any { return o })
+	c.write(cmd, "/v1/users", requestFlags(cmd, &o))
 	newTokenFlag(cmd, &o.Token)
-	cli.MustMark(cmd, "login")
-	cli.MustMark(cmd, "role")
 	return cmd
 }
 
@@ -57,8 +43,5 @@ func (c *ctl) revokeOperator() *cobra.Command {
 			"The last admin cannot be revoked.",
 		Example: "  meridian ctl operator revoke --dir .demo --login LOGIN",
 	}
-	login := cmd.Flags().String("login", "", "the user's `name`")
-	c.writeTo(cmd, func() string { return "/v1/users/" + url.PathEscape(*login) + "/disable" }, func() any { return struct{}{} })
-	cli.MustMark(cmd, "login")
-	return cmd
+	return flagAsArgument(c.write(cmd, "/v1/users/%s/disable", struct{}{}), "login", "the user's `name`")
 }

@@ -23,7 +23,7 @@ import (
 const orderWait = 5 * time.Second
 
 // placeOrder makes cmd post an order. A program gets the centre's response at once; a person also gets the result.
-func (c *ctl) placeOrder(cmd *cobra.Command, body func() any) {
+func (c *ctl) placeOrder(cmd *cobra.Command, body any) {
 	key := cmd.Flags().String("key", "", keyUsage)
 	withoutFields(cmd, "status warnings")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -31,7 +31,7 @@ func (c *ctl) placeOrder(cmd *cobra.Command, body func() any) {
 		if err != nil {
 			return err
 		}
-		answer, err := client.Send(cmd.Context(), "/v1/orders", newKey(*key), body())
+		answer, err := client.Send(cmd.Context(), "/v1/orders", newKey(*key), body)
 		defer printOrderWarnings(cmd, answer)
 		if err := c.print(cmd, answer, err); err != nil || !c.tables(cmd) {
 			return err

@@ -24,7 +24,8 @@ func readPage(answer string) (p page, err error) {
 
 // writePages makes cmd post a request about a region until an answer says that no more
 // follows, each page under a key of its own, and print every answer.
-func (c *ctl) writePages(cmd *cobra.Command, path string, b *aboutRegion) {
+// after is the field of body that takes the cursor.
+func (c *ctl) writePages(cmd *cobra.Command, path string, body any, after *string) {
 	var key string
 	cmd.Flags().StringVar(&key, "key", "", keyUsage)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -34,7 +35,7 @@ func (c *ctl) writePages(cmd *cobra.Command, path string, b *aboutRegion) {
 		}
 		key := newKey(key)
 		for n := 1; ; n++ {
-			answer, err := client.Send(cmd.Context(), path, fmt.Sprintf("%s-%d", key, n), b)
+			answer, err := client.Send(cmd.Context(), path, fmt.Sprintf("%s-%d", key, n), body)
 			if err := c.print(cmd, answer, err); err != nil {
 				return err
 			}
@@ -42,7 +43,7 @@ func (c *ctl) writePages(cmd *cobra.Command, path string, b *aboutRegion) {
 			if err != nil || !p.More {
 				return err
 			}
-			b.After = p.After
+			*after = p.After
 		}
 	}
 }

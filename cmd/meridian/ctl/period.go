@@ -18,12 +18,7 @@ func (c *ctl) period() *cobra.Command {
 		Example: "  meridian ctl account period acc000001 --dir .demo --until 2026-12-01",
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		client, err := c.client()
-		if err != nil {
-			return err
-		}
-		answer, err := client.Raw(cmd.Context(), "/v1/accounts/"+url.PathEscape(args[0])+"/period?"+url.Values{"until": {until}}.Encode())
-		return c.print(cmd, answer, err)
+		return c.get(cmd, "/v1/accounts/"+url.PathEscape(args[0])+"/period?"+url.Values{"until": {until}}.Encode())
 	}
 	c.timeFlag(cmd, &until, "until", "the `time` at which the period ends")
 	cli.MustMark(cmd, "until")

@@ -47,7 +47,7 @@ func (c *ctl) jobs() *cobra.Command {
 	rebuild := &cobra.Command{Use: "rebuild-projections", Short: "Rebuild sessions, traffic and charges from the ledgers", Args: cobra.NoArgs,
 		Long:    "Starts a job that cannot be cancelled. Sessions, traffic, charges and IP lookups are incomplete until it is done.",
 		Example: cli.Examples("ctl job rebuild-projections --dir .demo")}
-	c.write(rebuild, "/v1/projections/rebuild", func() any { return struct{}{} })
+	c.write(rebuild, "/v1/projections/rebuild", struct{}{})
 
 	return cli.Group("job", "Watch and manage the centre's background jobs",
 		withColumns(list, "id kind state done total created_at error"),

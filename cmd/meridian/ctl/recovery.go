@@ -3,7 +3,6 @@ package ctl
 import (
 	"cmp"
 	"maps"
-	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"meridian/central/office/kit/hold"
 	"meridian/central/office/payments/gateways"
 	"meridian/central/office/payments/vouchers"
 	"meridian/central/office/platform/restored"
@@ -19,26 +19,22 @@ import (
 )
 
 func (c *ctl) recovery() *cobra.Command {
-	var kind, account, reason string
-	const kindUsage = "only findings of this `kind`, such as excess, account, order or staff"
 
 	list := &cobra.Command{Use: "list", Short: "List what regions hold and the restored centre could not explain", Args: cobra.NoArgs,
 		Example: cli.Examples("ctl recovery list --dir .demo --kind excess")}
-	list.Flags().StringVar(&kind, "kind", "", kindUsage)
-	c.list(list, "/v1/recovery/findings", func() url.Values { return given(url.Values{"kind": {kind}}) })
+	c.list(list, "/v1/recovery/findings", queryFlags(list, map[string]string{
+		"kind": "only findings of this `kind`, such as excess, account, order or staff",
+	}))
 
 	review := &cobra.Command{Use: "review", Short: "Mark the findings as reviewed", Args: cobra.NoArgs,
 		Long:    "An excess stays open until payments explain it or it is written off. The alarm ends when no finding is open.",
 		Example: cli.Examples("ctl recovery review --dir .demo")}
-	review.Flags().StringVar(&kind, "kind", "", kindUsage)
-	c.write(review, "/v1/recovery/review", func() any { return map[string]string{"kind": kind} })
+	c.write(review, "/v1/recovery/review", requestFlags(review, new(restored.ReviewRequest)))
 
 	writeOff := &cobra.Command{Use: "write-off", Short: "Book an account's unexplained excess as a loss", Args: cobra.NoArgs,
 		Long:    "The subscriber keeps the money, and later payments are credited in full again.",
 		Example: cli.Examples(`ctl recovery write-off --dir .demo --account acc000001 --reason "not on any bank statement"`)}
-	writeOff.Flags().StringVar(&account, "account", "", "the account's `id`")
-	writeOff.Flags().StringVar(&reason, "reason", "", "`text` for the account's statement and the audit log")
-	c.write(writeOff, "/v1/recovery/write-off", func() any { return map[string]string{"account": account, "reason": reason} })
+	c.write(writeOff, "/v1/recovery/write-off", requestFlags(writeOff, new(restored.WriteOffRequest)))
 
 	return cli.Group("recovery", "Release what a restore has put on hold, and finish the recovery of the centre",
 		withColumns(list, "region kind subject missing remaining currency detail"), review, writeOff,
@@ -48,21 +44,9 @@ func (c *ctl) recovery() *cobra.Command {
 }
 
 func (c *ctl) releaseHold() *cobra.Command {
-	var in restored.HoldRelease
 	cmd := &cobra.Command{Use: "release", Short: "Release one kind of what is on hold after a restore", Args: cobra.NoArgs,
 		Example: cli.Examples("ctl recovery release --dir .demo --kind messages")}
-	f := cmd.Flags()
-	f.StringVar(&in.Kind, "kind", "", "the `kind`, as meridian ctl recovery holds lists it")
-	discard := f.Bool("discard", true, "first drop the messages, campaigns, webhooks or reports that may have been sent already")
-	f.BoolVar(&in.Force, "force", false, "release cards although the gateways were not checked, or payments are not booked")
-	cli.MustMark(cmd, "kind")
-	c.write(cmd, restored.HoldsPath+"/release", func() any {
-		if f.Changed("discard") {
-			in.Discard = discard
-		}
-		return in
-	})
-	return cmd
+	return c.write(cmd, restored.HoldsPath+"/release", requestFlags(cmd, new(restored.HoldRelease)))
 }
 
 func (c *ctl) checkCards() *cobra.Command {
@@ -113,14 +97,8 @@ func (c *ctl) finishRecovery() *cobra.Command {
 		Example: cli.Examples("ctl recovery finish --dir .demo --last default/invoice=101 --no-other-documents")}
 	f := cmd.Flags()
 	last := f.StringToInt64("last", nil, "the last number that a series issued before the restore, as `ENTITY/KIND=NUMBER`, or ENTITY/KIND/YEAR=NUMBER")
-	force := f.Bool("force", false, "release cards although the gateways were not checked, or payments are not booked")
-	body := map[string]any{
-		"force":              force,
-		"no_other_documents": f.Bool("no-other-documents", false, "the series that --last does not name have lost no document"),
-		"discard":            f.Bool("discard", true, "first drop the messages, campaigns, webhooks and reports that may have been sent already"),
-	}
+	var in restored.FinishRequest
 	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
-		series := []map[string]any{}
 		for _, name := range slices.Sorted(maps.Keys(*last)) {
 			entity, kind, ok := strings.Cut(name, "/")
 			kind, yearText, _ := strings.Cut(kind, "/")
@@ -128,31 +106,21 @@ func (c *ctl) finishRecovery() *cobra.Command {
 			if !ok || err != nil {
 				return exitcode.Misuse("--last names %q: write the legal entity and the kind, as in default/invoice=101", name)
 			}
-			one := map[string]any{"entity": entity, "kind": kind, "last": (*last)[name]}
-			if year != 0 {
-				one["year"] = year
-			}
-			series = append(series, one)
+			in.Series = append(in.Series, hold.LastNumber{Entity: entity, Kind: kind, Last: (*last)[name], Year: year})
 		}
-		body["series"] = series
 		var check gateways.CardCheck
-		if err := c.fetch(cmd, cardCheckPath, &check); err != nil || *force || check.State == "not_needed" || check.State == "done" {
+		if err := c.fetch(cmd, cardCheckPath, &check); err != nil || in.Force || check.State == "not_needed" || check.State == "done" {
 			return err
 		}
 		_, err := c.runCardCheck(cmd)
 		return err
 	}
-	c.write(cmd, "/v1/recovery/finish", func() any { return body })
-	return cmd
+	return c.write(cmd, "/v1/recovery/finish", requestFlags(cmd, &in))
 }
 
 func (c *ctl) blockVouchers() *cobra.Command {
-	var in vouchers.VoucherBlocks
+	in := vouchers.VoucherBlocks{Reason: "Used or blocked before a restore"}
 	cmd := &cobra.Command{Use: "block-vouchers", Short: "Block the vouchers that were used or blocked after the backup", Args: cobra.NoArgs,
 		Example: cli.Examples("ctl recovery block-vouchers --dir .demo --serials 12-0034,12-0035")}
-	cmd.Flags().StringSliceVar(&in.Serials, "serials", nil, "their serial `numbers`, separated by commas")
-	cmd.Flags().StringVar(&in.Reason, "reason", "Used or blocked before a restore", "`text` that the voucher's page shows")
-	cli.MustMark(cmd, "serials")
-	c.write(cmd, "/v1/vouchers/block", func() any { return in })
-	return cmd
+	return c.write(cmd, "/v1/vouchers/block", requestFlags(cmd, &in))
 }

@@ -3,6 +3,7 @@ package ctl
 import (
 	"github.com/spf13/cobra"
 
+	"meridian/central/api"
 	"meridian/cmd/meridian/cli"
 )
 
@@ -12,9 +13,7 @@ func (c *ctl) listRegions() *cobra.Command {
 }
 
 func (c *ctl) createRegion() *cobra.Command {
-	var b struct {
-		Name string `json:"name"`
-	}
+	var b api.CreateRegionRequest
 	cmd := &cobra.Command{
 		Use: "create NAME", Aliases: []string{"add"}, Short: "Create a region", Args: cobra.ExactArgs(1),
 		Long: "Registers a region at the centre. NAME has 1 to 63 of a-z, 0-9 and hyphen. Add its nodes with\n" +
@@ -22,16 +21,11 @@ func (c *ctl) createRegion() *cobra.Command {
 		Example: cli.Examples("ctl region create south --dir .demo"),
 		PreRun:  func(_ *cobra.Command, args []string) { b.Name = args[0] },
 	}
-	c.write(cmd, "/v1/regions", func() any { return b })
+	c.write(cmd, "/v1/regions", &b)
 	return withoutFields(cmd, "hash seq feed_last revoked")
 }
 
 func (c *ctl) release() *cobra.Command {
-	var r struct {
-		Region  string `json:"region"`
-		Reason  string `json:"reason"`
-		Discard bool   `json:"discard_heads"`
-	}
 	cmd := &cobra.Command{
 		Use: "release", Short: "Resume a region that the centre has put on hold", Args: cobra.NoArgs,
 		Long: "The centre puts a region on hold when a node's signed checkpoint (head) contradicts the region's ledger. Find out\n" +
@@ -40,12 +34,5 @@ func (c *ctl) release() *cobra.Command {
 			"they are dropped and remain only in the audit log.",
 		Example: cli.Examples("ctl region release --dir .demo --region north --reason 'north-1 was compromised and has been removed'"),
 	}
-	f := cmd.Flags()
-	f.StringVar(&r.Region, "region", "", "the region's `name`")
-	f.StringVar(&r.Reason, "reason", "", "`text` that says what was found and done")
-	f.BoolVar(&r.Discard, "discard-heads", false, "drop the pending checkpoints, because the ledger entries are right")
-	c.write(cmd, "/v1/regions/release", func() any { return r })
-	cli.MustMark(cmd, "region")
-	cli.MustMark(cmd, "reason")
-	return cmd
+	return c.write(cmd, "/v1/regions/release", requestFlags(cmd, new(api.ReleaseRegionRequest)))
 }

@@ -25,6 +25,6 @@ func (c *ctl) regionActions() []*cobra.Command {
 		Example: cli.Examples("ctl region review ACTION_ID --dir .demo"),
 		PreRun:  func(_ *cobra.Command, args []string) { in.IDs = args },
 	}
-	c.write(review, regionactions.Route+"/review", func() any { return in })
+	c.write(review, regionactions.Route+"/review", &in)
 	return []*cobra.Command{list, review}
 }

@@ -15,7 +15,6 @@ func (c *ctl) regionalCredential() *cobra.Command {
 }
 
 func (c *ctl) createRegionalCredential() *cobra.Command {
-	var in nocaccess.CredentialRequest
 	cmd := &cobra.Command{
 		Use: "create", Short: "Get a credential for the console of a region's nodes", Args: cobra.NoArgs,
 		Long: "Prints a new regional credential, once. It replaces your previous one for that region. With your login, it signs\n" +
@@ -23,23 +22,14 @@ func (c *ctl) createRegionalCredential() *cobra.Command {
 			"meridian ctl edge, for sessions, logins and the state of the cluster. Get it before you need it.",
 		Example: cli.Examples("ctl regional-credential create --dir .demo --region north"),
 	}
-	cmd.Flags().StringVar(&in.Region, "region", "", "the region's `name`")
-	cmd.Flags().IntVar(&in.Days, "days", nocaccess.DefaultDays, "how many `days` it is valid, at most 90")
-	c.write(cmd, nocaccess.Path, func() any { return in })
-	cli.MustMark(cmd, "region")
-	return cmd
+	return c.write(cmd, nocaccess.Path, requestFlags(cmd, new(nocaccess.CredentialRequest)))
 }
 
 func (c *ctl) revokeRegionalCredential() *cobra.Command {
-	var in nocaccess.CredentialRevocation
 	cmd := &cobra.Command{
 		Use: "revoke", Short: "Revoke a regional credential", Args: cobra.NoArgs,
 		Long:    "Revokes a regional credential, and ends the console sessions that use it. A region that is offline accepts it until\nits link is back.",
 		Example: cli.Examples("ctl regional-credential revoke --dir .demo --region north --login LOGIN"),
 	}
-	cmd.Flags().StringVar(&in.Region, "region", "", "the region's `name`")
-	cmd.Flags().StringVar(&in.Login, "login", "", "another user's `name` (default: your own credential)")
-	c.write(cmd, nocaccess.Path+"/revoke", func() any { return in })
-	cli.MustMark(cmd, "region")
-	return cmd
+	return c.write(cmd, nocaccess.Path+"/revoke", requestFlags(cmd, new(nocaccess.CredentialRevocation)))
 }

@@ -52,7 +52,7 @@ func (c *ctl) testLogin(parent string) *cobra.Command {
 // replyWrite is a command that posts body, after fill has completed it from the arguments. fill may be nil.
 func (c *ctl) replyWrite(use, short, example, path string, body any, fill func(cmd *cobra.Command, args []string) error) *cobra.Command {
 	cmd := &cobra.Command{Use: use, Short: short, Example: cli.Examples("ctl reply " + example), Args: cobra.ExactArgs(strings.Count(use, " "))}
-	c.write(cmd, path, func() any { return body })
+	c.write(cmd, path, body)
 	if fill != nil {
 		prepare(cmd, func(context.Context) error { return fill(cmd, cmd.Flags().Args()) })
 	}

@@ -20,7 +20,7 @@ func (c *ctl) reports() *cobra.Command {
 		Use: "delete ID", Short: "Delete a saved report", Args: cobra.ExactArgs(1),
 		Example: cli.Examples("ctl report delete REPORT_ID --dir .demo"),
 	}
-	c.postByArgument(remove, "/v1/saved-reports/%s/delete", struct{}{})
+	c.write(remove, "/v1/saved-reports/%s/delete", struct{}{})
 	return cli.Group("report", "Run, export, save and schedule reports",
 		withColumns(c.show("list", "List the reports", "report list --dir .demo", 0, "/v1/reports"), "name title dimensions"),
 		c.runReport(), c.saveReport(),
@@ -138,12 +138,12 @@ func (c *ctl) saveReport() *cobra.Command {
 	f.StringVar(&draft.Schedule, "schedule", "", "`when` to send it: daily, weekly or monthly")
 	f.StringVar(&draft.Format, "format", "", "the attachment's `format`: xlsx (the default), csv or parquet")
 	f.StringSliceVar(&draft.With, "with", nil, "the `logins` of other staff users who see it and get its e-mails")
-	c.write(cmd, "/v1/saved-reports", func() any {
-		draft.Report, draft.Title = f.Arg(0), cmp.Or(draft.Title, f.Arg(0))
-		return struct {
-			reports.SavedReportDraft
-			Query map[string]string `json:"query"`
-		}{draft, query()}
-	})
-	return cmd
+	body := struct {
+		*reports.SavedReportDraft
+		Query map[string]string `json:"query"`
+	}{SavedReportDraft: &draft}
+	cmd.PreRun = func(_ *cobra.Command, args []string) {
+		draft.Report, draft.Title, body.Query = args[0], cmp.Or(draft.Title, args[0]), query()
+	}
+	return c.write(cmd, "/v1/saved-reports", &body)
 }

@@ -9,29 +9,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"meridian/central/api"
 	"meridian/central/core/rerating"
 	"meridian/cmd/meridian/cli/exitcode"
 	"meridian/internal/pure/money"
 )
 
-// rerateAsk is the body of POST /v1/rerate.
-type rerateAsk struct {
-	Run         string `json:"run,omitempty"`
-	Propose     bool   `json:"propose,omitempty"`
-	After       string `json:"after,omitempty"`
-	Offering    string `json:"offering,omitempty"`
-	Version     uint32 `json:"version,omitempty"`
-	Corrected   uint32 `json:"corrected,omitempty"`
-	Account     string `json:"account,omitempty"`
-	From        string `json:"from,omitempty"`
-	To          string `json:"to,omitempty"`
-	Undercharge string `json:"undercharge,omitempty"`
-	Late        bool   `json:"late,omitempty"`
-	Reason      string `json:"reason,omitempty"`
-}
-
 func (c *ctl) rerate() *cobra.Command {
-	var ask rerateAsk
+	ask := api.RerateBody{Undercharge: rerating.Waive}
 	var dry bool
 	var key string
 	cmd := &cobra.Command{
@@ -48,17 +33,9 @@ func (c *ctl) rerate() *cobra.Command {
 		Example: "  meridian ctl rerate --dir .demo --dry-run --offering prepaid-volume --version 1 --corrected 2 --to 2026-12-01\n" +
 			"  meridian ctl rerate --dir .demo --run PROPOSAL_ID",
 	}
+	requestFlags(cmd, &ask)
 	f := cmd.Flags()
 	f.BoolVar(&dry, "dry-run", false, "show the effect and change nothing")
-	f.BoolVar(&ask.Propose, "propose", false, "propose the correction for approval")
-	f.StringVar(&ask.Run, "run", "", "apply the approved proposal with this `id`")
-	f.StringVar(&ask.Offering, "offering", "", "`id` of the offering that rated the usage")
-	f.Uint32Var(&ask.Version, "version", 0, "the offering `version` that rated the usage")
-	f.Uint32Var(&ask.Corrected, "corrected", 0, "the offering `version` with the right prices")
-	f.StringVar(&ask.Account, "account", "", "only the account with this `id`")
-	f.StringVar(&ask.Undercharge, "undercharge", "waive", "`policy` for an undercharge: receivable (the customer owes it) or waive")
-	f.BoolVar(&ask.Late, "late", false, "also charge usage that was quarantined because it arrived too late")
-	f.StringVar(&ask.Reason, "reason", "", "`text` that tells the approving admin why")
 	f.StringVar(&key, "key", "", keyUsage)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		switch {
@@ -78,7 +55,7 @@ func (c *ctl) rerate() *cobra.Command {
 }
 
 // rerateAll asks page by page and prints each answer, and at the end what all come to.
-func (c *ctl) rerateAll(cmd *cobra.Command, ask rerateAsk, key string) error {
+func (c *ctl) rerateAll(cmd *cobra.Command, ask api.RerateBody, key string) error {
 	client, err := c.client()
 	if err != nil {
 		return err

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"meridian/central/api"
 	"meridian/cmd/meridian/cli"
 	"meridian/cmd/meridian/cli/exitcode"
 )
@@ -84,11 +85,6 @@ func spanOf(month, layout string) (from, to string, err error) {
 }
 
 func (c *ctl) taxes() *cobra.Command {
-	var t struct {
-		Code    string `json:"code"`
-		Percent string `json:"percent"`
-		From    string `json:"from,omitempty"`
-	}
 	set := &cobra.Command{
 		Use: "set", Short: "Set the rate of a tax code", Args: cobra.NoArgs,
 		Long: "Sets the rate that prices with this tax code include. A code's first rate may apply from the beginning. A later rate\n" +
@@ -96,13 +92,7 @@ func (c *ctl) taxes() *cobra.Command {
 		Example: "  meridian ctl tax set --dir .demo --code STD --percent 20%\n" +
 			"  meridian ctl tax set --dir .demo --code STD --percent 21% --from 2035-01-01",
 	}
-	f := set.Flags()
-	f.StringVar(&t.Code, "code", "", "the tax `code`, as price components name it")
-	f.StringVar(&t.Percent, "percent", "", "the `rate`, such as 20%")
-	f.StringVar(&t.From, "from", "", "first `day` of the rate, such as 2027-01-01, in each offering's time zone")
-	c.write(set, "/v1/taxes", func() any { return t })
-	cli.MustMark(set, "code")
-	cli.MustMark(set, "percent")
+	c.write(set, "/v1/taxes", requestFlags(set, new(api.RateBody)))
 	report := c.spanReport("tax report", "Report the invoiced tax by the days of the charges",
 		"Prints one line for each tax code, rate and currency. A line of an invoice counts on its first day, and a note or a\n"+
 			"hotspot card on its own date. Charges that are not invoiced yet are not included. For the tax by the dates of the\n"+

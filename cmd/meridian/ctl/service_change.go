@@ -18,7 +18,7 @@ func (c *ctl) serviceChange() *cobra.Command {
 		c.show("list CUSTOMER", "List a customer's scheduled orders and minimum terms",
 			"service-change list CUSTOMER --dir .demo", 1, "/v1/customers/%s/service-changes"),
 		c.act("cancel ORDER_ID", "Withdraw a scheduled order",
-			"service-change cancel ORDER_ID --dir .demo", serviceChanges+"/%s/cancel"))
+			"service-change cancel ORDER_ID --dir .demo", serviceChanges+"/%s/cancel", &struct{}{}))
 }
 
 func (c *ctl) connectService() *cobra.Command {
@@ -109,16 +109,11 @@ func (c *ctl) sendChange(cmd *cobra.Command, in *changes.ChangeRequest, subject 
 	preview := cmd.Flags().Bool("preview", false, "show the charges and refunds, and change nothing")
 	key := cmd.Flags().String("key", "", keyUsage)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		client, err := c.client()
-		if err != nil {
-			return err
-		}
 		*subject = args[0]
 		path := serviceChanges
 		if *preview {
 			path += "/preview"
 		}
-		answer, err := client.Send(cmd.Context(), path, newKey(*key), in)
-		return c.print(cmd, answer, err)
+		return c.send(cmd, path, newKey(*key), in)
 	}
 }

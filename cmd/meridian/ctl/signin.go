@@ -62,9 +62,7 @@ func (c *ctl) signInLink() *cobra.Command {
 }
 
 func (c *ctl) setStaffPassword() *cobra.Command {
-	var body struct {
-		Password string `json:"password"`
-	}
+	var body signin.NewPassword
 	cmd := &cobra.Command{
 		Use: "set-password", Short: "Set a user's console password",
 		Long: "Reads a password of 12 to 128 characters from standard input, sets it, and ends the user's sessions.\n" +
@@ -76,11 +74,7 @@ func (c *ctl) setStaffPassword() *cobra.Command {
 }
 
 func (c *ctl) resetSignIn() *cobra.Command {
-	var body struct {
-		Password bool `json:"password"`
-		TOTP     bool `json:"totp"`
-		OIDC     bool `json:"oidc"`
-	}
+	var body signin.Reset
 	cmd := &cobra.Command{
 		Use: "reset-sign-in", Short: "Sign a user out of the console, and remove their TOTP or password",
 		Long: "Ends a user's console sessions, set-password link and regional credentials. " +
@@ -88,11 +82,8 @@ func (c *ctl) resetSignIn() *cobra.Command {
 		Example: cli.Examples("ctl operator reset-sign-in --dir .demo --login LOGIN --totp",
 			"ctl operator reset-sign-in --dir .demo --all --oidc"),
 	}
-	cmd.Flags().BoolVar(&body.TOTP, "totp", false, "also turn two-step sign-in off, as after a lost phone")
-	cmd.Flags().BoolVar(&body.Password, "remove-password", false, "also remove the password")
-	cmd.Flags().BoolVar(&body.OIDC, "oidc", false, "also unlink the account at the single sign-on provider")
 	all := cmd.Flags().Bool("all", false, "with --oidc, in place of --login: reset every user who is linked to the provider")
-	resetOne := c.signInAction(cmd, "reset", &body, nil).RunE
+	resetOne := c.signInAction(cmd, "reset", requestFlags(cmd, &body), nil).RunE
 	delete(cmd.Flags().Lookup("login").Annotations, cobra.BashCompOneRequiredFlag)
 	cmd.MarkFlagsOneRequired("login", "all")
 	cmd.MarkFlagsMutuallyExclusive("login", "all")
@@ -103,14 +94,8 @@ func (c *ctl) resetSignIn() *cobra.Command {
 		if !*all || !body.OIDC || body.TOTP || body.Password {
 			return exitcode.Misuse("--all resets only single sign-on: give it with --oidc, and without --totp or --remove-password")
 		}
-		client, err := c.client()
-		if err != nil {
-			return err
-		}
-		defer client.Close()
 		key := newKey(cmd.Flags().Lookup("key").Value.String())
-		response, err := client.Send(cmd.Context(), "/v1/sign-in/oidc/reset", key, struct{}{})
-		return c.print(cmd, response, err)
+		return c.send(cmd, "/v1/sign-in/oidc/reset", key, struct{}{})
 	}
 	return cmd
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"meridian/central/api"
 	"meridian/cmd/meridian/cli"
 )
 
@@ -27,17 +28,7 @@ func (c *ctl) subscriptionTimeline() *cobra.Command {
 }
 
 func (c *ctl) createSubscription() *cobra.Command {
-	var s struct {
-		ID         string `json:"id,omitempty"`
-		Account    string `json:"account"`
-		Home       string `json:"home"`
-		Login      string `json:"login"`
-		Password   string `json:"password"`
-		Offering   string `json:"offering"`
-		Channel    string `json:"channel,omitempty"`
-		ReferredBy string `json:"referred_by,omitempty"`
-		PromoCode  string `json:"promo_code,omitempty"`
-	}
+	var s api.SubscribeRequest
 	cmd := &cobra.Command{
 		Use: "create", Aliases: []string{"add"}, Short: "Subscribe an account to an offering", Args: cobra.NoArgs,
 		Long: "Creates a subscription: a login and password that get the service of an offering, paid from an account.\n" +
@@ -45,19 +36,8 @@ func (c *ctl) createSubscription() *cobra.Command {
 		Example: "  echo 'a-good-password' | meridian ctl subscription create --dir .demo --account acc000002 --login user-two --offering prepaid-volume",
 		PreRunE: secretTo(&s.Password, "subscriber's password"),
 	}
-	f := cmd.Flags()
-	f.StringVar(&s.ID, "id", "", "the new subscription's `id` (default: a random one)")
-	f.StringVar(&s.Account, "account", "", "`id` of the account that pays")
-	f.StringVar(&s.Login, "login", "", "the RADIUS user `name`")
-	f.StringVar(&s.Offering, "offering", "", "the offering's `id`")
-	f.StringVar(&s.Channel, "channel", "", "sales `channel`, for offerings that are sold through certain channels only")
-	f.StringVar(&s.ReferredBy, "referred-by", "", "`account` of the customer who referred this one; the first payment triggers any referral promotion")
-	f.StringVar(&s.PromoCode, "promo-code", "", "a promotion's `code` (default: the best promotion that needs none)")
-	c.write(cmd, "/v1/subscriptions", func() any { return s })
+	c.write(cmd, "/v1/subscriptions", requestFlags(cmd, &s))
 	c.regionFlag(cmd, &s.Home, "home", "`region` that serves the subscription")
-	for _, name := range [...]string{"account", "login", "offering"} {
-		cli.MustMark(cmd, name)
-	}
 	return cmd
 }
 
@@ -66,17 +46,14 @@ func (c *ctl) listSubscriptions() *cobra.Command {
 		Use: "list", Short: "List subscriptions by login", Args: cobra.NoArgs,
 		Example: cli.Examples("ctl subscription list --dir .demo --offering flat-home", "ctl subscription list --dir .demo --login user000001"),
 	}
-	f := cmd.Flags()
-	login := f.String("login", "", "only the subscription with exactly this `login`")
-	account := f.String("account", "", "only those of the account with this `id`")
-	region := f.String("region", "", "only those that this `region` serves")
-	offering := f.String("offering", "", "only those of the offering with this `id`")
-	state := f.String("state", "", "only those in this `state`: active, unpaid, suspended, paused, barred or terminated")
-	branch := f.String("branch", "", "only those from the acquired branch with this `id`")
-	c.list(cmd, "/v1/subscriptions", func() url.Values {
-		return url.Values{"login": {*login}, "account": {*account}, "region": {*region}, "offering": {*offering},
-			"state": {*state}, "branch": {*branch}}
-	})
+	c.list(cmd, "/v1/subscriptions", queryFlags(cmd, map[string]string{
+		"login":    "only the subscription with exactly this `login`",
+		"account":  "only those of the account with this `id`",
+		"region":   "only those that this `region` serves",
+		"offering": "only those of the offering with this `id`",
+		"state":    "only those in this `state`: active, unpaid, suspended, paused, barred or terminated",
+		"branch":   "only those from the acquired branch with this `id`",
+	}))
 	return withColumns(cmd, "login customer_name offering home state barred terminated address id")
 }
 
@@ -87,10 +64,7 @@ func (c *ctl) live() *cobra.Command {
 }
 
 func (c *ctl) password() *cobra.Command {
-	var p struct {
-		Subscription string `json:"subscription"`
-		Password     string `json:"password"`
-	}
+	var p api.SetPasswordRequest
 	cmd := &cobra.Command{
 		Use: "password", Short: "Change a subscription's password", Args: cobra.NoArgs,
 		Long: "Reads the new password from standard input, so that it does not show in the process list. It applies as soon as\n" +
@@ -98,55 +72,38 @@ func (c *ctl) password() *cobra.Command {
 		Example: "  echo 'a-new-password' | meridian ctl password --dir .demo --login user000002",
 		PreRunE: secretTo(&p.Password, "new password"),
 	}
-	c.write(cmd, "/v1/subscriptions/password", func() any { return p })
+	c.write(cmd, "/v1/subscriptions/password", &p)
 	c.ownerFlags(cmd, &p.Subscription, ownerSubscription)
 	return cmd
 }
 
 func (c *ctl) address() *cobra.Command {
-	var a struct {
-		Subscription string `json:"subscription"`
-		Address      string `json:"address"`
-	}
+	var a api.SetAddressRequest
 	cmd := &cobra.Command{
 		Use: "address", Short: "Set or remove a subscription's fixed IP address", Args: cobra.NoArgs,
 		Long: "Sets the address that the main service gets from the next login on. It must be unique in the region and outside\n" +
 			"the address pools of its NAS.",
 		Example: cli.Examples("ctl address --dir .demo --login user000001 --address 192.0.2.17"),
 	}
-	cmd.Flags().StringVar(&a.Address, "address", "", "an IPv4 `address` (default: none; the address comes from the profile's pool)")
-	c.write(cmd, "/v1/subscriptions/address", func() any { return a })
+	c.write(cmd, "/v1/subscriptions/address", requestFlags(cmd, &a))
 	c.ownerFlags(cmd, &a.Subscription, ownerSubscription)
 	return cmd
 }
 
 func (c *ctl) birthday() *cobra.Command {
-	var b struct {
-		Subscription string `json:"subscription"`
-		Birthday     string `json:"birthday"`
-	}
+	var b api.SetBirthdayRequest
 	cmd := &cobra.Command{
 		Use: "birthday", Short: "Set or remove a subscriber's birthday", Args: cobra.NoArgs,
 		Long:    "Sets the day that birthday promotions use for fees and usage from now on.",
 		Example: cli.Examples("ctl birthday --dir .demo --login user000001 --day 12-31"),
 	}
-	cmd.Flags().StringVar(&b.Birthday, "day", "", "`month-day`, without the year (default: none; the birthday is removed)")
-	c.write(cmd, "/v1/subscriptions/birthday", func() any { return b })
+	c.write(cmd, "/v1/subscriptions/birthday", requestFlags(cmd, &b))
 	c.ownerFlags(cmd, &b.Subscription, ownerSubscription)
 	return cmd
 }
 
 func (c *ctl) order() *cobra.Command {
-	var o struct {
-		Subscription string `json:"subscription"`
-		Action       string `json:"action"`
-		Offering     string `json:"offering,omitempty"`
-		Amount       string `json:"amount,omitempty"`
-		Reason       string `json:"reason,omitempty"`
-		Channel      string `json:"channel,omitempty"`
-		To           string `json:"to,omitempty"`
-		PromoCode    string `json:"promo_code,omitempty"`
-	}
+	var o api.PlaceOrderRequest
 	cmd := &cobra.Command{
 		Use: "order", Short: "Bar, unbar, change, move, debit or terminate a subscription", Args: cobra.NoArgs,
 		Long: "Places an order, which takes effect when the subscription's home region executes it. On a terminal, it waits up to\n" +
@@ -156,18 +113,9 @@ func (c *ctl) order() *cobra.Command {
 		Example: cli.Examples("ctl order --dir .demo --login user000004 --action bar --reason 'requested by the customer'",
 			"ctl order --dir .demo --login user000005 --action change_offering --offering flat-home"),
 	}
-	f := cmd.Flags()
-	f.StringVar(&o.Action, "action", "", "the `action`: bar, unbar, change_offering, terminate, move, debit or transfer")
-	f.StringVar(&o.Offering, "offering", "", "the new offering's `id`, for change_offering")
-	f.StringVar(&o.To, "to", "", "`target`: the new home region for move, or the receiving account for transfer")
-	f.StringVar(&o.Amount, "amount", "", "the amount as a `decimal`, for debit and transfer")
-	f.StringVar(&o.Reason, "reason", "", "`text` that says why")
-	f.StringVar(&o.Channel, "channel", "", "sales `channel`, for change_offering to an offering that is sold through certain channels only")
-	f.StringVar(&o.PromoCode, "promo-code", "", "a promotion's `code`, for change_offering (default: the best promotion that needs none)")
-	c.placeOrder(cmd, func() any { return o })
+	c.placeOrder(cmd, requestFlags(cmd, &o))
 	c.ownerFlags(cmd, &o.Subscription, ownerSubscription)
 	checkAmount(cmd, &o.Amount)
-	cli.MustMark(cmd, "action")
 	cmd.AddCommand(c.show("show ID", "Show the status and result of an order", "order show ORDER_ID --dir .demo", 1, "/v1/orders/%s"))
 	return cmd
 }

@@ -30,14 +30,8 @@ func (c *ctl) reconcileRegistry() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		client, err := c.client()
-		if err != nil {
-			return err
-		}
-		defer client.Close()
 		in.Content = base64.StdEncoding.EncodeToString(data)
-		answer, err := client.Send(cmd.Context(), terminalAgents+"/"+url.PathEscape(args[0])+"/registries", newKey(""), in)
-		return c.print(cmd, answer, err)
+		return c.send(cmd, terminalAgents+"/"+url.PathEscape(args[0])+"/registries", newKey(""), in)
 	}
 	return cmd
 }

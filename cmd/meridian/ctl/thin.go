@@ -78,7 +78,7 @@ func (c *ctl) addThinCommands(root *cobra.Command) {
 		case t.list != "":
 			c.list(cmd, t.list, queryFlags(cmd, nil))
 		case t.post != "":
-			c.postByArgument(cmd, t.post, struct{}{})
+			c.write(cmd, t.post, struct{}{})
 		}
 		parent, _, err := root.Find([]string{name})
 		invariant.Check(err == nil && parent != root, "ctl has no group %s", name)

@@ -20,12 +20,7 @@ func (c *ctl) why() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&lang, "lang", "en", "`language` of the sentences: en, ru or ar")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		client, err := c.client()
-		if err != nil {
-			return err
-		}
-		answer, err := client.Raw(cmd.Context(), fmt.Sprintf("/v1/entries/%s/why?lang=%s", url.PathEscape(args[0]), url.QueryEscape(lang)))
-		return c.print(cmd, answer, err)
+		return c.get(cmd, fmt.Sprintf("/v1/entries/%s/why?lang=%s", url.PathEscape(args[0]), url.QueryEscape(lang)))
 	}
 	return cmd
 }

@@ -139,15 +139,16 @@ func replaceSeries(
 	return n, saveSeries(ctx, tx, n)
 }
 
-type confirmRequest struct {
-	Entity string `json:"entity" maxLength:"64"`
-	Kind   string `enum:"invoice,credit_note,debit_note,pro_forma" json:"kind"`
-	Last   int64  `doc:"The counter value of the last document that was issued before the restore, such as 101 for INV-2027-000101." json:"last"`
-	Year   int    `doc:"Of a series that restarts each year. Default: this year." json:"year,omitempty"`
+// ConfirmRequest is the request to confirm a series' last number.
+type ConfirmRequest struct {
+	Entity string `help:"the legal entity's {id}" json:"entity" maxLength:"64"`
+	Kind   string `enum:"invoice,credit_note,debit_note,pro_forma" help:"the {kind} of document: invoice, credit_note, debit_note or pro_forma" json:"kind"`
+	Last   int64  `doc:"The counter value of the last document that was issued before the restore, such as 101 for INV-2027-000101." help:"the {number} of the last document that was issued before the restore, without its prefix" json:"last"`
+	Year   int    `doc:"Of a series that restarts each year. Default: this year." help:"the {year} of a series that restarts each year (default: this year)" json:"year,omitempty"`
 }
 
 // confirm ends the wait after a restore. The numbers between the stored last one and the confirmed one become a gap.
-func (s service) confirm(ctx context.Context, tx store.Tx, c *api.Call, in confirmRequest) (SeriesState, error) {
+func (s service) confirm(ctx context.Context, tx store.Tx, c *api.Call, in ConfirmRequest) (SeriesState, error) {
 	n, _, err := activeSeries(ctx, tx, in.Entity, in.Kind, cmp.Or(in.Year, s.year()))
 	if err != nil {
 		return SeriesState{}, err

@@ -321,7 +321,7 @@ func confirmed(r *console.Request, s SeriesState, field string) bool {
 		r.Form.Fail(field, web.T(r, "Enter a whole number."))
 		return false
 	}
-	in := confirmRequest{Entity: s.Entity, Kind: s.Kind, Last: last, Year: s.Year}
+	in := ConfirmRequest{Entity: s.Entity, Kind: s.Kind, Last: last, Year: s.Year}
 	if err = r.Post("/v1/number-series/confirm", in, nil); err != nil {
 		r.Form.Fail(field, r.Explain(err))
 	}

@@ -66,7 +66,7 @@ func (s service) confirmAll(ctx context.Context, tx store.Tx, by string, last []
 	call := &api.Call{}
 	call.User.Login = by
 	for _, n := range last {
-		if _, err := s.confirm(ctx, tx, call, confirmRequest(n)); err != nil {
+		if _, err := s.confirm(ctx, tx, call, ConfirmRequest(n)); err != nil {
 			return 0, err
 		}
 	}
@@ -80,7 +80,7 @@ func (s service) confirmAll(ctx context.Context, tx store.Tx, by string, last []
 	}
 	for i := range rest {
 		n := &rest[i]
-		unchanged := confirmRequest{Entity: n.Entity, Kind: n.Kind, Last: n.Last, Year: n.Year}
+		unchanged := ConfirmRequest{Entity: n.Entity, Kind: n.Kind, Last: n.Last, Year: n.Year}
 		if _, err := s.confirm(ctx, tx, call, unchanged); err != nil {
 			return 0, err
 		}

@@ -19,8 +19,8 @@ const maxReason = 400
 // CreditNoteRequest asks for a credit note.
 type CreditNoteRequest struct {
 	ID     string           `json:"-" path:"id"`
-	Reason string           `doc:"Printed on the note." json:"reason"`
-	Amount string           `doc:"With tax. It is spread over the lines in proportion." json:"amount,omitempty" minLength:"1"`
+	Reason string           `doc:"Printed on the note." flag:",required" help:"{text} that says why" json:"reason"`
+	Amount string           `doc:"With tax. It is spread over the lines in proportion." help:"a {decimal}, with tax (default: all that is left)" json:"amount,omitempty" minLength:"1"`
 	Lines  []CreditNoteLine `json:"lines,omitempty" maxItems:"1000"`
 }
 
@@ -33,16 +33,16 @@ type CreditNoteLine struct {
 // DebitNoteRequest asks for a debit note.
 type DebitNoteRequest struct {
 	ID      string `json:"-" path:"id"`
-	Reason  string `doc:"Printed as the note's line." json:"reason"`
-	Amount  string `doc:"With tax." json:"amount"`
-	TaxLike *int   `doc:"The invoice's line whose tax applies, or 0 for none. The default is its first line that is subject to tax." json:"tax_like_line,omitempty"`
+	Reason  string `doc:"Printed as the note's line." flag:",required" help:"{text} that says why" json:"reason"`
+	Amount  string `doc:"With tax." flag:",required" help:"a {decimal}, with tax" json:"amount"`
+	TaxLike *int   `doc:"The invoice's line whose tax applies, or 0 for none. The default is its first line that is subject to tax." help:"the {number} of the invoice's line whose tax applies, or 0 for no tax (default 1, or the first line with tax)" json:"tax_like_line,omitempty"`
 }
 
 // InvoiceWriteOff asks to write off an invoice.
 type InvoiceWriteOff struct {
 	ID     string `json:"-" path:"id"`
-	Reason string `json:"reason"`
-	Amount string `doc:"The default is all that is open, up to the account's debt." json:"amount,omitempty" minLength:"1"`
+	Reason string `flag:",required" help:"{text} that says why" json:"reason"`
+	Amount string `doc:"The default is all that is open, up to the account's debt." help:"a {decimal}, with tax (default: all that is open)" json:"amount,omitempty" minLength:"1"`
 }
 
 // PaymentAssignment names a payment of one of the invoice's accounts.

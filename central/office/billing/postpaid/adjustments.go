@@ -31,17 +31,18 @@ type ManualAdjustment struct {
 	Invoice     string    `doc:"The id of the invoice that shows it." json:"invoice,omitempty"`
 }
 
-type adjustmentRequest struct {
+// AdjustmentRequest is the request to book a manual charge, credit or write-off.
+type AdjustmentRequest struct {
 	Account     string `json:"-" path:"id"`
 	Kind        string `enum:"manual_charge,manual_credit,write_off" json:"kind"`
-	Amount      string `doc:"A decimal above zero, with tax." json:"amount"`
-	Reason      string `doc:"Why it is booked. Leave personal data out." json:"reason" maxLength:"250"`
-	Description string `doc:"The text for the customer's statement and invoice. The default is the reason." json:"description,omitempty" maxLength:"250"`
-	TaxCode     string `doc:"Of a charge or a credit; none for no tax. The default is the default tax." json:"tax_code,omitempty" maxLength:"32"`
+	Amount      string `doc:"A decimal above zero, with tax." flag:",required" help:"the amount with tax, as a {decimal}" json:"amount"`
+	Reason      string `doc:"Why it is booked. Leave personal data out." flag:",required" help:"{text} that says why" json:"reason" maxLength:"250"`
+	Description string `doc:"The text for the customer's statement and invoice. The default is the reason." help:"{text} for the customer (default: the reason)" json:"description,omitempty" maxLength:"250"`
+	TaxCode     string `doc:"Of a charge or a credit; none for no tax. The default is the default tax." help:"the tax {code} of the invoice line, or none (default: the default tax)" json:"tax_code,omitempty" maxLength:"32"`
 }
 
 // check validates the request against the account's balance, and returns the amount.
-func (in *adjustmentRequest) check(b payments.Balance) (money.Amount, error) {
+func (in *AdjustmentRequest) check(b payments.Balance) (money.Amount, error) {
 	var faults fault.Collector
 	amount, err := parsePositive(in.Amount, b.Currency)
 	faults.Add(err)
@@ -61,7 +62,7 @@ func (in *adjustmentRequest) check(b payments.Balance) (money.Amount, error) {
 
 // checkDeposits refuses to write off debt that equipment deposits cover. They return to the balance even if they were
 // never paid, and could then be paid out.
-func (in *adjustmentRequest) checkDeposits(ctx context.Context, tx store.Tx, b payments.Balance, amount money.Amount) error {
+func (in *AdjustmentRequest) checkDeposits(ctx context.Context, tx store.Tx, b payments.Balance, amount money.Amount) error {
 	held, err := db.Value[money.Amount](ctx, tx, "sum held deposits", `SELECT coalesce(sum(-amount), 0)::INT8 FROM centre_movements
 		WHERE account = $1 AND kind IN ('deposit_held', 'deposit_released')`, in.Account)
 	if err == nil && b.Balance+amount+held >= b.Currency.MinorUnit() {
@@ -71,7 +72,7 @@ func (in *adjustmentRequest) checkDeposits(ctx context.Context, tx store.Tx, b p
 	return err
 }
 
-func (s service) adjust(ctx context.Context, tx store.Tx, c *api.Call, in adjustmentRequest) (ManualAdjustment, error) {
+func (s service) adjust(ctx context.Context, tx store.Tx, c *api.Call, in AdjustmentRequest) (ManualAdjustment, error) {
 	b, err := s.Core.Payments.BalanceTx(ctx, tx, in.Account)
 	if err != nil {
 		return ManualAdjustment{}, err

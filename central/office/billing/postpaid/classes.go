@@ -25,13 +25,13 @@ const maxClasses = 100
 
 // CreditClass is the credit that a group of accounts may get.
 type CreditClass struct {
-	ID                  string `doc:"Lower-case letters, digits and hyphens." json:"id" pattern:"^[a-z0-9][a-z0-9-]{0,39}$"`
-	Name                string `json:"name" maxLength:"100"`
-	Currency            string `doc:"Of the amounts. The default is the installation's." json:"currency,omitempty" maxLength:"3"`
-	Limit               string `doc:"The limit of an account that becomes postpaid without one of its own." json:"limit"`
-	PromiseAmount       string `doc:"The largest promised payment. Zero allows none." json:"promise_amount,omitempty"`
-	PromiseDays         int64  `doc:"The most days that a promised payment lasts." json:"promise_days,omitempty" maximum:"90" minimum:"0"`
-	PromiseIntervalDays int64  `doc:"The fewest days from one promised payment's start to the next." json:"promise_interval_days,omitempty" maximum:"366" minimum:"0"`
+	ID                  string `doc:"Lower-case letters, digits and hyphens." flag:",required" help:"the class's {id}" json:"id" pattern:"^[a-z0-9][a-z0-9-]{0,39}$"`
+	Name                string `flag:",required" help:"the class's {name}" json:"name" maxLength:"100"`
+	Currency            string `doc:"Of the amounts. The default is the installation's." help:"the currency {code} of the amounts (default: the installation's)" json:"currency,omitempty" maxLength:"3"`
+	Limit               string `doc:"The limit of an account that becomes postpaid without one of its own." flag:",required" help:"the default credit limit as a {decimal}" json:"limit"`
+	PromiseAmount       string `doc:"The largest promised payment. Zero allows none." help:"the largest promised payment as a {decimal} (default: none is allowed)" json:"promise_amount,omitempty"`
+	PromiseDays         int64  `doc:"The most days that a promised payment lasts." help:"the most {days} that a promised payment lasts" json:"promise_days,omitempty" maximum:"90" minimum:"0"`
+	PromiseIntervalDays int64  `doc:"The fewest days from one promised payment's start to the next." flag:"promise-interval" help:"the fewest {days} from one promised payment to the next" json:"promise_interval_days,omitempty" maximum:"366" minimum:"0"`
 }
 
 // class is a CreditClass as it is stored.

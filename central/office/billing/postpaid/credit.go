@@ -147,14 +147,15 @@ func (s service) begin(ctx context.Context, tx store.Tx, c *api.Call, id, class 
 	return a, err
 }
 
-type limitRequest struct {
+// LimitRequest is the request to set a credit limit.
+type LimitRequest struct {
 	Account string `json:"-" path:"id"`
-	Amount  string `doc:"The limit as a decimal. The default is that of the credit class." json:"amount,omitempty" minLength:"1"`
-	Class   string `doc:"A new credit class for the account." json:"class,omitempty" maxLength:"40"`
-	Kind    string `doc:"With usage, fees do not count against the limit. A postpaid account keeps its kind by default, and any other gets usage." enum:"fixed,usage" json:"kind,omitempty"`
+	Amount  string `doc:"The limit as a decimal. The default is that of the credit class." help:"the limit as a {decimal} (default: that of the credit class)" json:"amount,omitempty" minLength:"1"`
+	Class   string `doc:"A new credit class for the account." help:"also give the account the credit class with this {id}" json:"class,omitempty" maxLength:"40"`
+	Kind    string `doc:"With usage, fees do not count against the limit. A postpaid account keeps its kind by default, and any other gets usage." enum:"fixed,usage" help:"the {kind} of limit: usage leaves fees out of it, fixed counts them (default: the account's, or usage)" json:"kind,omitempty"`
 }
 
-func (s service) setLimit(ctx context.Context, tx store.Tx, c *api.Call, in limitRequest) (AccountCredit, error) {
+func (s service) setLimit(ctx context.Context, tx store.Tx, c *api.Call, in LimitRequest) (AccountCredit, error) {
 	a, err := s.begin(ctx, tx, c, in.Account, in.Class)
 	if err != nil {
 		return AccountCredit{}, err
@@ -176,12 +177,13 @@ func (s service) setLimit(ctx context.Context, tx store.Tx, c *api.Call, in limi
 	return s.credit(ctx, tx, in.Account)
 }
 
-type prepaidRequest struct {
+// PrepaidRequest is the request to make an account prepaid.
+type PrepaidRequest struct {
 	Account string `json:"-" path:"id"`
-	Class   string `doc:"A new credit class for the account." json:"class,omitempty" maxLength:"40"`
+	Class   string `doc:"A new credit class for the account." help:"also give the account the credit class with this {id}" json:"class,omitempty" maxLength:"40"`
 }
 
-func (s service) setPrepaid(ctx context.Context, tx store.Tx, c *api.Call, in prepaidRequest) (AccountCredit, error) {
+func (s service) setPrepaid(ctx context.Context, tx store.Tx, c *api.Call, in PrepaidRequest) (AccountCredit, error) {
 	if _, err := s.begin(ctx, tx, c, in.Account, in.Class); err != nil {
 		return AccountCredit{}, err
 	}

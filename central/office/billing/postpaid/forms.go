@@ -139,7 +139,7 @@ func promisePage(v view) error {
 		f.Set("amount", min(amountOf(cmp.Or(v.account.ToPay, k.PromiseAmount)), amountOf(k.PromiseAmount)).String())
 		f.Set("days", strconv.FormatInt(k.PromiseDays, 10))
 	} else if f.Require(v, "amount", "days") {
-		in := promiseRequest{Amount: f.Decimal("amount"), Days: wholeNumber(v.Request, "days")}
+		in := PromiseRequest{Amount: f.Decimal("amount"), Days: wholeNumber(v.Request, "days")}
 		if v.Submit(v.route("promised-payment"), in, nil) {
 			return v.Redirect(v.link("credit"), web.T(v, "The promised payment was granted."))
 		}
@@ -203,7 +203,7 @@ func adjustPage(v view) error {
 func submitAdjustment(v view, title string, taxes invoices.TaxCodes) (bool, error) {
 	f := v.Form
 	amount := v.typedAmount(parsePositive)
-	in := adjustmentRequest{
+	in := AdjustmentRequest{
 		Kind: f.Get("kind"), Amount: amount.String(), Reason: f.Get("reason"), Description: f.Get("description"),
 		TaxCode: f.Get("tax_code"),
 	}

@@ -26,7 +26,7 @@ func AssignClass(ctx context.Context, tx store.Tx, account, class string, replac
 func BookCharge(ctx context.Context, tx store.Tx, env *feature.Env, account string, amount money.Amount, text, taxCode string) error {
 	user, _ := access.PrincipalFrom(ctx)
 	_, err := service{Env: env}.adjust(ctx, tx, &api.Call{User: user},
-		adjustmentRequest{Account: account, Kind: string(payments.ManualCharge), Amount: amount.String(), Reason: text, TaxCode: taxCode})
+		AdjustmentRequest{Account: account, Kind: string(payments.ManualCharge), Amount: amount.String(), Reason: text, TaxCode: taxCode})
 	return err
 }
 

@@ -49,10 +49,11 @@ func (a *account) checkPromise(amount money.Amount, days int64, now time.Time) e
 	return nil
 }
 
-type promiseRequest struct {
+// PromiseRequest is the request for a promised payment.
+type PromiseRequest struct {
 	Account string `json:"-" path:"id"`
-	Amount  string `doc:"A decimal." json:"amount"`
-	Days    int64  `doc:"The default is the most that the credit class allows." json:"days,omitempty" minimum:"1"`
+	Amount  string `doc:"A decimal." flag:",required" help:"the amount as a {decimal}" json:"amount"`
+	Days    int64  `doc:"The default is the most that the credit class allows." help:"how many {days} it lasts (default: the most that the class allows)" json:"days,omitempty" minimum:"1"`
 }
 
 type expiry struct {
@@ -60,7 +61,7 @@ type expiry struct {
 	Promise string `json:"promise"`
 }
 
-func (s service) promise(ctx context.Context, tx store.Tx, c *api.Call, in promiseRequest) (AccountCredit, error) {
+func (s service) promise(ctx context.Context, tx store.Tx, c *api.Call, in PromiseRequest) (AccountCredit, error) {
 	a, err := s.begin(ctx, tx, c, in.Account, "")
 	if err != nil {
 		return AccountCredit{}, err

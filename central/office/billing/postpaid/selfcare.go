@@ -20,6 +20,6 @@ func CreditOf(ctx context.Context, tx store.Tx, env *feature.Env, account string
 
 // Promise grants a promised payment for as long as the account's class allows.
 func Promise(ctx context.Context, tx store.Tx, env *feature.Env, account, amount string) error {
-	_, err := service{Env: env}.promise(ctx, tx, &api.Call{}, promiseRequest{Account: account, Amount: amount})
+	_, err := service{Env: env}.promise(ctx, tx, &api.Call{}, PromiseRequest{Account: account, Amount: amount})
 	return err
 }

@@ -144,7 +144,7 @@ func (s *Service) setDefaultTax(ctx context.Context, tx store.Tx, c *api.Call, i
 		in.Scheduled = new(true)
 	}
 	if in.Scheduled != nil {
-		if _, err := s.changeSettings(ctx, tx, billingSettingsChange{Scheduled: in.Scheduled}); err != nil {
+		if _, err := s.changeSettings(ctx, tx, BillingSettingsChange{Scheduled: in.Scheduled}); err != nil {
 			return out, err
 		}
 	}

@@ -110,7 +110,7 @@ func accountHeader(r *console.Request, p *AccountBilling, title string) templ.Co
 func profilePage(r *console.Request, p *AccountBilling) error {
 	f, title := r.Form, web.T(r, "Billing profile")
 	if r.Submitted() {
-		in := billingProfileChange{Entity: new(f.Get("entity")), Cycle: new(f.Get("cycle")),
+		in := BillingProfileChange{Entity: new(f.Get("entity")), Cycle: new(f.Get("cycle")),
 			Anchor: new(f.Get("anchor")), Anniversary: new(f.Get("anniversary")),
 			Zone: new(f.Get("zone")), Language: new(f.Get("language")), TermDays: new(-1),
 			Exemption: new(f.Get("tax_exemption")), Consolidated: new(f.Checked("consolidated"))}
@@ -224,7 +224,7 @@ func proFormaPage(r *console.Request, p *AccountBilling) error {
 	f, title := r.Form, web.T(r, "Pro-forma invoice")
 	var out Billed
 	if r.Submitted() && f.Require(r, "amount") &&
-		r.Submit(web.Path("/v1/accounts", p.Account, "pro-formas"), proFormaRequest{Amount: f.Decimal("amount"), Description: f.Get("description")}, &out) {
+		r.Submit(web.Path("/v1/accounts", p.Account, "pro-formas"), ProFormaRequest{Amount: f.Decimal("amount"), Description: f.Get("description")}, &out) {
 		return issuedRedirect(r, p, &out)
 	}
 	return r.Render(title, accountHeader(r, p, title), formCard(f.Post(""),

@@ -131,7 +131,7 @@ func newRunPage(r *console.Request) error {
 		f.Set("scope", r.Query("scope"))
 	}
 	if r.Submitted() && f.Require(r, "scope") {
-		in := billingRunRequest{Until: r.Query("instant"), Cycles: new(f.Get("scope") == "cycles"), Preview: f.Checked("preview")}
+		in := BillingRunRequest{Until: r.Query("instant"), Cycles: new(f.Get("scope") == "cycles"), Preview: f.Checked("preview")}
 		if until := f.Time(r, "until"); !until.IsZero() {
 			in.Until = until.Format(time.RFC3339)
 		}
@@ -299,7 +299,7 @@ func wholeNumber(r *console.Request, name string) *int {
 func settingsPage(r *console.Request) error {
 	f, title := r.Form, web.T(r, "Billing settings")
 	if r.Submitted() {
-		in := billingSettingsChange{Scheduled: new(f.Checked("scheduled")), WaitDays: wholeNumber(r, "wait_days"), TermDays: wholeNumber(r, "term_days"),
+		in := BillingSettingsChange{Scheduled: new(f.Checked("scheduled")), WaitDays: wholeNumber(r, "wait_days"), TermDays: wholeNumber(r, "term_days"),
 			OutlierFactor: wholeNumber(r, "outlier_factor"), OutlierMinimum: new(f.Decimal("outlier_minimum"))}
 		if f.Decimal("isolation_days") != "" {
 			in.IsolationDays = wholeNumber(r, "isolation_days")

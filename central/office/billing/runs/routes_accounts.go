@@ -57,20 +57,20 @@ type AccountBilling struct {
 	Missing       []invoices.MissingDetail `doc:"What the tax forms of its next invoice would lack." json:"missing_details,omitempty"`
 }
 
-// billingProfileChange leaves absent fields as they are. An empty text restores a default.
-type billingProfileChange struct {
+// BillingProfileChange leaves absent fields as they are. An empty text restores a default.
+type BillingProfileChange struct {
 	ID           string  `json:"-" path:"id"`
-	Entity       *string `doc:"Empty for the entity of the account's region." json:"entity,omitempty" maxLength:"100"`
-	Cycle        *string `enum:"half_monthly,monthly,quarterly,yearly" json:"cycle,omitempty"`
-	Anchor       *string `enum:"calendar,anniversary" json:"anchor,omitempty"`
-	Anniversary  *string `doc:"A date on which a cycle begins. The default is the day on which the account was opened." json:"anniversary,omitempty" maxLength:"30"`
-	Zone         *string `doc:"An IANA time zone. Empty for the installation's." json:"zone,omitempty" maxLength:"100"`
-	Language     *string `doc:"A language's code, such as en. Empty for the customer's." json:"language,omitempty" maxLength:"20"`
-	TermDays     *int    `doc:"-1 for the default." json:"term_days,omitempty" maximum:"365" minimum:"-1"`
-	Exemption    *string `doc:"The reason, which invoices print. Empty for no exemption." json:"tax_exemption,omitempty" maxLength:"200"`
-	Consolidated *bool   `json:"consolidated,omitempty"`
+	Entity       *string `doc:"Empty for the entity of the account's region." help:"the {id} of the legal entity that issues the invoices" json:"entity,omitempty" maxLength:"100"`
+	Cycle        *string `enum:"half_monthly,monthly,quarterly,yearly" help:"the cycle's {length}: half_monthly, monthly, quarterly or yearly" json:"cycle,omitempty"`
+	Anchor       *string `enum:"calendar,anniversary" help:"{when} cycles begin: calendar or anniversary" json:"anchor,omitempty"`
+	Anniversary  *string `doc:"A date on which a cycle begins. The default is the day on which the account was opened." help:"a {date} on which a cycle begins" json:"anniversary,omitempty" maxLength:"30"`
+	Zone         *string `doc:"An IANA time zone. Empty for the installation's." help:"the time {zone} of the cycle" json:"zone,omitempty" maxLength:"100"`
+	Language     *string `doc:"A language's code, such as en. Empty for the customer's." help:"the {language} of invoices, such as en" json:"language,omitempty" maxLength:"20"`
+	TermDays     *int    `doc:"-1 for the default." help:"the payment term in {days}; -1 for the installation's" json:"term_days,omitempty" maximum:"365" minimum:"-1"`
+	Exemption    *string `doc:"The reason, which invoices print. Empty for no exemption." help:"the {reason} why the account pays no tax" json:"tax_exemption,omitempty" maxLength:"200"`
+	Consolidated *bool   `help:"take one invoice for the company and its branches" json:"consolidated,omitempty"`
 
-	ReverseCharge *bool `doc:"Makes the exemption a reverse charge, or ends it. The entity and the customer need VAT numbers." json:"reverse_charge,omitempty"`
+	ReverseCharge *bool `doc:"Makes the exemption a reverse charge, or ends it. The entity and the customer need VAT numbers." help:"the customer accounts for the VAT; --reverse-charge=false ends that" json:"reverse_charge,omitempty"`
 }
 
 // Billed is the document that billing one account has made. Without one, it has only the account and the currency.
@@ -120,11 +120,12 @@ type offCycleRequest struct {
 	Until string `doc:"An instant in RFC 3339, or now, which is the default." json:"until,omitempty" maxLength:"50"`
 }
 
-type proFormaRequest struct {
+// ProFormaRequest is the request for a pro-forma invoice.
+type ProFormaRequest struct {
 	ID          string `json:"-" path:"id"`
-	Amount      string `doc:"What to pay, with tax." json:"amount" maxLength:"30"`
-	Description string `doc:"The text of the line. The default is Prepayment, in the account's language." json:"description,omitempty" maxLength:"200"`
-	TaxCode     string `doc:"none for no tax. The default is that of the account's offering, or else the default tax." json:"tax_code,omitempty" maxLength:"32"`
+	Amount      string `doc:"What to pay, with tax." help:"the {amount} to pay, with tax" json:"amount" maxLength:"30"`
+	Description string `doc:"The text of the line. The default is Prepayment, in the account's language." help:"the {text} of the line (default: Prepayment)" json:"description,omitempty" maxLength:"200"`
+	TaxCode     string `doc:"none for no tax. The default is that of the account's offering, or else the default tax." help:"the tax {code}, or none (default: that of the account's offering, or else the default tax)" json:"tax_code,omitempty" maxLength:"32"`
 }
 
 func (s *Service) accountRoutes() {
@@ -197,7 +198,7 @@ func (s *Service) getProfile(ctx context.Context, tx store.Tx, _ *api.Call, in i
 	return s.readProfile(ctx, tx, in.ID)
 }
 
-func (s *Service) setProfile(ctx context.Context, tx store.Tx, c *api.Call, in billingProfileChange) (out AccountBilling, err error) {
+func (s *Service) setProfile(ctx context.Context, tx store.Tx, c *api.Call, in BillingProfileChange) (out AccountBilling, err error) {
 	a, err := loadAccount(ctx, tx, in.ID)
 	if err != nil {
 		return out, err
@@ -271,7 +272,7 @@ func errForeignBranches(id string) error {
 	return fault.New(fault.Conflict, "id", id, "this invoice covers branches outside your regions", "ask a user who has all of them")
 }
 
-func (s *Service) changeProfile(a *account, in *billingProfileChange) error {
+func (s *Service) changeProfile(a *account, in *BillingProfileChange) error {
 	settings.Change(&a.Entity, in.Entity)
 	settings.Change(&a.Cycle, in.Cycle)
 	settings.Change(&a.Anniversary, in.Anniversary)
@@ -377,7 +378,7 @@ func (s *Service) offCycle(ctx context.Context, tx store.Tx, c *api.Call, in off
 	return billedOf(b.bills[0].account, cmp.Or(b.bills[0].invoice, cmp.Or(b.notes...))), err
 }
 
-func (s *Service) proForma(ctx context.Context, tx store.Tx, c *api.Call, in proFormaRequest) (Billed, error) {
+func (s *Service) proForma(ctx context.Context, tx store.Tx, c *api.Call, in ProFormaRequest) (Billed, error) {
 	a, err := loadAccount(ctx, tx, in.ID)
 	if err != nil {
 		return Billed{}, err

@@ -81,10 +81,11 @@ type RunException struct {
 	Problem       string `json:"problem,omitempty"`
 }
 
-type billingRunRequest struct {
+// BillingRunRequest is the request to start a billing run.
+type BillingRunRequest struct {
 	Until   string `doc:"An instant in RFC 3339, or now, which is the default." json:"until,omitempty" maxLength:"50"`
-	Cycles  *bool  `doc:"Bill only cycles that have ended, as a scheduled run does. The default is true unless until is given." json:"cycles,omitempty"`
-	Preview bool   `doc:"Issue nothing, and list what would be issued." json:"preview,omitempty"`
+	Cycles  *bool  `doc:"Bill only cycles that have ended, as a scheduled run does. The default is true unless until is given." help:"bill each account only up to the end of its last cycle (default: on, unless --until is given)" json:"cycles,omitempty"`
+	Preview bool   `doc:"Issue nothing, and list what would be issued." help:"issue nothing; meridian ctl billing accounts then lists the amounts" json:"preview,omitempty"`
 }
 
 type idRef struct {
@@ -127,7 +128,7 @@ func (s *Service) parseUntil(text string) (time.Time, error) {
 	return earlier(until.UTC().Truncate(time.Microsecond), now), nil
 }
 
-func (s *Service) startRun(ctx context.Context, tx store.Tx, c *api.Call, in billingRunRequest) (Run, error) {
+func (s *Service) startRun(ctx context.Context, tx store.Tx, c *api.Call, in BillingRunRequest) (Run, error) {
 	until, err := s.parseUntil(in.Until)
 	if err != nil {
 		return Run{}, err

@@ -34,13 +34,14 @@ type Settings struct {
 	IsolationDays  int    `doc:"For how long an offline region leaves all fees out of usage limits." json:"isolation_days"`
 }
 
-type billingSettingsChange struct {
-	Scheduled      *bool   `json:"scheduled,omitempty"`
-	WaitDays       *int    `json:"wait_days,omitempty" maximum:"28" minimum:"0"`
-	TermDays       *int    `json:"term_days,omitempty" maximum:"365" minimum:"0"`
-	OutlierFactor  *int    `json:"outlier_factor,omitempty" maximum:"1000" minimum:"0"`
-	OutlierMinimum *string `json:"outlier_minimum,omitempty" maxLength:"30"`
-	IsolationDays  *int    `json:"isolation_days,omitempty" maximum:"730" minimum:"1"`
+// BillingSettingsChange is the request to change the settings of billing runs.
+type BillingSettingsChange struct {
+	Scheduled      *bool   `help:"bill each account when its cycle ends; --scheduled=false turns that off" json:"scheduled,omitempty"`
+	WaitDays       *int    `help:"{days} that a scheduled run waits for an offline region" json:"wait_days,omitempty" maximum:"28" minimum:"0"`
+	TermDays       *int    `help:"the default payment term in {days}" json:"term_days,omitempty" maximum:"365" minimum:"0"`
+	OutlierFactor  *int    `help:"hold an invoice that is this many {times} more or less than the previous cycle's; 0 holds none" json:"outlier_factor,omitempty" maximum:"1000" minimum:"0"`
+	OutlierMinimum *string `help:"hold no invoice that differs by less than this {amount}" json:"outlier_minimum,omitempty" maxLength:"30"`
+	IsolationDays  *int    `help:"{days} for which an offline region leaves all fees out of usage limits" json:"isolation_days,omitempty" maximum:"730" minimum:"1"`
 }
 
 func settingRow(name string) settings.Row {
@@ -82,7 +83,7 @@ func nationalOp(path, id, summary string, need access.Permission) api.Op {
 	return api.Op{Path: path, ID: id, Summary: summary, Tag: tag, Permission: need, Scope: api.National}
 }
 
-func (s *Service) setSettings(ctx context.Context, tx store.Tx, c *api.Call, in billingSettingsChange) (Settings, error) {
+func (s *Service) setSettings(ctx context.Context, tx store.Tx, c *api.Call, in BillingSettingsChange) (Settings, error) {
 	before, err := loadSettings(ctx, tx)
 	if err != nil {
 		return before, err
@@ -91,7 +92,7 @@ func (s *Service) setSettings(ctx context.Context, tx store.Tx, c *api.Call, in 
 	return s.changeSettings(ctx, tx, in)
 }
 
-func (s *Service) changeSettings(ctx context.Context, tx store.Tx, in billingSettingsChange) (Settings, error) {
+func (s *Service) changeSettings(ctx context.Context, tx store.Tx, in BillingSettingsChange) (Settings, error) {
 	out, err := loadSettings(ctx, tx)
 	if err != nil {
 		return out, err

@@ -47,10 +47,10 @@ func (p *Pause) Live() bool {
 // Request asks for a pause.
 type Request struct {
 	Subscription string `json:"-" path:"id"`
-	From         string `doc:"The first day without service, as 2027-07-01. Today, the default, starts the pause at once." json:"from,omitempty"`
-	Until        string `doc:"The day on which service resumes. Only a suspension for debt may omit it." json:"until,omitempty"`
-	Cause        string `doc:"The default is holiday." enum:"holiday,debt" json:"cause,omitempty"`
-	Reason       string `json:"reason,omitempty" maxLength:"200"`
+	From         string `doc:"The first day without service, as 2027-07-01. Today, the default, starts the pause at once." help:"the first {day} without service, as 2027-07-01 (default: at once)" json:"from,omitempty"`
+	Until        string `doc:"The day on which service resumes. Only a suspension for debt may omit it." help:"the {day} on which service resumes; only a suspension for debt may omit it" json:"until,omitempty"`
+	Cause        string `default:"holiday" doc:"The default is holiday." enum:"holiday,debt" help:"the {cause}: holiday or debt" json:"cause,omitempty"`
+	Reason       string `help:"a {text} for colleagues" json:"reason,omitempty" maxLength:"200"`
 }
 
 // plan checks a request against the limits and the subscription's other pauses. Now is in the plan's time zone.

@@ -55,10 +55,10 @@ func (s *Service) get(ctx context.Context, tx store.Tx, c *api.Call, in customer
 
 // NewCustomer is the request of POST /v1/customers.
 type NewCustomer struct {
-	ID      string `doc:"The default is a random id." json:"id,omitempty"`
-	Kind    string `doc:"individual or company."      json:"kind"`
-	Name    string `json:"name"`
-	Segment string `json:"segment,omitempty"`
+	ID      string `doc:"The default is a random id." help:"the new customer's {id} (default: a random one)" json:"id,omitempty"`
+	Kind    string `doc:"individual or company."      help:"{kind} of customer: individual or company" json:"kind"`
+	Name    string `flag:",required" help:"the customer's {name}" json:"name"`
+	Segment string `help:"market {segment}, for offerings that are sold to one segment only" json:"segment,omitempty"`
 	Fields
 
 	OpenAccount bool   `doc:"Also open an account."                                         json:"open_account,omitempty"`
@@ -110,9 +110,9 @@ func alsoFields(err error, f *Fields) error {
 
 // Change is the request of POST /v1/customers/change.
 type Change struct {
-	Customer string  `json:"customer"`
-	Name     *string `json:"name,omitempty"`
-	Segment  *string `json:"segment,omitempty"`
+	Customer string  `flag:",required" help:"the customer's {id}" json:"customer"`
+	Name     *string `help:"the new {name}" json:"name,omitempty"`
+	Segment  *string `help:"the new market {segment}; '' removes it" json:"segment,omitempty"`
 	Fields
 }
 

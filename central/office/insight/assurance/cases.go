@@ -29,15 +29,15 @@ type caseFilter struct {
 // CaseAssignment gives a case an owner.
 type CaseAssignment struct {
 	ID    string `json:"-" path:"id"`
-	Owner string `doc:"A staff login, or empty for nobody." json:"owner" maxLength:"200"`
+	Owner string `doc:"A staff login, or empty for nobody." help:"the staff {login} (default: nobody)" json:"owner" maxLength:"200"`
 }
 
 // CaseOutcome closes a case. It books nothing.
 type CaseOutcome struct {
 	ID        string `json:"-" path:"id"`
-	Outcome   string `enum:"fixed,accepted,false_alarm" json:"outcome"`
-	Note      string `doc:"What was found and done. It is kept for ever, so leave personal data out." json:"note" maxLength:"2000"`
-	Recovered string `doc:"The money that came back, in the case's currency." json:"recovered,omitempty"`
+	Outcome   string `enum:"fixed,accepted,false_alarm" help:"the {outcome}: fixed, accepted or false_alarm" json:"outcome"`
+	Note      string `doc:"What was found and done. It is kept for ever, so leave personal data out." help:"a {text} on what was found and done" json:"note" maxLength:"2000"`
+	Recovered string `doc:"The money that came back, in the case's currency." help:"the {amount} that came back; nothing is booked" json:"recovered,omitempty"`
 }
 
 type caseRow struct {

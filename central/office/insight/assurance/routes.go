@@ -53,8 +53,8 @@ type CaseTotal struct {
 // AssuranceRuleChange changes the fields that it has.
 type AssuranceRuleChange struct {
 	Rule     string  `json:"-" path:"rule"`
-	Owner    *string `doc:"Gets the rule's new cases, and its open ones that nobody has." json:"owner,omitempty" maxLength:"200"`
-	Disabled *bool   `json:"disabled,omitempty"`
+	Owner    *string `doc:"Gets the rule's new cases, and its open ones that nobody has." help:"the staff {login} that gets its cases" json:"owner,omitempty" maxLength:"200"`
+	Disabled *bool   `help:"turn it off; --disabled=false turns it on" json:"disabled,omitempty"`
 }
 
 func (s *service) routes() {

@@ -36,15 +36,16 @@ type Simulation struct {
 	Routers           map[string]string `doc:"By region, the NAS of its sessions." json:"routers,omitempty"`
 }
 
-type simulationChange struct {
-	Enabled           *bool             `json:"enabled,omitempty"`
-	Seed              *int64            `json:"seed,omitempty"`
-	LatePercent       *int64            `json:"late_percent,omitempty" maximum:"100" minimum:"0"`
-	NeverPercent      *int64            `json:"never_percent,omitempty" maximum:"100" minimum:"0"`
-	SessionsPerMonth  *int64            `json:"sessions_per_month,omitempty" maximum:"30" minimum:"0"`
-	GigabytesPerMonth *int64            `json:"gigabytes_per_month,omitempty" maximum:"10000" minimum:"0"`
+// SimulationChange is the request to change the simulation.
+type SimulationChange struct {
+	Enabled           *bool             `flag:"simulate" help:"invent traffic and payments; each of the flags that tune this implies it" json:"enabled,omitempty"`
+	Seed              *int64            `help:"the {number} from which the invented behaviour follows (at first 1)" json:"seed,omitempty"`
+	LatePercent       *int64            `flag:"pay-late" help:"{percent} of accounts that pay late (at first 15)" json:"late_percent,omitempty" maximum:"100" minimum:"0"`
+	NeverPercent      *int64            `flag:"pay-never" help:"{percent} of accounts that never pay (at first 5)" json:"never_percent,omitempty" maximum:"100" minimum:"0"`
+	SessionsPerMonth  *int64            `flag:"sessions" help:"{number} of invented sessions per subscriber and month, 0 to 30 (at first 4)" json:"sessions_per_month,omitempty" maximum:"30" minimum:"0"`
+	GigabytesPerMonth *int64            `flag:"gigabytes" help:"average {volume} per subscriber and month (at first 80)" json:"gigabytes_per_month,omitempty" maximum:"10000" minimum:"0"`
 	TopUp             *string           `json:"top_up,omitempty" maxLength:"30"`
-	Habits            map[string]string `doc:"By account: on_time, late, never, bad_line, or auto to leave it to the seed again. Other accounts keep theirs." json:"habits,omitempty"`
+	Habits            map[string]string `doc:"By account: on_time, late, never, bad_line, or auto to leave it to the seed again. Other accounts keep theirs." flag:"habit" help:"{account=habit} pairs; a habit is on_time, late, never, bad_line, or auto to leave it to the seed" json:"habits,omitempty"`
 	Routers           []string          `doc:"Ids of NAS, at most one in each region. Its sessions are then on that NAS's ports." json:"routers,omitempty" maxItems:"100"`
 }
 
@@ -63,7 +64,7 @@ func (s *Service) routes() {
 		Tag:         "Sandbox", Permission: access.JobsManage, Scope: api.National}, s.change)
 }
 
-func (s *Service) change(ctx context.Context, tx store.Tx, c *api.Call, in simulationChange) (Simulation, error) {
+func (s *Service) change(ctx context.Context, tx store.Tx, c *api.Call, in SimulationChange) (Simulation, error) {
 	if s.env.Sandbox == nil {
 		return Simulation{}, fault.New(fault.Conflict, "", "", "this is a production installation, in which nothing is invented",
 			"make a sandbox with meridian up --sandbox or meridian restore --sandbox")

@@ -19,19 +19,19 @@ const (
 
 // NATRuleName names a rule.
 type NATRuleName struct {
-	Region string `json:"region" minLength:"1"`
-	Name   string `json:"name" pattern:"^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$" patternDescription:"up to 64 letters, digits, dots, hyphens and underscores"`
+	Region string `flag:",required" help:"the region's {name}" json:"region" minLength:"1"`
+	Name   string `flag:",required" help:"the rule's {name}" json:"name" pattern:"^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$" patternDescription:"up to 64 letters, digits, dots, hyphens and underscores"`
 }
 
 // NATRule gives each private address, in order, the next ports of the public addresses.
 type NATRule struct {
 	NATRuleName
-	NAS       string     `doc:"The NAS that gives out the private addresses. Without it, any of the region." json:"nas,omitempty" maxLength:"200"`
-	Private   string     `doc:"An IPv4 network, whose first and last addresses count too, or a range such as 100.64.0.1-100.64.0.126." json:"private" maxLength:"64"`
-	Public    string     `doc:"An IPv4 address, network or range." json:"public" maxLength:"64"`
-	FirstPort int        `doc:"The default is 1024." json:"first_port,omitempty" maximum:"65535" minimum:"0"`
-	Ports     int        `doc:"How many ports each private address has." json:"ports" maximum:"65535" minimum:"1"`
-	SharedBy  int        `doc:"How many private addresses share a public one. The default is as many as fit." json:"shared_by,omitempty" maximum:"65535" minimum:"0"`
+	NAS       string     `doc:"The NAS that gives out the private addresses. Without it, any of the region." help:"the {id} of the NAS that gives out the private addresses (default: any of the region)" json:"nas,omitempty" maxLength:"200"`
+	Private   string     `doc:"An IPv4 network, whose first and last addresses count too, or a range such as 100.64.0.1-100.64.0.126." flag:",required" help:"the private {addresses}: a network or a range" json:"private" maxLength:"64"`
+	Public    string     `doc:"An IPv4 address, network or range." flag:",required" help:"the public {addresses}: an address, a network or a range" json:"public" maxLength:"64"`
+	FirstPort int        `doc:"The default is 1024." help:"the first {port} that is given out (default: 1024)" json:"first_port,omitempty" maximum:"65535" minimum:"0"`
+	Ports     int        `doc:"How many ports each private address has." flag:",required" help:"{number} of ports for each private address" json:"ports" maximum:"65535" minimum:"1"`
+	SharedBy  int        `doc:"How many private addresses share a public one. The default is as many as fit." help:"{number} of private addresses for each public one (default: as many as fit)" json:"shared_by,omitempty" maximum:"65535" minimum:"0"`
 	From      *time.Time `doc:"Since when the device has translated so. The default is now." json:"from,omitempty"`
 	Until     *time.Time `doc:"Absent while the rule is in use." json:"until,omitempty"`
 }

@@ -23,9 +23,9 @@ const RevokePath = "/v1/regions/revoke-certificate"
 
 // CertificateRevocation asks to revoke the certificates of a node or a region.
 type CertificateRevocation struct {
-	Region string `json:"region" minLength:"1"`
-	Node   string `doc:"A node's name, or all for every certificate of the region." json:"node" minLength:"1"`
-	Reason string `doc:"For the audit log." json:"reason" maxLength:"1000" minLength:"1"`
+	Region string `flag:",required" help:"the region's {name}" json:"region" minLength:"1"`
+	Node   string `doc:"A node's name, or all for every certificate of the region." flag:",required" help:"the node's {name}, or \"all\"" json:"node" minLength:"1"`
+	Reason string `doc:"For the audit log." flag:",required" help:"{text} for the audit log" json:"reason" maxLength:"1000" minLength:"1"`
 }
 
 // RevokedCertificates are the certificates of a node, or of all nodes, that were issued up to a time.

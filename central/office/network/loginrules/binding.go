@@ -15,8 +15,8 @@ import (
 // BindingChange replaces a subscription's binding, and makes the region forget what it has learned.
 type BindingChange struct {
 	InPath
-	MAC    string `doc:"The only MAC address allowed, whatever the login rules." json:"mac,omitempty" maxLength:"64"`
-	Exempt bool   `doc:"Allow any device and line." json:"exempt,omitempty"`
+	MAC    string `doc:"The only MAC address allowed, whatever the login rules." help:"from now on, allow only this MAC {address}" json:"mac,omitempty" maxLength:"64"`
+	Exempt bool   `doc:"Allow any device and line." help:"from now on, allow any device and line" json:"exempt,omitempty"`
 }
 
 // BindingState says from where a subscription may log in.

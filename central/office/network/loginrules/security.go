@@ -35,7 +35,7 @@ type AuthenticatorPolicy struct {
 type SecretRotation struct {
 	InPath
 	Secret       string `doc:"8 to 256 bytes." json:"secret" minLength:"1"`
-	OverlapHours *int   `doc:"How long the old secret is accepted too. The default is 24." json:"overlap_hours,omitempty" maximum:"720" minimum:"1"`
+	OverlapHours *int   `default:"24" doc:"How long the old secret is accepted too. The default is 24." help:"{hours} for which the old secret still works" json:"overlap_hours,omitempty" maximum:"720" minimum:"1"`
 }
 
 // secured is a NAS with its setting.

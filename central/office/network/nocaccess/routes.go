@@ -46,8 +46,8 @@ type RegionalAccess struct {
 
 // CredentialRequest asks for a regional credential.
 type CredentialRequest struct {
-	Region string `json:"region" minLength:"1"`
-	Days   int    `doc:"How long it is valid. The default is 30." json:"days,omitempty" maximum:"90" minimum:"1"`
+	Region string `flag:",required" help:"the region's {name}" json:"region" minLength:"1"`
+	Days   int    `default:"30" doc:"How long it is valid. The default is 30." help:"how many {days} it is valid, at most 90" json:"days,omitempty" maximum:"90" minimum:"1"`
 }
 
 // IssuedCredential is a new regional credential.
@@ -60,8 +60,8 @@ type IssuedCredential struct {
 
 // CredentialRevocation names a regional credential to revoke.
 type CredentialRevocation struct {
-	Region string `json:"region" minLength:"1"`
-	Login  string `doc:"Another user's login. It needs the permission staff:manage." json:"login,omitempty"`
+	Region string `flag:",required" help:"the region's {name}" json:"region" minLength:"1"`
+	Login  string `doc:"Another user's login. It needs the permission staff:manage." help:"another user's {name} (default: your own credential)" json:"login,omitempty"`
 }
 
 func (s *service) routes() {

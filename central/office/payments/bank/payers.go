@@ -26,8 +26,8 @@ type Payer struct {
 
 // NewAgent is the request of POST /v1/bank/agents.
 type NewAgent struct {
-	Name        string `json:"name" maxLength:"200"`
-	BankAccount string `doc:"As the statement gives it." json:"bank_account" maxLength:"200"`
+	Name        string `flag:",required" help:"the agent's {name}" json:"name" maxLength:"200"`
+	BankAccount string `doc:"As the statement gives it." flag:",required" help:"the {number} of the account that the agent pays from" json:"bank_account" maxLength:"200"`
 }
 
 func (s *service) savePayers(ctx context.Context, tx store.Tx, list []Payer) (err error) {

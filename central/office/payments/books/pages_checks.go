@@ -163,7 +163,7 @@ func closePage(r *console.Request) error {
 		return err
 	}
 	route, here := web.Path("/v1/books/periods", p.Month), web.Path(periodsPath, p.Month)
-	request := closeRequest{WithoutWaiting: r.Form.Checked("without_waiting"), Reason: r.Form.Get("reason"), RequireReason: true}
+	request := CloseRequest{WithoutWaiting: r.Form.Checked("without_waiting"), Reason: r.Form.Get("reason"), RequireReason: true}
 	if r.Submitted() && r.Submit(route+"/close", request, nil) {
 		return r.Redirect(here+"/close", web.T(r, "The month is closed."))
 	}

@@ -109,7 +109,7 @@ func payoutPage(r *console.Request) error {
 	if err != nil {
 		return err
 	}
-	in := payoutRequest{Partner: st.Partner, Currency: st.Currency, Month: st.Month, Amount: r.Form.Decimal("amount"), Reference: r.Form.Get("reference")}
+	in := PayoutRequest{Partner: st.Partner, Currency: st.Currency, Month: st.Month, Amount: r.Form.Decimal("amount"), Reference: r.Form.Get("reference")}
 	title := web.T(r, "Book the payout")
 	head := web.Header(web.Head{
 		Title: title, Details: []string{st.Partner, monthName(r, st.Month)},

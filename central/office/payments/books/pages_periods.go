@@ -69,7 +69,7 @@ func reopenPage(r *console.Request) error {
 		return err
 	}
 	if r.Submitted() && r.Form.Require(r, "reason") &&
-		r.Submit(web.Path("/v1/books/periods", p.Month, "reopen"), reopenRequest{Reason: r.Form.Get("reason")}, nil) {
+		r.Submit(web.Path("/v1/books/periods", p.Month, "reopen"), ReopenRequest{Reason: r.Form.Get("reason")}, nil) {
 		return r.Redirect(periodsPath, web.T(r, "The month is open again."))
 	}
 	title := web.T(r, "Reopen {month}", monthName(r, p.Month))

@@ -588,7 +588,7 @@ func payoutForm(st PartnerStatement, f *web.Form) templ.Component {
 	})
 }
 
-func payoutConfirmation(in payoutRequest, f *web.Form) templ.Component {
+func payoutConfirmation(in PayoutRequest, f *web.Form) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {

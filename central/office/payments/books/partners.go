@@ -203,15 +203,16 @@ func (st *PartnerStatement) explain(earned sum, bases []shareBasis) {
 	}
 }
 
-type payoutRequest struct {
-	Partner   string `json:"partner" maxLength:"300" minLength:"1"`
-	Currency  string `json:"currency" maxLength:"3" minLength:"3"`
-	Month     string `doc:"The statement's month, YYYY-MM." json:"month"`
-	Amount    string `doc:"At most the statement's payable amount. The rest stays for the next statement." json:"amount"`
-	Reference string `doc:"Of the bank transfer." json:"reference" maxLength:"200" minLength:"1"`
+// PayoutRequest is the request to book a partner's payout.
+type PayoutRequest struct {
+	Partner   string `help:"the partner's {name}" json:"partner" maxLength:"300" minLength:"1"`
+	Currency  string `help:"the statement's {currency}" json:"currency" maxLength:"3" minLength:"3"`
+	Month     string `doc:"The statement's month, YYYY-MM." help:"the statement's {month}, as YYYY-MM" json:"month"`
+	Amount    string `doc:"At most the statement's payable amount. The rest stays for the next statement." help:"the {amount} that was sent" json:"amount"`
+	Reference string `doc:"Of the bank transfer." help:"{text} that identifies the bank transfer" json:"reference" maxLength:"200" minLength:"1"`
 }
 
-func (in payoutRequest) validate(today string) (money.Amount, error) {
+func (in PayoutRequest) validate(today string) (money.Amount, error) {
 	var c fault.Collector
 	c.Add(checkMonth(in.Month))
 	c.Need(in.Month <= monthOf(today) || !isDay(in.Month+"-01"), "month", in.Month, "this month has not begun", "")
@@ -223,7 +224,7 @@ func (in payoutRequest) validate(today string) (money.Amount, error) {
 }
 
 // payOut books a transfer that was made at the bank. The table's key lets a statement be paid once.
-func (s *service) payOut(ctx context.Context, tx store.Tx, c *api.Call, in payoutRequest) (out PartnerPayout, err error) {
+func (s *service) payOut(ctx context.Context, tx store.Tx, c *api.Call, in PayoutRequest) (out PartnerPayout, err error) {
 	amount, err := in.validate(s.today())
 	if err != nil {
 		return out, err

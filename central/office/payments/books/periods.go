@@ -144,16 +144,17 @@ func (s *service) periods(ctx context.Context, _ *api.Call, _ struct{}) (out api
 	return out, err
 }
 
-type closeRequest struct {
+// CloseRequest is the request to close an accounting period.
+type CloseRequest struct {
 	Month          string `json:"-" path:"month"`
-	WithoutWaiting bool   `doc:"Close although regions may still send usage of the month. It is then reported in the first open month." json:"without_waiting,omitempty"`
+	WithoutWaiting bool   `doc:"Close although regions may still send usage of the month. It is then reported in the first open month." help:"close although a region may still send usage of the month" json:"without_waiting,omitempty"`
 
 	Reason        string `doc:"Why the month is closed although a check needs attention." json:"reason,omitempty" maxLength:"200"`
 	RequireReason bool   `doc:"Refuse to close without a reason if a check needs attention, as the console does." json:"require_reason,omitempty"`
 }
 
 // checkReason takes the checks of all months that the request closes.
-func (in closeRequest) checkReason(checks map[string][]periodCheck) error {
+func (in CloseRequest) checkReason(checks map[string][]periodCheck) error {
 	if !in.RequireReason || in.Reason != "" {
 		return nil
 	}
@@ -168,7 +169,7 @@ func (in closeRequest) checkReason(checks map[string][]periodCheck) error {
 	return nil
 }
 
-func (s *service) closePeriod(ctx context.Context, tx store.Tx, c *api.Call, in closeRequest) (out AccountingPeriod, err error) {
+func (s *service) closePeriod(ctx context.Context, tx store.Tx, c *api.Call, in CloseRequest) (out AccountingPeriod, err error) {
 	if err := s.mayClose(ctx, in); err != nil {
 		return out, err
 	}
@@ -261,7 +262,7 @@ func (s *service) finalFigures(ctx context.Context, month string) (monthEnds, ma
 
 // mayClose checks that the month is over and complete, and books what is left of it. It works outside the closing
 // transaction, because that would conflict with every batch that a region sends. Repeating it does no harm.
-func (s *service) mayClose(ctx context.Context, in closeRequest) error {
+func (s *service) mayClose(ctx context.Context, in CloseRequest) error {
 	if err := checkMonth(in.Month); err != nil {
 		return err
 	}
@@ -282,13 +283,14 @@ func (s *service) mayClose(ctx context.Context, in closeRequest) error {
 	return nil
 }
 
-type reopenRequest struct {
+// ReopenRequest is the request to reopen an accounting period.
+type ReopenRequest struct {
 	Month  string `json:"-" path:"month"`
-	Reason string `json:"reason" maxLength:"200" minLength:"1"`
+	Reason string `help:"{text} for the approver and the audit log" json:"reason" maxLength:"200" minLength:"1"`
 }
 
 // reopenPeriod leaves late journals on the day on which they were booked.
-func (s *service) reopenPeriod(ctx context.Context, tx store.Tx, c *api.Call, in reopenRequest) (out AccountingPeriod, err error) {
+func (s *service) reopenPeriod(ctx context.Context, tx store.Tx, c *api.Call, in ReopenRequest) (out AccountingPeriod, err error) {
 	if err := checkMonth(in.Month); err != nil {
 		return out, err
 	}

@@ -153,12 +153,13 @@ func (s *service) view(l link) PaymentLink {
 	return v
 }
 
-type paymentLinkRequest struct {
+// PaymentLinkRequest is the request for a payment link.
+type PaymentLinkRequest struct {
 	Account  string `json:"-" path:"id"`
-	Gateway  string `doc:"Default: the first that takes the account's currency." json:"gateway,omitempty"`
-	Invoice  string `doc:"The number or id of an unpaid invoice." json:"invoice,omitempty"`
-	Amount   string `doc:"Default: what is unpaid of the invoice." form:"decimal" json:"amount,omitempty"`
-	SaveCard bool   `doc:"Offer the payer to save the card for automatic payments." json:"save_card,omitempty"`
+	Gateway  string `doc:"Default: the first that takes the account's currency." help:"the gateway's {id}; default: the first that takes the account's currency" json:"gateway,omitempty"`
+	Invoice  string `doc:"The number or id of an unpaid invoice." help:"the {number} of an unpaid invoice" json:"invoice,omitempty"`
+	Amount   string `doc:"Default: what is unpaid of the invoice." form:"decimal" help:"the {amount}; default: what is unpaid of the invoice" json:"amount,omitempty"`
+	SaveCard bool   `doc:"Offer the payer to save the card for automatic payments." help:"offer the payer to save the card for automatic payments" json:"save_card,omitempty"`
 }
 
 // gatewaysFor lists the gateways at which a payment in a currency may start.
@@ -167,7 +168,7 @@ func (s *service) gatewaysFor(ctx context.Context, tx store.Tx, currency money.C
 	return slices.DeleteFunc(list, func(g gateway) bool { return !s.usable(g) || cmp.Or(g.Currency, currency) != currency }), err
 }
 
-func (s *service) createLink(ctx context.Context, tx store.Tx, c *api.Call, in paymentLinkRequest) (out PaymentLink, _ error) {
+func (s *service) createLink(ctx context.Context, tx store.Tx, c *api.Call, in PaymentLinkRequest) (out PaymentLink, _ error) {
 	account, err := s.Core.Accounts.Account(ctx, tx, "id", in.Account)
 	if err != nil {
 		return out, err

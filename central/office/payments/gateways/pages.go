@@ -195,7 +195,7 @@ func accountPage(r *console.Request) error {
 		return r.Render(title, head, web.Empty(web.T(r, "This customer has no such account.")))
 	}
 	if r.Submitted() {
-		in := web.Bind(r, f, paymentLinkRequest{})
+		in := web.Bind(r, f, PaymentLinkRequest{})
 		if (in.Invoice != "" || f.Require(r, "amount")) && r.Submit(web.Path("/v1/accounts", v.account.ID, "payment-links"), in, nil) {
 			return r.Redirect(frame.Link(o.ID, customerPage, "account", v.account.ID), web.T(r, "The link is ready. Copy it and send it to the customer."))
 		}

@@ -61,7 +61,7 @@ func (c SelfCare) Start(ctx context.Context, tx store.Tx, in OwnPayment) (Paymen
 	if unpaid >= maxUnpaidPerDay {
 		return PaymentLink{}, fault.New(fault.Conflict, "", "", "too many card payments were left unfinished today", "choose another way to pay")
 	}
-	l, err := c.s.createLink(ctx, tx, &api.Call{}, paymentLinkRequest{
+	l, err := c.s.createLink(ctx, tx, &api.Call{}, PaymentLinkRequest{
 		Account: in.Account, Gateway: o.Gateways[at].ID, Invoice: in.Invoice, Amount: in.Amount, SaveCard: in.SaveCard,
 	})
 	if err == nil && in.TopUpBelow > 0 {

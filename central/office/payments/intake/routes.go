@@ -64,18 +64,19 @@ func ParseAmount(field, text string) (money.Amount, error) {
 	return sum, nil
 }
 
-type depositRequest struct {
+// DepositRequest is the request to book a payment.
+type DepositRequest struct {
 	Account   string         `json:"account"`
-	Amount    string         `json:"amount"`
+	Amount    string         `flag:",required" help:"the amount as a {decimal}, such as 5.00" json:"amount"`
 	Currency  money.Currency `json:"currency,omitempty"`
-	Method    string         `json:"method"`
-	Reference string         `json:"reference,omitempty"`
-	Channel   string         `doc:"Where the payment came from, such as a gateway's name." json:"channel,omitempty"`
-	ID        string         `doc:"The channel's id of the payment." json:"channel_payment_id,omitempty"`
-	Invoice   string         `doc:"The number or id of the invoice to settle first." json:"invoice,omitempty"`
-	Received  string         `doc:"The day on which the bank or agent got the money, at most 90 days ago. Default: today." json:"received_on,omitempty"`
+	Method    string         `help:"payment {method}, such as bank, card or desk" json:"method"`
+	Reference string         `help:"the payer's {reference}" json:"reference,omitempty"`
+	Channel   string         `doc:"Where the payment came from, such as a gateway's name." help:"the {name} of the channel that the payment came through" json:"channel,omitempty"`
+	ID        string         `doc:"The channel's id of the payment." help:"the channel's {id} of the payment; with --channel, it is credited once for ever" json:"channel_payment_id,omitempty"`
+	Invoice   string         `doc:"The number or id of the invoice to settle first." help:"the {number} of the invoice to settle first" json:"invoice,omitempty"`
+	Received  string         `doc:"The day on which the bank or agent got the money, at most 90 days ago. Default: today." help:"the {day} on which the bank got the money, as YYYY-MM-DD (default: today)" json:"received_on,omitempty"`
 
-	NotDuplicate bool `doc:"Credit it although it seems to repeat a statement's transfer or, after a restore, a voucher." json:"not_duplicate,omitempty"`
+	NotDuplicate bool `doc:"Credit it although it seems to repeat a statement's transfer or, after a restore, a voucher." help:"credit it although it seems to repeat a statement's transfer or, after a restore, a voucher" json:"not_duplicate,omitempty"`
 }
 
 // Deposit is the response of POST /v1/deposits.
@@ -93,8 +94,8 @@ type Deposit struct {
 	DuplicateOf string         `doc:"The id of an earlier payment that this one probably repeats. Both are credited." json:"probable_duplicate_of,omitempty"`
 }
 
-func (s *Service) takePayment(ctx context.Context, tx store.Tx, c *api.Call, in depositRequest) (Deposit, error) {
-	out, err := s.takePayments(ctx, tx, []*api.Call{c}, []depositRequest{in})
+func (s *Service) takePayment(ctx context.Context, tx store.Tx, c *api.Call, in DepositRequest) (Deposit, error) {
+	out, err := s.takePayments(ctx, tx, []*api.Call{c}, []DepositRequest{in})
 	if err != nil {
 		return Deposit{}, err
 	}
@@ -102,7 +103,7 @@ func (s *Service) takePayment(ctx context.Context, tx store.Tx, c *api.Call, in 
 }
 
 // takePayments books the payments that have a channel's id, and then the others.
-func (s *Service) takePayments(ctx context.Context, tx store.Tx, calls []*api.Call, in []depositRequest) ([]Deposit, error) {
+func (s *Service) takePayments(ctx context.Context, tx store.Tx, calls []*api.Call, in []DepositRequest) ([]Deposit, error) {
 	if err := store.ByKey(ctx, tx); err != nil {
 		return nil, err
 	}
@@ -165,9 +166,9 @@ func (s *Service) takePayments(ctx context.Context, tx store.Tx, calls []*api.Ca
 	return out, ConfirmSecond(ctx, tx, confirmed...)
 }
 
-func (in *depositRequest) hasID() bool { return in.Channel != "" || in.ID != "" }
+func (in *DepositRequest) hasID() bool { return in.Channel != "" || in.ID != "" }
 
-func (in *depositRequest) payment(ctx context.Context, tx store.Tx) (p Payment, err error) {
+func (in *DepositRequest) payment(ctx context.Context, tx store.Tx) (p Payment, err error) {
 	p = Payment{Channel: in.Channel, ID: in.ID, Account: in.Account, Currency: in.Currency, Method: in.Method,
 		Reference: in.Reference,
 		Received:  in.Received}

@@ -52,8 +52,8 @@ func (s *service) refuseHeld(ctx context.Context, tx store.Tx, v Voucher) error 
 
 // VoucherBlocks is the request of POST /v1/vouchers/block.
 type VoucherBlocks struct {
-	Serials []string `json:"serials" maxItems:"5000" minItems:"1"`
-	Reason  string   `json:"reason" maxLength:"200" minLength:"1"`
+	Serials []string `flag:",required" help:"their serial {numbers}, separated by commas" json:"serials" maxItems:"5000" minItems:"1"`
+	Reason  string   `help:"{text} that the voucher's page shows" json:"reason" maxLength:"200" minLength:"1"`
 }
 
 // BlockedVouchers is its result.

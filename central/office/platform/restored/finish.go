@@ -11,11 +11,12 @@ import (
 
 const finishPath = "/v1/recovery/finish"
 
-type finishRequest struct {
+// FinishRequest is the request to finish a recovery.
+type FinishRequest struct {
 	Series  []hold.LastNumber `doc:"The last number of each series that has lost documents." json:"series,omitempty" maxItems:"1000"`
-	NoOther bool              `doc:"No other series has lost a document." json:"no_other_documents,omitempty"`
-	Discard *bool             `doc:"First drop the messages, campaigns, webhooks and reports that may have been sent. The default is true." json:"discard,omitempty"`
-	Force   bool              `doc:"Release cards although the gateways were not checked." json:"force,omitempty"`
+	NoOther bool              `doc:"No other series has lost a document." help:"the series that --last does not name have lost no document" json:"no_other_documents,omitempty"`
+	Discard *bool             `default:"true" doc:"First drop the messages, campaigns, webhooks and reports that may have been sent. The default is true." help:"first drop the messages, campaigns, webhooks and reports that may have been sent already" json:"discard,omitempty"`
+	Force   bool              `doc:"Release cards although the gateways were not checked." help:"release cards although the gateways were not checked, or payments are not booked" json:"force,omitempty"`
 }
 
 type finishedRecovery struct {
@@ -26,7 +27,7 @@ type finishedRecovery struct {
 }
 
 // finish confirms the number series, releases every kind and reviews the findings, or does none of it.
-func (s service) finish(ctx context.Context, tx store.Tx, c *api.Call, in finishRequest) (out finishedRecovery, err error) {
+func (s service) finish(ctx context.Context, tx store.Tx, c *api.Call, in FinishRequest) (out finishedRecovery, err error) {
 	state, err := s.Holds.Load(ctx, tx)
 	if err != nil {
 		return out, err
@@ -52,7 +53,7 @@ func (s service) finish(ctx context.Context, tx store.Tx, c *api.Call, in finish
 		out.Released++
 		out.Discarded += released.Discarded
 	}
-	out.RestoreReview, err = s.review(ctx, tx, c, reviewRequest{})
+	out.RestoreReview, err = s.review(ctx, tx, c, ReviewRequest{})
 	c.Object = "recovery"
 	return out, err
 }

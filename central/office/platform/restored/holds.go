@@ -69,9 +69,9 @@ func sumMissing(ctx context.Context, tx store.Tx) ([]missingMoney, error) {
 
 // HoldRelease asks to end a hold.
 type HoldRelease struct {
-	Kind    string `enum:"staff,cards,vouchers,payouts,background,collections,messages,campaigns,webhooks,reports,mailbox,credit_checks,exports" json:"kind"`
-	Discard *bool  `doc:"First drop what may have been sent already. The default is true for messages, campaigns, webhooks and reports." json:"discard,omitempty"`
-	Force   bool   `doc:"Release cards although the gateways were not checked, or payments are not booked." json:"force,omitempty"`
+	Kind    string `enum:"staff,cards,vouchers,payouts,background,collections,messages,campaigns,webhooks,reports,mailbox,credit_checks,exports" flag:",required" help:"the {kind}, as meridian ctl recovery holds lists it" json:"kind"`
+	Discard *bool  `default:"true" doc:"First drop what may have been sent already. The default is true for messages, campaigns, webhooks and reports." help:"first drop the messages, campaigns, webhooks or reports that may have been sent already" json:"discard,omitempty"`
+	Force   bool   `doc:"Release cards although the gateways were not checked, or payments are not booked." help:"release cards although the gateways were not checked, or payments are not booked" json:"force,omitempty"`
 }
 
 // ReleasedHold is the result of a release.

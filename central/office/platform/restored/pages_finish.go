@@ -52,7 +52,7 @@ func (s series) field(r *console.Request) web.Field {
 // submitFinish sends the form that ends all holds, and reports success.
 func submitFinish(r *console.Request, waiting []series) bool {
 	f := r.Form
-	in := finishRequest{NoOther: f.Checked("no_other_documents"), Discard: new(f.Checked("discard")), Force: f.Checked("force")}
+	in := FinishRequest{NoOther: f.Checked("no_other_documents"), Discard: new(f.Checked("discard")), Force: f.Checked("force")}
 	for _, s := range waiting {
 		name := s.field(r).Name
 		if f.Get(name) == "" {

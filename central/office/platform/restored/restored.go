@@ -40,8 +40,9 @@ type findingFilter struct {
 	Kind string `json:"-" maxLength:"100" query:"kind"`
 }
 
-type reviewRequest struct {
-	Kind string `doc:"Only findings of this kind." json:"kind,omitempty" maxLength:"100"`
+// ReviewRequest is the request to mark findings as reviewed.
+type ReviewRequest struct {
+	Kind string `doc:"Only findings of this kind." help:"only findings of this {kind}, such as excess, account, order or staff" json:"kind,omitempty" maxLength:"100"`
 }
 
 // RestoreReview is the result of marking findings as reviewed.
@@ -50,9 +51,10 @@ type RestoreReview struct {
 	Open     int64 `doc:"Findings that stay open, such as an excess that is not explained yet." json:"open"`
 }
 
-type writeOffRequest struct {
-	Account string `json:"account" maxLength:"200" minLength:"1"`
-	Reason  string `json:"reason" maxLength:"200" minLength:"1"`
+// WriteOffRequest is the request to write off an account's excess.
+type WriteOffRequest struct {
+	Account string `help:"the account's {id}" json:"account" maxLength:"200" minLength:"1"`
+	Reason  string `help:"{text} for the account's statement and the audit log" json:"reason" maxLength:"200" minLength:"1"`
 }
 
 // RestoreWriteOff is an excess that was booked as a loss.
@@ -135,7 +137,7 @@ func (s service) list(ctx context.Context, tx store.Tx, _ *api.Call, in findingF
 }
 
 // review leaves an unexplained excess open, because it would absorb the account's next payments unnoticed.
-func (s service) review(ctx context.Context, tx store.Tx, c *api.Call, in reviewRequest) (out RestoreReview, err error) {
+func (s service) review(ctx context.Context, tx store.Tx, c *api.Call, in ReviewRequest) (out RestoreReview, err error) {
 	c.Object = "recovery/findings"
 	out.Reviewed, err = corerows.ReviewFindings(ctx, tx, in.Kind)
 	if err != nil {
@@ -145,7 +147,7 @@ func (s service) review(ctx context.Context, tx store.Tx, c *api.Call, in review
 	return out, err
 }
 
-func (s service) writeOff(ctx context.Context, tx store.Tx, c *api.Call, in writeOffRequest) (RestoreWriteOff, error) {
+func (s service) writeOff(ctx context.Context, tx store.Tx, c *api.Call, in WriteOffRequest) (RestoreWriteOff, error) {
 	c.Object = "account/" + in.Account
 	p, err := s.Core.Payments.WriteOffExcessTx(ctx, tx, in.Account, in.Reason)
 	if err != nil {

@@ -16,14 +16,14 @@ import (
 
 // MassSelection says whom a mass change is for: a list with ids or a filter, a file, or the rows of an earlier change.
 type MassSelection struct {
-	List   string   `enum:"customers,accounts,subscriptions" json:"list,omitempty"`
-	IDs    []string `doc:"Of that list." json:"ids,omitempty" maxItems:"10000"`
-	All    bool     `doc:"In place of ids: everything that the filter matches." json:"all,omitempty"`
-	Filter string   `doc:"The list's query, as region=north&offering=home." json:"filter,omitempty" maxLength:"2000"`
+	List   string   `enum:"customers,accounts,subscriptions" help:"select from this {list}: customers, accounts or subscriptions" json:"list,omitempty"`
+	IDs    []string `doc:"Of that list." help:"select these {ids} of the list" json:"ids,omitempty" maxItems:"10000"`
+	All    bool     `doc:"In place of ids: everything that the filter matches." help:"select all of the list that the filter matches" json:"all,omitempty"`
+	Filter string   `doc:"The list's query, as region=north&offering=home." help:"the list's {query}, such as region=north&offering=home" json:"filter,omitempty" maxLength:"2000"`
 	File   string   `doc:"CSV or XLSX in base64, with a column subscription, login, account, contract_number or customer." form:"-" json:"file,omitempty"`
-	RowsOf string   `doc:"An earlier mass change. Its rows that took effect are selected." json:"rows_of,omitempty"`
+	RowsOf string   `doc:"An earlier mass change. Its rows that took effect are selected." help:"select the rows that the mass change with this {id} has changed" json:"rows_of,omitempty"`
 
-	Encoding string `doc:"Of the file. The default is UTF-8." form:"-" json:"encoding,omitempty" maxLength:"40"`
+	Encoding string `doc:"Of the file. The default is UTF-8." form:"-" help:"{name} of the file's encoding (default: UTF-8)" json:"encoding,omitempty" maxLength:"40"`
 }
 
 func errTooMany() error {

@@ -23,31 +23,31 @@ import (
 // MassTerms is what a mass change does, and when. Each action takes only its own fields.
 type MassTerms struct {
 	Action string `enum:"change_plan,discount,end_discount,credit,charge,pause,resume,bar,unbar,tag,untag,message,terminate,retire_plan,compensate,credit_limit,catch_up,convert_bars" json:"action"`
-	When   string `doc:"now, which is the default, period_end, or a day as 2027-07-01." json:"when,omitempty" maxLength:"20"`
-	Reason string `doc:"Invoices show that of a credit or a charge. Leave personal data out." json:"reason" maxLength:"100"`
+	When   string `doc:"now, which is the default, period_end, or a day as 2027-07-01." help:"{time}: now, period_end, or a day such as 2027-07-01" json:"when,omitempty" maxLength:"20"`
+	Reason string `doc:"Invoices show that of a credit or a charge. Leave personal data out." help:"{text} that says why; invoices show that of a credit or a charge" json:"reason" maxLength:"100"`
 
-	Offering string `doc:"The new plan. With rows_of, the default is the plan before." json:"offering,omitempty" maxLength:"200"`
-	Percent  string `doc:"Of a discount." form:"decimal" json:"percent,omitempty" maxLength:"20"`
-	Amount   string `doc:"For each row." form:"decimal" json:"amount,omitempty" maxLength:"30" needs:"money:read"`
-	Currency string `doc:"Of the amount. The default is the installation's." json:"currency,omitempty" maxLength:"3"`
-	Until    string `doc:"A discount's last day, or the day on which a pause ends." json:"until,omitempty" maxLength:"20"`
-	Tag      string `json:"tag,omitempty" maxLength:"40"`
-	Channel  string `enum:"email,sms,telegram" json:"channel,omitempty"`
-	Subject  string `doc:"Of an e-mail." json:"subject,omitempty" maxLength:"200"`
-	Text     string `doc:"Of a message. {name} is the customer's name." json:"text,omitempty" maxLength:"4000"`
-	Cause    string `doc:"A termination's reason code. The default is other." json:"cause,omitempty" maxLength:"40"`
+	Offering string `doc:"The new plan. With rows_of, the default is the plan before." help:"{id} of the new plan" json:"offering,omitempty" maxLength:"200"`
+	Percent  string `doc:"Of a discount." form:"decimal" help:"a discount's {number} of percent" json:"percent,omitempty" maxLength:"20"`
+	Amount   string `doc:"For each row." form:"decimal" help:"{amount} for each row" json:"amount,omitempty" maxLength:"30" needs:"money:read"`
+	Currency string `doc:"Of the amount. The default is the installation's." help:"{code} of the amount's currency; the default is the installation's" json:"currency,omitempty" maxLength:"3"`
+	Until    string `doc:"A discount's last day, or the day on which a pause ends." help:"a discount's last {day}, or the day on which a pause ends" json:"until,omitempty" maxLength:"20"`
+	Tag      string `help:"the {tag} to add or remove" json:"tag,omitempty" maxLength:"40"`
+	Channel  string `enum:"email,sms,telegram" help:"a message's {channel}: email, sms or telegram" json:"channel,omitempty"`
+	Subject  string `doc:"Of an e-mail." help:"an e-mail's subject {text}" json:"subject,omitempty" maxLength:"200"`
+	Text     string `doc:"Of a message. {name} is the customer's name." help:"a message's {text}" json:"text,omitempty" maxLength:"4000"`
+	Cause    string `doc:"A termination's reason code. The default is other." help:"a termination's reason {code}" json:"cause,omitempty" maxLength:"40"`
 
-	CausedBy orders.Cause `doc:"Of a termination. Default: customer. operator waives exit fees." enum:"customer,operator,collections" json:"caused_by,omitempty"`
+	CausedBy orders.Cause `doc:"Of a termination. Default: customer. operator waives exit fees." enum:"customer,operator,collections" help:"{who} ends the services: customer (the default), collections, or operator, which waives exit fees" json:"caused_by,omitempty"`
 
-	TaxCode *string `doc:"Of a credit or a charge; none for no tax. The default is the default tax." json:"tax_code,omitempty" maxLength:"32"`
-	Force   bool    `doc:"Do not skip rows for a warning, such as a minimum term." json:"force,omitempty"`
+	TaxCode *string `doc:"Of a credit or a charge; none for no tax. The default is the default tax." help:"{code} of a credit or a charge, or none; the default is the default tax" json:"tax_code,omitempty" maxLength:"32"`
+	Force   bool    `doc:"Do not skip rows for a warning, such as a minimum term." help:"do not skip rows for a warning, such as a minimum term" json:"force,omitempty"`
 
-	Kind string `doc:"Of a credit limit. Without it or the amount, each account keeps its own." enum:"fixed,usage" json:"kind,omitempty"`
+	Kind string `doc:"Of a credit limit. Without it or the amount, each account keeps its own." enum:"fixed,usage" help:"a credit limit's {kind}: fixed or usage" json:"kind,omitempty"`
 
-	Branch string `doc:"Of catch_up and convert_bars, in place of a selection." json:"branch,omitempty" maxLength:"200"`
-	Only   string `doc:"With branch: kinds, or ids of accounts or services, separated by commas." json:"only,omitempty" maxLength:"20000"`
+	Branch string `doc:"Of catch_up and convert_bars, in place of a selection." help:"{id} of the acquired branch, for catch_up and convert_bars" json:"branch,omitempty" maxLength:"200"`
+	Only   string `doc:"With branch: kinds, or ids of accounts or services, separated by commas." help:"only a branch's rows in this {list} of kinds, accounts or services, separated by commas" json:"only,omitempty" maxLength:"20000"`
 
-	FromToday bool `doc:"Of catch_up: apply undated changes from today, and leave earlier fees alone." json:"from_today,omitempty"`
+	FromToday bool `doc:"Of catch_up: apply undated changes from today, and leave earlier fees alone." help:"for catch_up: apply undated changes from today, and leave earlier fees alone" json:"from_today,omitempty"`
 
 	Forecast string `doc:"Of retire_plan: the forecast whose wave it is." form:"-" json:"forecast,omitempty"`
 	Undoes   string `doc:"In responses: the plan change that this one reverses." form:"-" json:"undoes,omitempty"`

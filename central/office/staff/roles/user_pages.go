@@ -171,7 +171,7 @@ func newUserPage(r *console.Request) error {
 		f.Set("regions", r.User.Regions...)
 	}
 	var created User
-	if r.Submitted() && r.Submit("/v1/users", web.Bind(r, f, newUser{}), &created) {
+	if r.Submitted() && r.Submit("/v1/users", web.Bind(r, f, NewUser{}), &created) {
 		if r.CanOpen(usersPath + "/{login}/sign-in") {
 			return r.Redirect(created.page("sign-in"), web.T(r, "The user was created. Now give them a way to sign in."))
 		}

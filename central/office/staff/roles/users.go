@@ -65,10 +65,11 @@ type userPath struct {
 	Login string `json:"-" path:"login"`
 }
 
-type newUser struct {
-	Login    string      `json:"login" minLength:"1"`
-	Role     access.Role `json:"role" minLength:"1"`
-	Regions  []string    `doc:"Leave it out for all regions." json:"regions,omitempty"`
+// NewUser is the request to create a staff user.
+type NewUser struct {
+	Login    string      `flag:",required" help:"the user's {name}, as the audit log will show it" json:"login" minLength:"1"`
+	Role     access.Role `flag:",required" help:"{role}: admin, agent, cashier, finance, marketer, noc, analyst, security, operator, auditor, or one of your own" json:"role" minLength:"1"`
+	Regions  []string    `doc:"Leave it out for all regions." help:"the only {regions} that the user may see, separated by commas (default: all)" json:"regions,omitempty"`
 	Name     string      `json:"name,omitempty"`
 	Email    string      `json:"email,omitempty"`
 	Language string      `json:"language,omitempty"`
@@ -151,7 +152,7 @@ func (s *service) getUser(ctx context.Context, tx store.Tx, c *api.Call, in user
 
 func newToken() string { return rand.Text() + rand.Text() }
 
-func (s *service) createUser(ctx context.Context, tx store.Tx, c *api.Call, in newUser) (out UserWithToken, err error) {
+func (s *service) createUser(ctx context.Context, tx store.Tx, c *api.Call, in NewUser) (out UserWithToken, err error) {
 	if strings.Trim(in.Login, "./") == "" {
 		return out, fault.Bad("login", in.Login, "not a valid login", "use letters and digits")
 	}

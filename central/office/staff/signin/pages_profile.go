@@ -151,7 +151,7 @@ func (s *Service) userPage(r *console.Request) error {
 		if r.Submit(route+"/link", nil, &link) && link.Path == "" {
 			return r.RedirectWith(web.Here(r), web.Warn, web.T(r, "A link is shown only once. Create a new one if you did not copy it."))
 		}
-	case r.Submit(route+"/reset", web.Bind(r, f, reset{}), nil):
+	case r.Submit(route+"/reset", web.Bind(r, f, Reset{}), nil):
 		return r.Redirect(web.Here(r), web.T(r, "Done. The user is signed out everywhere."))
 	}
 	var st Status

@@ -66,16 +66,18 @@ type ofSession struct {
 	ID string `json:"-" path:"id"`
 }
 
-type newPassword struct {
+// NewPassword is the request to set a user's password.
+type NewPassword struct {
 	ofUser
 	Password string `doc:"12 to 128 characters." json:"password"`
 }
 
-type reset struct {
+// Reset is the request to reset a user's sign-in.
+type Reset struct {
 	ofUser
-	Password bool `doc:"Remove the password."                                              json:"password,omitempty"`
-	TOTP     bool `doc:"Turn two-step sign-in off."                                        json:"totp,omitempty"`
-	OIDC     bool `doc:"Unlink the provider's account. The next single sign-on links one." json:"oidc,omitempty"`
+	Password bool `doc:"Remove the password."                                              flag:"remove-password" help:"also remove the password" json:"password,omitempty"`
+	TOTP     bool `doc:"Turn two-step sign-in off."                                        help:"also turn two-step sign-in off, as after a lost phone" json:"totp,omitempty"`
+	OIDC     bool `doc:"Unlink the provider's account. The next single sign-on links one." help:"also unlink the account at the single sign-on provider" json:"oidc,omitempty"`
 }
 
 type singleSignOnReset struct {
@@ -211,7 +213,7 @@ func (c credentials) summary() map[string]bool {
 	return map[string]bool{"password": c.Password != "", "totp": c.twoStep(), "oidc": c.OIDCSubject != ""}
 }
 
-func (s *Service) setUserPassword(ctx context.Context, tx store.Tx, c *api.Call, in newPassword) (Status, error) {
+func (s *Service) setUserPassword(ctx context.Context, tx store.Tx, c *api.Call, in NewPassword) (Status, error) {
 	a, err := s.managed(ctx, tx, c, in.Login)
 	if err != nil {
 		return Status{}, err
@@ -232,7 +234,7 @@ func (s *Service) setUserPassword(ctx context.Context, tx store.Tx, c *api.Call,
 	return s.status(ctx, tx, a.Principal)
 }
 
-func (s *Service) resetSignIn(ctx context.Context, tx store.Tx, c *api.Call, in reset) (Status, error) {
+func (s *Service) resetSignIn(ctx context.Context, tx store.Tx, c *api.Call, in Reset) (Status, error) {
 	a, err := s.managed(ctx, tx, c, in.Login)
 	if err != nil {
 		return Status{}, err

@@ -44,8 +44,8 @@ type previewRequest struct {
 // MergeRequest is the request of POST /v1/customers/{id}/merge.
 type MergeRequest struct {
 	ID     string `json:"-" path:"id"`
-	Into   string `doc:"The customer who stays." json:"into"`
-	Reason string `doc:"The audit log keeps it for good, so it should hold no personal data." json:"reason" maxLength:"500" minLength:"1"`
+	Into   string `doc:"The customer who stays." flag:",required" help:"the {id} of the customer who stays" json:"into"`
+	Reason string `doc:"The audit log keeps it for good, so it should hold no personal data." help:"the {text} for the audit log and the customer's history" json:"reason" maxLength:"500" minLength:"1"`
 }
 
 // CustomerMerge is the response of a merge, and its entry in the audit log.

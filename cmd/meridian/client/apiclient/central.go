@@ -42,10 +42,6 @@ type Deposit struct {
 	Reference string `json:"reference,omitempty"`
 	Channel   string `json:"channel,omitempty"`
 	ChannelID string `json:"channel_payment_id,omitempty"`
-	Invoice   string `json:"invoice,omitempty"`
-
-	ReceivedOn   string `json:"received_on,omitempty"`
-	NotDuplicate bool   `json:"not_duplicate,omitempty"`
 }
 
 // OfferingVersion is a published version.

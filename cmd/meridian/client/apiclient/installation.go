@@ -32,13 +32,10 @@ type Installation struct {
 	Zone     string `json:"zone"`
 }
 
-// Installation reads the centre's defaults. A centre that predates the route has none.
+// Installation reads the centre's defaults.
 func (c *Client) Installation(ctx context.Context) (Installation, error) {
 	var out Installation
 	err := c.get(ctx, "/v1/installation", &out)
-	if Refused(err, http.StatusNotFound) {
-		return Installation{}, nil
-	}
 	return out, err
 }
 

@@ -57,7 +57,7 @@ func Run(ctx context.Context, cfg Config, table *tabular.Reader) (*Summary, erro
 	case errors.Is(err, importer.ErrTemporaryFile):
 		return summary, exitcode.Missing("%w", err)
 	case apiclient.Refused(centre.failure, http.StatusNotFound):
-		return summary, exitcode.Check("%w\nthis server cannot import: check that the URL is the centre's, and upgrade the centre", centre.failure)
+		return summary, exitcode.Check("%w\nthis server cannot import: check that the URL is the centre's", centre.failure)
 	case centre.failure != nil:
 		return summary, err
 	}

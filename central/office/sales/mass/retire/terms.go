@@ -16,18 +16,18 @@ import (
 
 // ForecastTerms has the old plans and one of three things: the plans that may replace them, a percentage, or a draft.
 type ForecastTerms struct {
-	Name   string   `json:"name" maxLength:"100"`
-	Plans  []string `doc:"The old plans, in one currency." json:"plans" maxItems:"1000"`
-	Months int      `doc:"Of usage. Default: 3." json:"months,omitempty" maximum:"6" minimum:"0"`
-	Day    string   `doc:"Each service changes at its first renewal from this day on." json:"day,omitempty" maxLength:"20"`
+	Name   string   `help:"the forecast's {title}" json:"name" maxLength:"100"`
+	Plans  []string `doc:"The old plans, in one currency." flag:",required" help:"the {ids} of the old plans; * matches any text, so BRANCH-* names a branch's plans" json:"plans" maxItems:"1000"`
+	Months int      `default:"3" doc:"Of usage. Default: 3." help:"rate the usage of so many {months}" json:"months,omitempty" maximum:"6" minimum:"0"`
+	Day    string   `doc:"Each service changes at its first renewal from this day on." help:"the first {day} of the moves (default: a week after the notice period)" json:"day,omitempty" maxLength:"20"`
 
-	Targets     []string `doc:"The plans that may replace them." json:"targets,omitempty" maxItems:"50"`
-	Prefer      string   `doc:"Default: closest in price." enum:"closest,cheapest" json:"prefer,omitempty"`
-	MaxRise     string   `doc:"Percent of the monthly bill. Default: no limit." form:"decimal" json:"max_rise,omitempty"`
-	AllowSlower bool     `json:"allow_slower,omitempty"`
-	InTerm      bool     `doc:"Also move services within a minimum term." json:"in_term,omitempty"`
-	TaperMonths int      `doc:"A discount spreads a rise over them." json:"taper_months,omitempty" maximum:"12" minimum:"0"`
-	NoticeDays  int      `doc:"Default: 30." json:"notice_days,omitempty" maximum:"180" minimum:"0"`
+	Targets     []string `doc:"The plans that may replace them." flag:",required" help:"the {ids} of the plans that may replace them; * matches any text" json:"targets,omitempty" maxItems:"50"`
+	Prefer      string   `default:"closest" doc:"Default: closest in price." enum:"closest,cheapest" help:"the {choice} among the plans that fit: closest in price, or cheapest" json:"prefer,omitempty"`
+	MaxRise     string   `doc:"Percent of the monthly bill. Default: no limit." form:"decimal" help:"the highest rise of a bill, in {percent}; empty for no limit" json:"max_rise,omitempty"`
+	AllowSlower bool     `help:"allow a slower plan" json:"allow_slower,omitempty"`
+	InTerm      bool     `doc:"Also move services within a minimum term." help:"also move services within a minimum term" json:"in_term,omitempty"`
+	TaperMonths int      `doc:"A discount spreads a rise over them." help:"a discount spreads a rise over so many {months}" json:"taper_months,omitempty" maximum:"12" minimum:"0"`
+	NoticeDays  int      `default:"30" doc:"Default: 30." help:"notify customers this many {days} before their plan changes" json:"notice_days,omitempty" maximum:"180" minimum:"0"`
 
 	FeeChange string `doc:"What if: the fees change by this percentage." form:"decimal" json:"fee_change,omitempty"`
 	YAML      string `doc:"What if: they get the offering in this catalog file." form:"-" json:"yaml,omitempty"`
