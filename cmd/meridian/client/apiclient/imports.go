@@ -19,14 +19,17 @@ func (c *Client) CheckSubscribers(ctx context.Context, rows []imports.Row) (out 
 	return out, err
 }
 
-// ImportAll imports up to imports.MaxRows subscribers, whose deposits become opening balances. A refused row is an error.
+// ImportAll imports up to imports.MaxRows subscribers, whose deposits become opening balances, and whose first fees are
+// due at once. A refused row is an error.
 func (c *Client) ImportAll(ctx context.Context, key string, list []Subscriber) error {
+	const longAgo = "2000-01-31"
 	rows := make([]imports.Row, len(list))
 	for i := range list {
 		s := &list[i]
 		rows[i] = imports.Row{
 			CustomerID: s.CustomerID, AccountID: s.AccountID, SubscriptionID: s.SubscriptionID, Name: s.Name, Currency: s.Currency,
 			Region: s.Home, Login: s.Login, Password: s.Password, Offering: s.Offering, Balance: s.Deposit,
+			PaidUntil: longAgo,
 		}
 	}
 	result, err := c.ImportSubscribers(ctx, key, rows)
