@@ -81,7 +81,7 @@ const (
 	LevelGiven     = 10 // records keep every address that an Accept or a report gave, and the error of the NAS's clock
 	LevelClosed    = 10 // a region remembers that a NAS signs, a garden takes no IPv6 prefix, and profiles inherit speeds
 	LevelOneTime   = 10 // a new epoch keeps one-time allowances, and a refunded message returns its free units
-	LevelPunctual  = 10 // a usage limit follows due dates also while billing is run by hand
+	LevelPunctual  = 10 // a usage limit follows due dates also while billing is manual
 )
 
 // LevelOf is the level that a region must have before the command is proposed.

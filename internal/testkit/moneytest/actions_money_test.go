@@ -258,7 +258,7 @@ func manualCharge(t *turn) string {
 	asked, code := t.taxOfACharge()
 	t.adjust("manual_charge", sum, asked)
 	t.book(&charge{kind: manual, exact: sum, code: code, from: t.today})
-	return fmt.Sprintf("charge %s by hand, with the tax code %q", sum, asked)
+	return fmt.Sprintf("charge %s manually, with the tax code %q", sum, asked)
 }
 
 // noTax is the code by which a request asks for no tax.
