@@ -292,6 +292,9 @@ var correctedIn050 = regexp.MustCompile(strings.Join([]string{
 var correctedIn060 = regexp.MustCompile(strings.Join([]string{
 	`^/v1/assurance \.rules had (2[068]|34) items and has 38$`,
 	`^/v1/taxes/report \.taxes had 0 items and has [12]$`, // it reads the invoices, which have the default tax
+
+	// A rise of a price always sends its notice. The demo has just published one.
+	`^/v1/offerings/prepaid-volume/launch \.notice\.state was "not_sent" and is "sent"$`,
 }, "|"))
 
 var recurringRevenue = regexp.MustCompile(`^/v1/dashboard/home \.panels\.recurring\.result\.items\[\d+\]\.` +
