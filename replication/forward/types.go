@@ -108,10 +108,10 @@ type Status struct {
 
 // Member is a member of a region as a node knows it.
 type Member struct {
-	Node  string
-	Raft  string // host:port
-	Voter bool
-	Birth string
+	Node  string `json:"Node"`
+	Raft  string `json:"Raft"` // host:port
+	Voter bool   `json:"Voter"`
+	Birth string `json:"Birth"`
 }
 
 // HeadsQuery asks a node where it stands: for its heads after one log index, and

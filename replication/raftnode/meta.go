@@ -39,9 +39,9 @@ type walMeta struct {
 
 // metaKept is not changed once it is kept.
 type metaKept struct {
-	Number uint64 // of times that it was written
-	State  types.PersistentState
-	Stable map[string][]byte
+	Number uint64                `json:"Number"` // of times that it was written
+	State  types.PersistentState `json:"State"`
+	Stable map[string][]byte     `json:"Stable"`
 }
 
 var _ types.MetaStore = (*walMeta)(nil)

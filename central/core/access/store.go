@@ -4,19 +4,19 @@ import "context"
 
 // Operator may call the centre's and the edges' APIs.
 type Operator struct {
-	ID        string
-	Login     string
-	Role      Role
-	TokenHash [32]byte // SHA-256 of the bearer token; zero if the user has none
-	Revoked   bool
-	Waiting   bool   // after a restore, until an admin releases the staff
-	WaitingIn string // the region that was restored too, and refuses the user meanwhile
-	WasAdmin  bool   // it had the admin role before it was revoked and created again
-	Version   uint64 // of its feed row
-	CreatedAt int64  // Unix microseconds
+	ID        string   `json:"ID"`
+	Login     string   `json:"Login"`
+	Role      Role     `json:"Role"`
+	TokenHash [32]byte `json:"TokenHash"` // SHA-256 of the bearer token; zero if the user has none
+	Revoked   bool     `json:"Revoked"`
+	Waiting   bool     `json:"Waiting"`   // after a restore, until an admin releases the staff
+	WaitingIn string   `json:"WaitingIn"` // the region that was restored too, and refuses the user meanwhile
+	WasAdmin  bool     `json:"WasAdmin"`  // it had the admin role before it was revoked and created again
+	Version   uint64   `json:"Version"`   // of its feed row
+	CreatedAt int64    `json:"CreatedAt"` // Unix microseconds
 
-	Scope   RegionList // empty: every region
-	Profile Profile
+	Scope   RegionList `json:"Scope"` // empty: every region
+	Profile Profile    `json:"Profile"`
 }
 
 // Audit is one change by a person: who, when, from where, what, and the value

@@ -20,10 +20,10 @@ import (
 
 // Profile is how a staff user is shown and addressed. Every field may be empty.
 type Profile struct {
-	Name     string
-	Email    string
-	Language string // one of lang.Codes
-	Zone     string // IANA time zone
+	Name     string `json:"Name"`
+	Email    string `json:"Email"`
+	Language string `json:"Language"` // one of lang.Codes
+	Zone     string `json:"Zone"`     // IANA time zone
 }
 
 // RegionList is sorted region names, joined by commas so that an Operator stays comparable.

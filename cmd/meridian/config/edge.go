@@ -100,20 +100,20 @@ type Disk struct {
 
 // Policy is given to the region once, when it is founded.
 type Policy struct {
-	CutAge            time.Duration `yaml:"cut_age" doc:"age at which the usage of a session is written to the ledger as a partial record; longer once the region has been isolated for half a day; from 1h on, usage without a price is written daily" min:"1s" max:"24h"`
-	CutAmount         int64         `yaml:"cut_amount" doc:"cost, in millionths of the currency, at which a partial record is written; 0 turns this off" min:"0" max:"1_000_000_000_000_000"`
-	StaleAfter        time.Duration `yaml:"stale_after" doc:"a session without accounting requests for this long is closed" min:"1m" max:"168h"`
-	TombstoneLife     time.Duration `yaml:"tombstone_life" doc:"how long closed sessions are remembered; usage that arrives later is recorded but not charged" min:"1h" max:"8760h"`
-	ReservationTTL    time.Duration `yaml:"reservation_ttl" doc:"how long the reservation of a login waits for its Accounting-Start" min:"1s" max:"1h"`
-	MaxBacklogEntries int64         `yaml:"max_backlog_entries" doc:"number of ledger entries not yet acknowledged by the centre at which new sessions are refused" min:"1" max:"10_000_000_000"`
-	DuePerTick        int64         `yaml:"due_per_tick" doc:"most scheduled items, such as renewals and expiries, that one tick handles" min:"1" max:"1_000_000"`
-	MaxBacklogMiB     int64         `yaml:"max_backlog_mib" doc:"size in MiB of the unacknowledged ledger entries at which new sessions are refused" min:"1" max:"10_000_000"`
-	MaxBacklogAge     time.Duration `yaml:"max_backlog_age" doc:"age of the oldest unacknowledged ledger entry at which new sessions are refused" min:"1h" max:"8760h"`
-	MaxTombstones     int64         `yaml:"max_tombstones" doc:"most closed sessions and charged events that are remembered; beyond it, usage of new sessions is recorded but not charged, and events are refused from 75% of it" min:"1" max:"1_000_000_000"`
-	MaxSessions       int64         `yaml:"max_sessions" doc:"most open sessions in the region; usage of further sessions is recorded but not charged" min:"1" max:"100_000_000"`
-	RenewalSpread     time.Duration `yaml:"renewal_spread" doc:"renewals due at the same instant are spread over this long, while service continues" min:"0s" max:"24h"`
-	RenewalsPerHour   int64         `yaml:"renewals_per_hour" doc:"most renewals per hour; beyond it, none is charged until the limit is raised; 0 means the number of subscriptions plus 100" min:"0" max:"1_000_000_000"`
-	MaxNASSessions    int64         `yaml:"max_nas_sessions" doc:"most open sessions of one NAS; usage of further sessions is recorded but not charged" min:"1" max:"100_000_000"`
+	CutAge            time.Duration `yaml:"cut_age" doc:"age at which the usage of a session is written to the ledger as a partial record; longer once the region has been isolated for half a day; from 1h on, usage without a price is written daily" min:"1s" max:"24h" json:"CutAge"`
+	CutAmount         int64         `yaml:"cut_amount" doc:"cost, in millionths of the currency, at which a partial record is written; 0 turns this off" min:"0" max:"1_000_000_000_000_000" json:"CutAmount"`
+	StaleAfter        time.Duration `yaml:"stale_after" doc:"a session without accounting requests for this long is closed" min:"1m" max:"168h" json:"StaleAfter"`
+	TombstoneLife     time.Duration `yaml:"tombstone_life" doc:"how long closed sessions are remembered; usage that arrives later is recorded but not charged" min:"1h" max:"8760h" json:"TombstoneLife"`
+	ReservationTTL    time.Duration `yaml:"reservation_ttl" doc:"how long the reservation of a login waits for its Accounting-Start" min:"1s" max:"1h" json:"ReservationTTL"`
+	MaxBacklogEntries int64         `yaml:"max_backlog_entries" doc:"number of ledger entries not yet acknowledged by the centre at which new sessions are refused" min:"1" max:"10_000_000_000" json:"MaxBacklogEntries"`
+	DuePerTick        int64         `yaml:"due_per_tick" doc:"most scheduled items, such as renewals and expiries, that one tick handles" min:"1" max:"1_000_000" json:"DuePerTick"`
+	MaxBacklogMiB     int64         `yaml:"max_backlog_mib" doc:"size in MiB of the unacknowledged ledger entries at which new sessions are refused" min:"1" max:"10_000_000" json:"MaxBacklogMiB"`
+	MaxBacklogAge     time.Duration `yaml:"max_backlog_age" doc:"age of the oldest unacknowledged ledger entry at which new sessions are refused" min:"1h" max:"8760h" json:"MaxBacklogAge"`
+	MaxTombstones     int64         `yaml:"max_tombstones" doc:"most closed sessions and charged events that are remembered; beyond it, usage of new sessions is recorded but not charged, and events are refused from 75% of it" min:"1" max:"1_000_000_000" json:"MaxTombstones"`
+	MaxSessions       int64         `yaml:"max_sessions" doc:"most open sessions in the region; usage of further sessions is recorded but not charged" min:"1" max:"100_000_000" json:"MaxSessions"`
+	RenewalSpread     time.Duration `yaml:"renewal_spread" doc:"renewals due at the same instant are spread over this long, while service continues" min:"0s" max:"24h" json:"RenewalSpread"`
+	RenewalsPerHour   int64         `yaml:"renewals_per_hour" doc:"most renewals per hour; beyond it, none is charged until the limit is raised; 0 means the number of subscriptions plus 100" min:"0" max:"1_000_000_000" json:"RenewalsPerHour"`
+	MaxNASSessions    int64         `yaml:"max_nas_sessions" doc:"most open sessions of one NAS; usage of further sessions is recorded but not charged" min:"1" max:"100_000_000" json:"MaxNASSessions"`
 }
 
 // DefaultEdge returns the documented defaults; who, where and the keys are the

@@ -69,10 +69,11 @@ func (d *device) chargeable(r *record, now int64) bool {
 
 // meter is a place at which a device counts packets. An interface of 0 stands for any.
 type meter struct {
-	In, Out   uint32
-	Direction uint8
-	IPv6      bool
-	NoOutput  bool
+	In        uint32 `json:"In"`
+	Out       uint32 `json:"Out"`
+	Direction uint8  `json:"Direction"`
+	IPv6      bool   `json:"IPv6"`
+	NoOutput  bool   `json:"NoOutput"`
 }
 
 func (d *device) noteMeter(m meter, now int64) {

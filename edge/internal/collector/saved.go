@@ -18,28 +18,28 @@ const (
 
 // savedState is what outlives a restart. Losing it loses no money, so it is not synced. It has no personal data.
 type savedState struct {
-	Format    int
-	Exporters map[string]savedExporter // by NAS
+	Format    int                      `json:"Format"`
+	Exporters map[string]savedExporter `json:"Exporters"` // by NAS
 }
 
 type savedExporter struct {
-	SavedAt int64 // of its setting
-	NAT     bool
-	Devices map[netip.Addr]savedDevice
+	SavedAt int64                      `json:"SavedAt"` // of its setting
+	NAT     bool                       `json:"NAT"`
+	Devices map[netip.Addr]savedDevice `json:"Devices"`
 }
 
 type savedDevice struct {
-	Heard     time.Time
-	Templates []*template
-	Streams   []stream // as of the last batch with a result, so that a batch lost in a crash shows as a gap
-	Samplers  map[string]time.Time
-	Metered   map[uint32]int64 `json:",omitempty"` // interfaces with ingress records, in a file of release 0.3
-	Meters    []savedMeter
+	Heard     time.Time            `json:"Heard"`
+	Templates []*template          `json:"Templates"`
+	Streams   []stream             `json:"Streams"` // as of the last batch with a result, so that a batch lost in a crash shows as a gap
+	Samplers  map[string]time.Time `json:"Samplers"`
+	Metered   map[uint32]int64     `json:"Metered,omitempty"` // interfaces with ingress records, in a file of release 0.3
+	Meters    []savedMeter         `json:"Meters"`
 }
 
 type savedMeter struct {
 	meter
-	Heard int64
+	Heard int64 `json:"Heard"`
 }
 
 func (c *Collector) load() {

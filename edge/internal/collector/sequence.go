@@ -8,19 +8,19 @@ const (
 )
 
 type streamKey struct {
-	Version uint16
-	Domain  uint32
+	Version uint16 `json:"Version"`
+	Domain  uint32 `json:"Domain"`
 }
 
 // stream follows the sequence numbers of one version and domain of a device. They count flows in v5, datagrams in v9
 // and records in IPFIX.
 type stream struct {
 	streamKey
-	Next  uint32 // the number of what comes next
-	Known bool   // whether Next is
-	Slack uint32 // options records that the exporter may have counted besides
-	Style style
-	Boot  int64
+	Next  uint32 `json:"Next"`  // the number of what comes next
+	Known bool   `json:"Known"` // whether Next is
+	Slack uint32 `json:"Slack"` // options records that the exporter may have counted besides
+	Style style  `json:"Style"`
+	Boot  int64  `json:"Boot"`
 
 	last uint32 // records of the last datagram that had any
 	gaps []gap

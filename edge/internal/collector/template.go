@@ -99,17 +99,17 @@ func roleOf(f netflow.Field) (r role, least, most uint16) {
 }
 
 type templateKey struct {
-	Version uint16
-	Domain  uint32
-	ID      uint16
+	Version uint16 `json:"Version"`
+	Domain  uint32 `json:"Domain"`
+	ID      uint16 `json:"ID"`
 }
 
 // template describes the records of a set.
 type template struct {
 	templateKey
-	Fields  []netflow.Field
-	Scopes  []netflow.Field
-	Options bool
+	Fields  []netflow.Field `json:"Fields"`
+	Scopes  []netflow.Field `json:"Scopes"`
+	Options bool            `json:"Options"`
 
 	heard    time.Time
 	size     int // of a record; the least, if it is variable

@@ -46,9 +46,9 @@ func SumOf(slices []PaidSlice) (sum money.Amount) {
 // Draw is what a bucket has paid of a session: counts of usage, and counts of its
 // own that were taken for them.
 type Draw struct {
-	Bucket string
-	Counts int64
-	Taken  int64
+	Bucket string `json:"Bucket"`
+	Counts int64  `json:"Counts"`
+	Taken  int64  `json:"Taken"`
 }
 
 // PaidSlice is a priced piece of usage and what paid for it. Of what money pays for

@@ -41,8 +41,8 @@ func Timely(from, to, seconds int64) bool {
 // State is the durable part of a tally: counts used so far, and what was charged
 // for them. Of a component that Plan.Resumes the rest follows from it.
 type State struct {
-	Quantity int64
-	Charged  money.Amount
+	Quantity int64        `json:"Quantity"`
+	Charged  money.Amount `json:"Charged"`
 }
 
 // Tally is the rating state of one (session, component), or of one (subscription,
@@ -50,24 +50,28 @@ type State struct {
 // the beginning.
 type Tally struct {
 	State
-	Free    int64 // of Quantity: not priced
-	Lost    int64 // paid for in steps that ended with their event, and not used
-	Covered int64 // Quantity − Free + Lost up to which is paid: the end of the last started step
-	Base    int64 // Quantity when the event or session began
-	FlatTo  int64 // 1 + the highest position whose tier's flat part was looked at
-	Events  int64 // begun; of a session that goes on from another version 1, or 2 where usage was priced: see Plan.Continue
-	From    int64 // of volume tiers: up to where another version has counted
+	Free    int64 `json:"Free"`    // of Quantity: not priced
+	Lost    int64 `json:"Lost"`    // paid for in steps that ended with their event, and not used
+	Covered int64 `json:"Covered"` // Quantity − Free + Lost up to which is paid: the end of the last started step
+	Base    int64 `json:"Base"`    // Quantity when the event or session began
+	FlatTo  int64 `json:"FlatTo"`  // 1 + the highest position whose tier's flat part was looked at
+	Events  int64 `json:"Events"`  // begun; of a session that goes on from another version 1, or 2 where usage was priced: see Plan.Continue
+	From    int64 `json:"From"`    // of volume tiers: up to where another version has counted
 
 	// Exact price of the event or session, and of those before it in the period:
 	// micro-units and a remainder in parts of the plan's denominator.
-	Whole, Done  money.Amount
-	Rem, DoneRem uint64
-	TopUp        money.Amount // of Charged: to reach a minimum
+	Whole   money.Amount `json:"Whole"`
+	Done    money.Amount `json:"Done"`
+	Rem     uint64       `json:"Rem"`
+	DoneRem uint64       `json:"DoneRem"`
+	TopUp   money.Amount `json:"TopUp"` // of Charged: to reach a minimum
 	// What other versions have charged, where a maximum of this one is below it (the price
 	// of the usage), or a minimum of theirs above (all of it): the total is at least that.
-	Stands, Floor     money.Amount
-	Rule              int32 // 1 + the rule that covers
-	Started, HasUsage bool  // the event's fee is settled; it had usage that is priced
+	Stands   money.Amount `json:"Stands"`
+	Floor    money.Amount `json:"Floor"`
+	Rule     int32        `json:"Rule"`     // 1 + the rule that covers
+	Started  bool         `json:"Started"`  // the event's fee is settled
+	HasUsage bool         `json:"HasUsage"` // it had usage that is priced
 }
 
 // Kind says what a slice is for.

@@ -12,14 +12,16 @@ import (
 
 // Position says how far a region's ledger and feed have been checked.
 type Position struct {
-	Region     string
-	Epoch, Seq uint64 // of the last entry, or zero
-	Hash       journal.Hash
-	At         int64  // of that entry, Unix microseconds
-	Feed       uint64 // the last feed row
+	Region string       `json:"Region"`
+	Epoch  uint64       `json:"Epoch"` // of the last entry, or zero
+	Seq    uint64       `json:"Seq"`   // the same
+	Hash   journal.Hash `json:"Hash"`
+	At     int64        `json:"At"`   // of that entry, Unix microseconds
+	Feed   uint64       `json:"Feed"` // the last feed row
 
 	// The checkpoint has the grants of this epoch up to this feed row.
-	GrantEpoch, GrantFeed uint64
+	GrantEpoch uint64 `json:"GrantEpoch"`
+	GrantFeed  uint64 `json:"GrantFeed"`
 }
 
 // Checkpoint is what a check that passed leaves for the next one.
@@ -30,11 +32,11 @@ type Checkpoint struct {
 
 // Mark identifies a view of the centre's database, so that a later view can leave out the journals that it had.
 type Mark struct {
-	Installation int64 // when the database was created, Unix microseconds
+	Installation int64 `json:"Installation"` // when the database was created, Unix microseconds
 
 	// Of the journals that no entry posts, the view had all that were stored before Since, and those in Seen.
-	Since int64 // by the database's clock, Unix microseconds
-	Seen  []string
+	Since int64    `json:"Since"` // by the database's clock, Unix microseconds
+	Seen  []string `json:"Seen"`
 }
 
 var (

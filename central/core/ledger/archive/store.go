@@ -56,7 +56,8 @@ type Store interface {
 
 // Filter selects files. Its zero value selects all.
 type Filter struct {
-	Region   string
-	From, To time.Time // dates; To is excluded
-	Restored bool      // only those that are restored
+	Region   string    `json:"Region"`
+	From     time.Time `json:"From"`     // a date
+	To       time.Time `json:"To"`       // a date, which is excluded
+	Restored bool      `json:"Restored"` // only those that are restored
 }

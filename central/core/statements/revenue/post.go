@@ -14,15 +14,15 @@ import (
 
 // Charged is what a component charged, or gave back, by a correction.
 type Charged struct {
-	Offering  string
-	Version   uint32
-	Component string
-	Amount    money.Amount
-	At        int64 // Unix microseconds
+	Offering  string       `json:"Offering"`
+	Version   uint32       `json:"Version"`
+	Component string       `json:"Component"`
+	Amount    money.Amount `json:"Amount"`
+	At        int64        `json:"At"` // Unix microseconds
 
 	// Billed is the component's part of what the customer owes more. It is set if a correction needs an invoice line for
 	// each of its components.
-	Billed money.Amount `json:",omitempty"`
+	Billed money.Amount `json:"Billed,omitempty"`
 }
 
 // place is where a sum of one batch belongs.

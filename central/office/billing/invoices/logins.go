@@ -38,8 +38,8 @@ func printedLogins(ctx context.Context, tx store.Tx, subscriptions []string) (ma
 	plans, err := db.Rows[struct {
 		IDs, Logins []string
 		Plan        struct {
-			Service  string
-			Services []string
+			Service  string   `json:"service"`
+			Services []string `json:"services"`
 		}
 	}](ctx, tx, "read the logins of invoice lines", `SELECT s.ids, s.logins, o.body::JSONB AS plan
 		FROM (SELECT offering, array_agg(id ORDER BY id) AS ids, array_agg(login ORDER BY id) AS logins

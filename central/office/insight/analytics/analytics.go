@@ -78,7 +78,10 @@ func (s service) register() {
 func (s service) today() time.Time { return s.Now().UTC().Truncate(24 * time.Hour) }
 
 // period is the days from From up to, but not including, To.
-type period struct{ From, To time.Time }
+type period struct {
+	From time.Time `json:"From"`
+	To   time.Time `json:"To"`
+}
 
 func (p period) has(day string) bool {
 	return day >= p.From.Format(time.DateOnly) && day < p.To.Format(time.DateOnly)

@@ -20,8 +20,8 @@ const prepareTimeout = 30 * time.Second
 
 // schemaState is what the servers have prepared.
 type schemaState struct {
-	Zone    string   // analytics.installation reads it
-	Granted []string // the views that were granted to the logins; a later REVOKE is therefore not undone
+	Zone    string   `json:"Zone"`    // analytics.installation reads it
+	Granted []string `json:"Granted"` // the views that were granted to the logins; a later REVOKE is therefore not undone
 }
 
 func stateRow() settings.Row {

@@ -29,8 +29,9 @@ const (
 
 // delivery is the argument of a job that sends one report to one user.
 type delivery struct {
-	Report, User string
-	Day          time.Time
+	Report string    `json:"Report"`
+	User   string    `json:"User"`
+	Day    time.Time `json:"Day"`
 }
 
 // nextDelivery is the next morning, Monday morning, or morning of a first; nil without a schedule.

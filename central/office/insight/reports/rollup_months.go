@@ -24,9 +24,10 @@ const (
 
 // monthSettings is what the monthly rows depend on besides their source.
 type monthSettings struct {
-	First, Last time.Time   // months
-	Always      string      // what all months depend on
-	Turns       []time.Time // when list prices have changed so far
+	First  time.Time   `json:"First"`  // a month
+	Last   time.Time   `json:"Last"`   // a month
+	Always string      `json:"Always"` // what all months depend on
+	Turns  []time.Time `json:"Turns"`  // when list prices have changed so far
 }
 
 // parseMonthSettings returns the zero value for a roll-up that has not begun.

@@ -79,10 +79,10 @@ const serviceRules = 3
 
 // serviceSettings is what the roll-up depends on besides its source.
 type serviceSettings struct {
-	Rules     int
-	Zone      string
-	Versions  []int64 // when each later version of an offering begins, in order
-	Histories string  // where each branch's history begins
+	Rules     int     `json:"Rules"`
+	Zone      string  `json:"Zone"`
+	Versions  []int64 `json:"Versions"`  // when each later version of an offering begins, in order
+	Histories string  `json:"Histories"` // where each branch's history begins
 }
 
 func parseServiceSettings(text string) (s serviceSettings, _ error) {

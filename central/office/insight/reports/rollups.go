@@ -89,16 +89,19 @@ func (d dailySum) facts(changed []time.Time, known parameters) []fact {
 
 // taxSettings is a tax schedule in a form whose JSON is the same for the same rules.
 type taxSettings struct {
-	Spans       []taxSpan
-	Sellers     map[string]string
-	Net, Except []string
-	DefaultCode string
+	Spans       []taxSpan         `json:"Spans"`
+	Sellers     map[string]string `json:"Sellers"`
+	Net         []string          `json:"Net"`
+	Except      []string          `json:"Except"`
+	DefaultCode string            `json:"DefaultCode"`
 }
 
 type taxSpan struct {
-	Entity, Code string
-	From, Until  time.Time
-	Rate         int64
+	Entity string    `json:"Entity"`
+	Code   string    `json:"Code"`
+	From   time.Time `json:"From"`
+	Until  time.Time `json:"Until"`
+	Rate   int64     `json:"Rate"`
 }
 
 func (t *taxSettings) schedule() *runs.TaxSchedule {

@@ -40,16 +40,16 @@ const (
 
 // Event is one thing that happened to a customer.
 type Event struct {
-	ID           string // default: a new id
-	Kind         Kind
-	At           time.Time // default: now
-	Customer     string    // default: the owner of Account
-	Account      string
-	Subscription string
-	Actor        string            // the staff user's login; default: the user in the context, or none
-	Amount       money.Amount      // 0 when the event moves no money
-	Currency     money.Currency    // of Amount; default: the account's
-	Data         map[string]string // ids and codes; never personal data. Only an order's result may quote an amount.
+	ID           string            `json:"ID"` // default: a new id
+	Kind         Kind              `json:"Kind"`
+	At           time.Time         `json:"At"`       // default: now
+	Customer     string            `json:"Customer"` // default: the owner of Account
+	Account      string            `json:"Account"`
+	Subscription string            `json:"Subscription"`
+	Actor        string            `json:"Actor"`    // the staff user's login; default: the user in the context, or none
+	Amount       money.Amount      `json:"Amount"`   // 0 when the event moves no money
+	Currency     money.Currency    `json:"Currency"` // of Amount; default: the account's
+	Data         map[string]string `json:"Data"`     // ids and codes; never personal data. Only an order's result may quote an amount.
 }
 
 // Log writes events. Consume must be called before it is used.

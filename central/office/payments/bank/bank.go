@@ -117,14 +117,14 @@ type booking struct {
 
 // line is one transaction of a statement.
 type line struct {
-	ID       string
-	Day      string
-	Amount   money.Amount // negative for a debit
-	Currency money.Currency
-	Details  details  `db:"-"`
-	Former   string   `db:"-" json:",omitempty"` // the id that an earlier release gave it, if that differs
-	Misread  []string `db:"-" json:",omitempty"` // its ids if the file is read in another encoding
-	Sources  []int    `db:"-" json:",omitempty"` // the parts of the upload that list it: see bankfile.Statement
+	ID       string         `json:"ID"`
+	Day      string         `json:"Day"`
+	Amount   money.Amount   `json:"Amount"` // negative for a debit
+	Currency money.Currency `json:"Currency"`
+	Details  details        `db:"-" json:"Details"`
+	Former   string         `db:"-" json:"Former,omitempty"`  // the id that an earlier release gave it, if that differs
+	Misread  []string       `db:"-" json:"Misread,omitempty"` // its ids if the file is read in another encoding
+	Sources  []int          `db:"-" json:"Sources,omitempty"` // the parts of the upload that list it: see bankfile.Statement
 
 	ImportID  string    `json:"-"`
 	Position  int       `json:"-"`

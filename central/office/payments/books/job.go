@@ -22,8 +22,8 @@ const (
 )
 
 type jobArgs struct {
-	Days   []string // whose month ends are computed
-	Checks string   `json:",omitempty"` // the month that is then checked
+	Days   []string `json:"Days"`             // whose month ends are computed
+	Checks string   `json:"Checks,omitempty"` // the month that is then checked
 }
 
 // steps counts the carrying of the closed months' sums, each month end's parts, and each check.

@@ -12,8 +12,8 @@ const revokedAgent revocation.Kind = "payment-agent"
 
 // agentAccess says who may report payments in an agent's name. It outlives a restore.
 type agentAccess struct {
-	Settings string
-	Secret   []byte
+	Settings string `json:"Settings"`
+	Secret   []byte `json:"Secret"`
 }
 
 func restoreAgent(ctx context.Context, tx store.Tx, id string, a agentAccess) error {

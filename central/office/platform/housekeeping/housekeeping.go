@@ -101,8 +101,8 @@ func (s *service) runScheduled(ctx context.Context, r *jobs.Run) error {
 }
 
 type restoreArgs struct {
-	Files archive.Filter
-	Until time.Time
+	Files archive.Filter `json:"Files"`
+	Until time.Time      `json:"Until"`
 }
 
 func (s *service) restore(ctx context.Context, r *jobs.Run) error {

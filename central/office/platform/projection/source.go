@@ -131,8 +131,8 @@ type correctionRow struct {
 	Amount                 money.Amount // what the customer owes more; negative for a refund
 	Refunds                []struct {
 		Charged *struct {
-			Component string
-			Billed    money.Amount
+			Component string       `json:"Component"`
+			Billed    money.Amount `json:"Billed"`
 		} `json:"charged"`
 	}
 }

@@ -34,9 +34,11 @@ type Item[T any] struct {
 }
 
 type row struct {
-	Kind               feedrow.SettingKind
-	Key, Region, Value string
-	Version            int64
+	Kind    feedrow.SettingKind `json:"Kind"`
+	Key     string              `json:"Key"`
+	Region  string              `json:"Region"`
+	Value   string              `json:"Value"`
+	Version int64               `json:"Version"`
 }
 
 func (r row) ref() Ref { return Ref{Kind: r.Kind, Region: r.Region, Key: r.Key} }

@@ -57,8 +57,10 @@ func (s shortAnswers) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // flow is what a browser keeps in a cookie while it visits the provider.
 type flow struct {
-	State, Nonce, Verifier string
-	Next                   string
+	State    string `json:"State"`
+	Nonce    string `json:"Nonce"`
+	Verifier string `json:"Verifier"`
+	Next     string `json:"Next"`
 }
 
 func newFlow(next string) flow {

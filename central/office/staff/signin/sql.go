@@ -13,10 +13,10 @@ import (
 
 // credentials is a row of staff_credentials.
 type credentials struct {
-	Password    string
-	TOTPSeed    []byte
-	TOTPStep    int64
-	OIDCSubject string
+	Password    string `json:"Password"`
+	TOTPSeed    []byte `json:"TOTPSeed"`
+	TOTPStep    int64  `json:"TOTPStep"`
+	OIDCSubject string `json:"OIDCSubject"`
 }
 
 func (c credentials) twoStep() bool { return len(c.TOTPSeed) > 0 }

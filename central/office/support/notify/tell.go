@@ -37,16 +37,17 @@ type Notice struct {
 
 // Thread lets a reply to an e-mail find its way back.
 type Thread struct {
-	ID        string // the Message-ID's part before the @
-	ReplyTo   string
-	Reference string // printed below the text, because some relays replace the Message-ID
+	ID        string `json:"ID"` // the Message-ID's part before the @
+	ReplyTo   string `json:"ReplyTo"`
+	Reference string `json:"Reference"` // printed below the text, because some relays replace the Message-ID
 }
 
 // sealedLetter is a message with its private values.
 type sealedLetter struct {
-	Subject, Text string
-	Thread        Thread
-	To            string `json:",omitempty"` // see row.pinned
+	Subject string `json:"Subject"`
+	Text    string `json:"Text"`
+	Thread  Thread `json:"Thread"`
+	To      string `json:"To,omitempty"` // see row.pinned
 }
 
 // Tell queues a notice on every channel that reaches the customer, in the customer's language.

@@ -125,9 +125,9 @@ type Answer struct {
 // answering is the argument of answerJob.
 type answering struct {
 	Answer
-	Outage  string
-	Step    int // in the outage's history
-	Tickets []string
+	Outage  string   `json:"Outage"`
+	Step    int      `json:"Step"` // in the outage's history
+	Tickets []string `json:"Tickets"`
 }
 
 func (s *service) answer(ctx context.Context, tx store.Tx, c *api.Call, in Answer) (Outage, error) {

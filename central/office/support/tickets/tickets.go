@@ -61,8 +61,10 @@ const (
 
 // Change is an event as observers get it. Customer is empty for an unknown sender.
 type Change struct {
-	Kind                      events.Kind
-	Ticket, Customer, Message string
+	Kind     events.Kind `json:"Kind"`
+	Ticket   string      `json:"Ticket"`
+	Customer string      `json:"Customer"`
+	Message  string      `json:"Message"`
 }
 
 // Ticket is a request without its conversation.

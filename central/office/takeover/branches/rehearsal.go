@@ -60,9 +60,9 @@ type RehearsalRequest struct {
 // rehearsalRecord is the stored rehearsal, and the arguments of its jobs.
 type rehearsalRecord struct {
 	Rehearsal
-	Branch    string
-	Months    int
-	FirstWave int64 // of the branch's first rehearsal
+	Branch    string `json:"Branch"`
+	Months    int    `json:"Months"`
+	FirstWave int64  `json:"FirstWave"` // of the branch's first rehearsal
 }
 
 func (r *rehearsalRecord) save(ctx context.Context, tx store.Tx) error {

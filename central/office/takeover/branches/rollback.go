@@ -293,10 +293,10 @@ func (s *service) handBack(ctx context.Context, tx store.Tx, name string, b *wav
 }
 
 type lateArgs struct {
-	Branch string
-	Wave   int64
-	Since  time.Time // the end of the roll-back
-	Sold   int64     // the same by the clock of subscriptions, in Unix microseconds
+	Branch string    `json:"Branch"`
+	Wave   int64     `json:"Wave"`
+	Since  time.Time `json:"Since"` // the end of the roll-back
+	Sold   int64     `json:"Sold"`  // the same by the clock of subscriptions, in Unix microseconds
 }
 
 // handBackLater waits longer each time, up to an hour.

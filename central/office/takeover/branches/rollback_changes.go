@@ -33,8 +33,13 @@ const (
 
 // change is the last value of something that has changed since the cut-over.
 type change struct {
-	Account, Number, Login, Kind, Value, ID string
-	At                                      time.Time
+	Account string    `json:"Account"`
+	Number  string    `json:"Number"`
+	Login   string    `json:"Login"`
+	Kind    string    `json:"Kind"`
+	Value   string    `json:"Value"`
+	ID      string    `json:"ID"`
+	At      time.Time `json:"At"`
 }
 
 // history is what has happened to the customers of some accounts.

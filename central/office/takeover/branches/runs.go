@@ -35,8 +35,9 @@ type RunRef struct {
 
 // jobArgs names a run.
 type jobArgs struct {
-	Branch, Kind string
-	Number       int64
+	Branch string `json:"Branch"`
+	Kind   string `json:"Kind"`
+	Number int64  `json:"Number"`
 }
 
 func (s *service) readRuns(ctx context.Context, tx store.Tx, b *Branch) ([]Run, error) {

@@ -26,8 +26,8 @@ const (
 )
 
 type storedMapping struct {
-	Mapping    pack.Mapping
-	ExportedAt time.Time
+	Mapping    pack.Mapping `json:"Mapping"`
+	ExportedAt time.Time    `json:"ExportedAt"`
 }
 
 // readMapping returns the mapping of a package, or else the latest before it. It is empty if there is none.

@@ -73,7 +73,10 @@ func Unknown(key string) error {
 }
 
 // Values are those of one customer or service, by key.
-type Values struct{ Plain, Personal map[string]string }
+type Values struct {
+	Plain    map[string]string `json:"Plain"`
+	Personal map[string]string `json:"Personal"`
+}
 
 // Get returns a value of either kind.
 func (v Values) Get(key string) string { return cmp.Or(v.Plain[key], v.Personal[key]) }

@@ -52,8 +52,8 @@ func personal(kind string) bool {
 
 // Value is what one side says about a fact.
 type Value struct {
-	Text  string `json:",omitempty"`
-	Until string `json:",omitempty"` // the first day on which it no longer holds
+	Text  string `json:"Text,omitempty"`
+	Until string `json:"Until,omitempty"` // the first day on which it no longer holds
 }
 
 // on returns the value on a day. Running out is no change.
@@ -66,16 +66,16 @@ func (v Value) on(day string) Value {
 
 // Fact is what an extract says about one property of an account or a service.
 type Fact struct {
-	Kind    string
-	Service string `json:",omitempty"` // its id in Meridian; of NewService, in the old system
-	Now     Value  `json:",omitzero"`
+	Kind    string `json:"Kind"`
+	Service string `json:"Service,omitempty"` // its id in Meridian; of NewService, in the old system
+	Now     Value  `json:"Now,omitzero"`
 
-	PlanKey string `json:",omitempty"` // of Plan: mapping the same key to another offering is no change
-	Closed  bool   `json:",omitempty"` // of End: the service or its account is closed
-	Missing bool   `json:",omitempty"` // of End: the extract lacks the service
-	Undated bool   `json:"-"`          // of End: the day is only that of the extract
-	Hashed  bool   `json:"-"`          // of Password: it cannot be compared with Meridian's
-	Row     string `json:"-"`          // in the package
+	PlanKey string `json:"PlanKey,omitempty"` // of Plan: mapping the same key to another offering is no change
+	Closed  bool   `json:"Closed,omitempty"`  // of End: the service or its account is closed
+	Missing bool   `json:"Missing,omitempty"` // of End: the extract lacks the service
+	Undated bool   `json:"-"`                 // of End: the day is only that of the extract
+	Hashed  bool   `json:"-"`                 // of Password: it cannot be compared with Meridian's
+	Row     string `json:"-"`                 // in the package
 }
 
 // MovedChange is an item of a branch's lists of changes and of bars.

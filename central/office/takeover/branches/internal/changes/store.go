@@ -21,11 +21,11 @@ const (
 // entry is a fact of the latest extract. The other fields are set while it has a change that is not settled.
 type entry struct {
 	Fact
-	Was     *Value `json:",omitempty"` // in the last extract with which Meridian agreed
-	Seen    *Value `json:",omitempty"` // in Meridian, when the change was found
-	Applied bool   `json:",omitempty"`
-	Command string `json:",omitempty"` // the command or sales order that applies it
-	After   string `json:",omitempty"` // the day of the last extract without the change, if one is recorded
+	Was     *Value `json:"Was,omitempty"`  // in the last extract with which Meridian agreed
+	Seen    *Value `json:"Seen,omitempty"` // in Meridian, when the change was found
+	Applied bool   `json:"Applied,omitempty"`
+	Command string `json:"Command,omitempty"` // the command or sales order that applies it
+	After   string `json:"After,omitempty"`   // the day of the last extract without the change, if one is recorded
 }
 
 func (e *entry) key(account string) string {
@@ -34,10 +34,10 @@ func (e *entry) key(account string) string {
 
 // record is what the extracts have said about an account. It is a sealed line of a list that belongs to no run.
 type record struct {
-	Account string
-	AsOf    time.Time
-	Zone    string
-	Entries []entry
+	Account string    `json:"Account"`
+	AsOf    time.Time `json:"AsOf"`
+	Zone    string    `json:"Zone"`
+	Entries []entry   `json:"Entries"`
 }
 
 func (r *record) open() bool {

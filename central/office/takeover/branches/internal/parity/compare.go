@@ -39,14 +39,28 @@ const (
 
 // Old is one answer of the old system. Times are Unix seconds.
 type Old struct {
-	Source, Login, Subscription, Reason, Address, MAC string
-	At, EndsAt, DownKbps, UpKbps                      int64
-	Accepted, SpeedUnknown, InRealm                   bool
+	Source       string `json:"Source"`
+	Login        string `json:"Login"`
+	Subscription string `json:"Subscription"`
+	Reason       string `json:"Reason"`
+	Address      string `json:"Address"`
+	MAC          string `json:"MAC"`
+	At           int64  `json:"At"`
+	EndsAt       int64  `json:"EndsAt"`
+	DownKbps     int64  `json:"DownKbps"`
+	UpKbps       int64  `json:"UpKbps"`
+	Accepted     bool   `json:"Accepted"`
+	SpeedUnknown bool   `json:"SpeedUnknown"`
+	InRealm      bool   `json:"InRealm"`
 
 	// These are set for an answer whose whole reply was seen. NAS is empty if the server was asked.
-	NAS, Route, Method, Reply string `json:",omitempty"`
-	Whole, NotPPP             bool   `json:",omitempty"`
-	Shared                    bool   `json:"-"` // it may be about another branch of the region
+	NAS    string `json:"NAS,omitempty"`
+	Route  string `json:"Route,omitempty"`
+	Method string `json:"Method,omitempty"`
+	Reply  string `json:"Reply,omitempty"`
+	Whole  bool   `json:"Whole,omitempty"`
+	NotPPP bool   `json:"NotPPP,omitempty"`
+	Shared bool   `json:"-"` // it may be about another branch of the region
 }
 
 // Difference is one way in which Meridian would answer a login otherwise.
