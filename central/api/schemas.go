@@ -14,12 +14,13 @@ func newSchemas() huma.Registry { return huma.NewMapRegistry(schemaPrefix, schem
 
 var importPath = regexp.MustCompile(`[\w.]+/`)
 
-// schemaPrefixes keeps the published names of schemas whose package has another name than their prefix.
+// schemaPrefixes keeps the published names of schemas whose package or type now has another name.
 var schemaPrefixes = strings.NewReplacer(
 	"office/billing/runs.", "billing.",
 	"office/customers/records.", "customers.",
 	"office/network/iplookup.", "projection.",
 	"office/network/live.", "network.",
+	"office/payments/books.ChargedTaxes", "taxReportResponse",
 	"office/platform/jobpages.", "platform.",
 	"office/sales/changes.", "sales.",
 )
