@@ -14,7 +14,7 @@ func TestBranchOfflineCommands(t *testing.T) {
 	dir := t.TempDir()
 	const extract = "extract --name North --currency eur --zone UTC --out DIR/north.zip --system "
 	const lake = "extract --name Lake --currency PLN --zone Europe/Warsaw --as-of 2026-09-17T00:00:00+02:00 --out DIR/lake.zip " +
-		"--queries ../../deploy/branch/normalised.sql --from "
+		"--queries ../../../deploy/branch/normalised.sql --from "
 	for _, c := range []struct {
 		args string
 		code int

@@ -3,8 +3,6 @@ package tools
 import (
 	"context"
 	"io"
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -55,26 +53,6 @@ func TestALargeCatalogFileIsRefused(t *testing.T) {
 	}
 }
 
-func TestAPublishedTableIsSentAsPlainCSV(t *testing.T) {
-	sent := make(chan string, 1)
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		body, _ := io.ReadAll(r.Body)
-		sent <- string(body)
-		_, _ = w.Write([]byte(`{}`))
-	}))
-	defer server.Close()
-	file := filepath.Join(t.TempDir(), "zones.csv")
-	if err := os.WriteFile(file, []byte("Rates 2026\r\n\r\nZONE;Prefix\r\n\xcc\xee\xf1\xea\xe2\xe0;'+7 495\r\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if code, out := catalogRun("ctl catalog table world " + file + " --encoding windows-1251 --url " + server.URL); code != 0 {
-		t.Fatalf("exit %d: %s", code, out)
-	}
-	if got, want := <-sent, "prefix,zone\n+7495,Москва\n"; got != want {
-		t.Errorf("sent %q, want %q", got, want)
-	}
-}
-
 // The file is a pipe that stays open, so the command cannot finish by itself.
 func TestCatalogCommandsEndOnInterrupt(t *testing.T) {
 	for _, line := range []string{"validate PIPE", "diff PIPE PIPE", "simulate --tariff PIPE --usage testdata/catalog/calls.csv"} {
@@ -99,5 +77,20 @@ func TestCatalogCommandsEndOnInterrupt(t *testing.T) {
 		if err := writer.Close(); err != nil {
 			t.Fatal(err)
 		}
+	}
+}
+
+func TestPrefixTablesNameTheirEncoding(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "zones.csv")
+	if err := os.WriteFile(file, []byte("prefix,zone,note\n+49,national,K\xf6ln\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir("testdata/catalog")
+	rate := "rate --tariff voice.yaml --usage calls.csv --table world=" + file
+	if code, out := catalogRun(rate); code == 0 || !strings.Contains(out, "--table-encoding") {
+		t.Errorf("without a name: exit %d: %s", code, out)
+	}
+	if code, out := catalogRun(rate + " --table-encoding windows-1252"); code != 0 || !strings.Contains(out, "0.06 EUR") {
+		t.Errorf("with a name: exit %d: %s", code, out)
 	}
 }

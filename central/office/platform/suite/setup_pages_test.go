@@ -123,7 +123,7 @@ func TestImportPageOffersEncodingsAndKeepsTheFile(t *testing.T) {
 	hidden := func(page testkit.Page, name string) string {
 		return regexp.MustCompile(`name="` + name + `" value="([^"]+)"`).FindStringSubmatch(page.Body)[1]
 	}
-	asked := uploadSubscribers(w, admin, "north", "name,login,password,offering\nJan Dvo\xf8\xe1k,jan,his-password,metered\n")
+	asked := uploadSubscribers(w, admin, "north", "name,login,password,offering,balance\nJan Dvo\xf8\xe1k,jan,his-password,metered,0\n")
 	w.Contains(asked.Text(), "the file is not utf-8 text", "Dvořák windows-1250", "Dvoøák windows-1252", "old.csv")
 	w.Lacks(asked.Body, "his-password")
 
