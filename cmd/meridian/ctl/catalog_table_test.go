@@ -6,6 +6,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -26,5 +27,17 @@ func TestAPublishedTableIsSentAsPlainCSV(t *testing.T) {
 	}
 	if got, want := <-sent, "prefix,zone\n+7495,Москва\n"; got != want {
 		t.Errorf("sent %q, want %q", got, want)
+	}
+}
+
+func TestALargeCatalogFileIsNotSent(t *testing.T) {
+	file := saveFile(t, filepath.Join(t.TempDir(), "big.yaml"), "id: big\n")
+	if err := os.Truncate(file, 50<<20); err != nil {
+		t.Fatal(err)
+	}
+	for line, want := range map[string]string{"catalog publish": "limit of 8 MiB", "catalog table world": "limit of 24 MiB"} {
+		if code, out := runCtl(append(strings.Fields(line), file)...); code == 0 || !strings.Contains(out, want) {
+			t.Errorf("%s: exit %d, want %q in:\n%s", line, code, want, out)
+		}
 	}
 }

@@ -43,8 +43,6 @@ func TestALargeCatalogFileIsRefused(t *testing.T) {
 	for line, want := range map[string]string{
 		"catalog validate big.yaml":                 "limit of 8 MiB",
 		"rate --tariff big.yaml --usage usage.csv":  "limit of 8 MiB",
-		"ctl catalog publish big.yaml":              "limit of 8 MiB",
-		"ctl catalog table world big.yaml":          "limit of 24 MiB",
 		"catalog validate --table w=big.yaml x.yml": "limit of 24 MiB",
 	} {
 		if code, out := catalogRun(line); code == 0 || !strings.Contains(out, want) {
