@@ -31,6 +31,9 @@ func ReleaseOf(version string) (r Release, ok bool) {
 	return major*minorsPerMajor + minor, err == nil
 }
 
+// floorMigration creates the table of the floor.
+const floorMigration = "migrations/20270105190001_schema_floor.sql"
+
 const floorAbove = `SELECT oldest FROM schema_floor WHERE id = 1 AND oldest > $1`
 
 // CheckFloor returns ErrMigration if the database names a later release as the oldest that may serve it.

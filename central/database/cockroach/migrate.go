@@ -187,9 +187,6 @@ func (m *migrator) take(ctx context.Context, c *pgx.Conn) error {
 }
 
 func (m *migrator) apply(ctx context.Context, c *pgx.Conn) error {
-	if err := checkFloor(ctx, c); err != nil {
-		return err
-	}
 	applied := make(map[string]string)
 	r, err := c.Query(ctx, `SELECT name, checksum FROM schema_migrations`)
 	if err != nil {
@@ -198,6 +195,11 @@ func (m *migrator) apply(ctx context.Context, c *pgx.Conn) error {
 	var name, sum string
 	if _, err := pgx.ForEachRow(r, []any{&name, &sum}, func() error { applied[name] = sum; return nil }); err != nil {
 		return fmt.Errorf("read schema_migrations: %w", err)
+	}
+	if applied[floorMigration] != "" {
+		if err := checkFloor(ctx, c); err != nil {
+			return err
+		}
 	}
 	files, err := fs.Glob(m.files, "migrations/*.sql") // sorted by name
 	if err != nil {
