@@ -62,8 +62,9 @@ func reportFlags(cmd *cobra.Command) func() map[string]string {
 
 func (c *ctl) runReport() *cobra.Command {
 	cmd := &cobra.Command{Use: "run NAME", Short: "Run a report, or export it to a file", Args: cobra.ExactArgs(1),
-		Long:    "ctl report list names the reports, and the dimensions that each can be grouped and filtered by.",
-		Example: cli.Examples("ctl report run revenue --by offering --compare --dir .demo", "ctl report run payments --period last_month --format csv --dir .demo")}
+		Long: "ctl report list names the reports, and the dimensions that each can be grouped and filtered by.",
+		Example: cli.Examples("ctl report run revenue --by offering --compare --dir .demo",
+			"ctl report run payments --period last_month --format csv --dir .demo")}
 	query := reportFlags(cmd)
 	format := cmd.Flags().String("format", "", "export in this `format`: csv, xlsx or parquet (default: by the name of --out)")
 	limit := cmd.Flags().String("limit", "", "at most this `number` of rows")
