@@ -49,7 +49,7 @@ func TestRecordsTheProductsStatementsAndNotTheTests(t *testing.T) {
 		}
 		all += filepath.Ext(name) + " " + string(text) + "\n"
 	}
-	signIns := regexp.MustCompile(`(?m)^\.sql central.cockroach.restore\.go:\d+\nDELETE FROM staff_tickets$`)
+	signIns := regexp.MustCompile(`(?m)^\.sql central.database.cockroach.restore\.go:\d+\nDELETE FROM staff_tickets$`)
 	if !signIns.MatchString(all) {
 		t.Errorf("the product's statement or its place is missing:\n%s", all)
 	}

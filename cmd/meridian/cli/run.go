@@ -25,9 +25,9 @@ func Execute(root *cobra.Command, args []string, stdout, stderr io.Writer) int {
 	cmd, err := root.ExecuteContextC(ctx)
 	code := exitcode.Of(err)
 	if err != nil {
-		fmt.Fprintln(stderr, "meridian:", render.Lines(err.Error()))
+		_, _ = fmt.Fprintln(stderr, "meridian:", render.Lines(err.Error()))
 		if code == exitcode.Usage {
-			fmt.Fprintf(stderr, "run `%s --help` for its flags and examples\n", cmd.CommandPath())
+			_, _ = fmt.Fprintf(stderr, "run `%s --help` for its flags and examples\n", cmd.CommandPath())
 		}
 	}
 	return code
