@@ -338,7 +338,8 @@ func newServer(tb testing.TB, h radius.Handler, c radius.Clients) *radius.Server
 // untilDropped is for one request: it ends with errUnanswered when the server has dropped it.
 func (n *node) untilDropped() (ctx context.Context, stop context.CancelCauseFunc) {
 	ctx, stop = context.WithCancelCause(context.Background())
-	dropped := func() uint64 { s := n.server.Stats(); return s.Auth.Dropped() + s.Acct.Dropped() }
+	server := n.server // a test may replace it while the goroutine below is ending
+	dropped := func() uint64 { s := server.Stats(); return s.Auth.Dropped() + s.Acct.Dropped() }
 	before := dropped()
 	go func() {
 		for ctx.Err() == nil && dropped() == before {
