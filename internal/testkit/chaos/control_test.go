@@ -15,7 +15,7 @@ func TestProductHasNoControl(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, mark := range []string{"CHAOS_CONTROL_SOCKET", "main.(*testFaults).hook", "main.(*testFaults).serve"} {
+		for _, mark := range []string{"CHAOS_CONTROL_SOCKET", "serve.(*testFaults).hook", "serve.(*testFaults).serve"} {
 			if got := bytes.Contains(binary, []byte(mark)); got != want {
 				t.Errorf("%s holds %q: %v, want %v", name, mark, got, want)
 			}
