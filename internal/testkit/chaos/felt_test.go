@@ -90,16 +90,13 @@ func (s *story) inflict(f fault) (heal func() error, err error) {
 	}
 	what, heal, err := f.do(s.world, s.rng)
 	if err == nil && f.felt != nil {
-		felt := func(context.Context) error {
+		err = s.eventually(20*time.Second, func(context.Context) error {
 			now, err := f.felt(s.world)
 			if err == nil && now <= before {
 				err = errors.New("nothing has felt it")
 			}
 			return err
-		}
-		if s.eventually(20*time.Second, felt) != nil {
-			err = felt(context.Background()) // a reading that stalled past the limit may be of the first instant
-		}
+		})
 	}
 	if err == nil {
 		s.log("%s: %s", f.name, what)
