@@ -11,7 +11,6 @@ import (
 
 	"meridian/edge/command"
 	"meridian/internal/process/clockfile"
-	"meridian/internal/setting/fleet"
 	"meridian/ops/metrics"
 	"meridian/replication/disk"
 	"meridian/replication/identity"
@@ -190,10 +189,6 @@ func (c *Config) Validate() error {
 	}
 	if c.Identity == nil || c.DataRing == nil || c.Ring == nil || len(c.GossipKey) == 0 {
 		bad("identity, data ring, region ring or gossip key is missing: name their files")
-	}
-	if c.HoldLevel != 0 && c.HoldLevel < fleet.MinLevel {
-		bad("hold_level %d: the centre sends no changes to a region below feature level %d: write %[2]d, or remove the key",
-			c.HoldLevel, fleet.MinLevel)
 	}
 	if c.Logger == nil {
 		bad("logger is missing")

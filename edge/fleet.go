@@ -40,14 +40,15 @@ func (n *Node) watchFleet(ctx context.Context) {
 }
 
 // offeredLevel is the highest feature level to which this node lets its region rise. A leader of any release takes the
-// lowest offer among the voters, so one node can hold the level.
+// lowest offer among the voters, so one node can hold the level. No hold keeps a region below fleet.MinLevel, where
+// it would get no feed.
 func (n *Node) offeredLevel() uint64 {
 	if n.cfg.HoldLevel == 0 {
 		return n.cfg.level
 	}
 	n.fleet.mu.Lock()
 	defer n.fleet.mu.Unlock()
-	return min(n.cfg.level, max(n.cfg.HoldLevel, n.fleet.allowed))
+	return min(n.cfg.level, max(n.cfg.HoldLevel, fleet.MinLevel, n.fleet.allowed))
 }
 
 // endurance is nil until the region is founded.

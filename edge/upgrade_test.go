@@ -102,7 +102,9 @@ func TestOneNodeHoldsTheLevel(t *testing.T) {
 }
 
 func TestARegionIsFoundedAtTheLevelThatItsFoundersOffer(t *testing.T) {
-	for hold, want := range map[uint64]uint64{0: command.Level, fleet.MinLevel: fleet.MinLevel} {
+	const leftFromAnEarlierUpgrade = fleet.MinLevel - 1
+	levels := map[uint64]uint64{0: command.Level, fleet.MinLevel: fleet.MinLevel, leftFromAnEarlierUpgrade: fleet.MinLevel}
+	for hold, want := range levels {
 		r := bareRegion(t, 3)
 		r.cfgs[2].HoldLevel = hold
 		for i := range r.cfgs {
@@ -113,13 +115,5 @@ func TestARegionIsFoundedAtTheLevelThatItsFoundersOffer(t *testing.T) {
 		if got := r.leader().regionLevel(); got != want {
 			t.Errorf("with hold_level %d it is founded at level %d, want %d", hold, got, want)
 		}
-	}
-}
-
-func TestAHoldBelowTheGateIsRefused(t *testing.T) {
-	cfg := testConfig(t)
-	cfg.HoldLevel = fleet.MinLevel - 1
-	if err := cfg.Validate(); err == nil || !strings.Contains(err.Error(), "hold_level 8") {
-		t.Errorf("got %v", err)
 	}
 }

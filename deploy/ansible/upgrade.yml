@@ -65,13 +65,6 @@
 
     - ansible.builtin.import_tasks: tasks/install.yml
 
-    # An earlier upgrade may have left it. The region has risen since, so the hold keeps its meaning.
-    - name: Raise a hold that the new release refuses
-      ansible.builtin.replace:
-        path: "{{ config }}"
-        regexp: '^hold_level: *[1-8]\b'
-        replace: "hold_level: 9"
-
     - name: Hold the feature level
       when: meridian_hold_level is defined and meridian_back_to_level is not defined
       ansible.builtin.lineinfile:

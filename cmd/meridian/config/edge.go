@@ -64,7 +64,7 @@ type Edge struct {
 	KeepAcknowledged    time.Duration `yaml:"keep_acknowledged" doc:"how long the node keeps ledger entries that the centre has acknowledged, to resend them if the centre is restored from a backup; 0 keeps none" min:"0s" max:"8760h"`
 	KeepAcknowledgedMiB int64         `yaml:"keep_acknowledged_mib" doc:"disk space in MiB for those entries; the oldest go first, and all go when the disk is low" min:"0" max:"10_000_000"`
 
-	HoldLevel uint64 `yaml:"hold_level" doc:"feature level above which the region rises only by meridian ctl region raise-level, at least 9; 0 lets it rise with its last upgraded node" min:"0" max:"1000"`
+	HoldLevel uint64 `yaml:"hold_level" doc:"feature level above which the region rises only by meridian ctl region raise-level; 1 to 8 count as 9; 0 lets it rise with its last upgraded node" min:"0" max:"1000"`
 
 	Flows string `yaml:"flows" doc:"listen address for NetFlow and IPFIX, opened while the region has an exporter; empty means the address of radius_acct with its port plus 242, so 2055 beside 1813" is:"address:port"`
 

@@ -1,10 +1,4 @@
 # The centre holds the feed of a region below level 9. See ops/runbooks/feed_held.md.
-- name: Check meridian_hold_level
-  when: meridian_hold_level is defined
-  ansible.builtin.assert:
-    that: meridian_hold_level | int == 0 or meridian_hold_level | int >= 9
-    fail_msg: A node refuses a hold_level below 9.
-
 # --limit does not narrow this list, because the centre serves all regions.
 - name: Ask every node for its region's level
   ansible.builtin.uri:

@@ -46,7 +46,7 @@ func mayRise(region fleet.Region, level uint64) error {
 	}
 	if region.Level < fleet.MinLevel { // the raise would wait in the feed
 		return refuse(fmt.Sprintf("the region is at level %d, so its feed is held and cannot carry the raise", region.Level),
-			"remove hold_level from its nodes, and restart them one at a time")
+			"upgrade every node, and remove a voter that is gone")
 	}
 	if level < region.Level {
 		return refuse(fmt.Sprintf("the region is already at level %d, and a level never falls", region.Level),

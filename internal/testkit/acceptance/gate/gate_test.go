@@ -51,7 +51,7 @@ func TestARegionWithADeadOldVoterIsHeldUntilTheVoterIsRemoved(t *testing.T) {
 	c.Contains(page(), heldNotice)
 	c.Equal("feed rows in the region", nodes[0].Status().FeedVersion, uint64(0))
 	raise := c.Refused(409, "POST", "/v1/regions/raise-level", `{"region":"north","level":9}`)
-	c.Contains(raise.Remedy, "remove hold_level")
+	c.Contains(raise.Remedy, "remove a voter that is gone")
 
 	streams := c.Server.Link().Stats().Streams
 	leader := nodes[slices.IndexFunc(nodes, func(n *edge.Node) bool { return n.Status().Role == "leader" })]
