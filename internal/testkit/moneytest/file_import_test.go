@@ -39,9 +39,7 @@ func TestAnImportContinuesTheOldSystemsServices(t *testing.T) {
 		{"since-the-20th", "own", "5.00", object{"since": "2021-03-20T00:00:00+01:00"}, standing{true, "5.00"}, standing{false, "5.00"}},
 		{"covered-since", "own", "50.00", object{"since": "2021-03-20T00:00:00+01:00"}, standing{true, "50.00"}, standing{true, "20.00"}},
 		{"year-since", "year", "50.00", object{"since": "2021-09-20T00:00:00+02:00"}, standing{true, "50.00"}, standing{true, "50.00"}},
-		{"covered-no-day", "own", "50.00", nil, standing{true, "50.00"}, standing{true, "50.00"}},
 		{"unblocked", "days", "50.00", object{"status": "blocked"}, standing{false, "50.00"}, standing{true, "20.00"}},
-		{"no-billing-day", "own", "5.00", nil, standing{true, "5.00"}, standing{true, "5.00"}},
 		{"blocked", "days", "100.00", object{"status": "Blocked"}, standing{false, "100.00"}, standing{false, "100.00"}},
 		{"suspended-with-money", "days", "100.00", object{"status": "suspended"}, standing{false, "100.00"}, standing{false, "100.00"}},
 		{"suspended", "own", "0", object{"status": "suspended"}, standing{false, "0.00"}, standing{true, "0.00"}},
@@ -62,11 +60,13 @@ func TestAnImportContinuesTheOldSystemsServices(t *testing.T) {
 		FirstFeesBy string `json:"first_fees_by"`
 	}
 	of := func(id string) *customer { return &customer{client: s.client(), site: s, t: t, id: id} }
-	rows = append(rows, object{"name": "Yu", "login": "year-no-day", "password": "secret", "offering": "year", "region": mainRegion})
+	for _, plan := range []string{"own", "year"} { // these rows have no billing day
+		rows = append(rows, object{"name": "Yu", "login": plan, "password": "secret", "offering": plan, "region": mainRegion})
+	}
 	for _, route := range []string{"/v1/imports/subscribers/check", "/v1/imports/subscribers"} {
 		of("").do(route, object{"rows": rows}, &result)
-		refused := len(result.Errors) == 1 && result.Errors[0].Field == "paid_until"
-		if !refused || result.Blocked != 3 || result.AssumedPaid != 10 || result.FirstFeesBy != "2027-09-20" {
+		refused := len(result.Errors) == 2 && result.Errors[0].Field == "paid_until" && result.Errors[1].Field == "paid_until"
+		if !refused || result.Blocked != 3 || result.AssumedPaid != 8 || result.FirstFeesBy != "2027-09-20" {
 			t.Fatalf("%s says %+v", route, result)
 		}
 	}

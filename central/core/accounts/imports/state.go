@@ -18,9 +18,6 @@ import (
 // maxPaidYears bounds paid_until. A later date stands for "never" in most systems.
 const maxPaidYears = 3
 
-// maxEstimatedDays bounds the paid time of a service whose billing day is not known.
-const maxEstimatedDays = 31
-
 const secondsPerDay = 24 * 60 * 60
 
 // status is the state in which the old system has left a service.
@@ -83,7 +80,7 @@ func (b *batch) checkPaidTime(c *fault.Collector, r *Row) {
 	}
 	since, _ := time.Parse(time.RFC3339, r.Since) // zero for an empty cell; checkFormats reports a bad one
 	if _, known := RunningPeriodEnd(o, since.Unix(), time.UnixMicro(b.now)); !known {
-		c.Add(refusal("paid_until", "the offering has a fee for more than a month, and the row does not say when it is next due",
+		c.Add(refusal("paid_until", "the row does not say when the offering's fee is next due",
 			"add the column paid_until with the last day that the old system has charged"))
 	}
 }
@@ -132,8 +129,8 @@ func paidEnd(r *Row, o *tariff.Offering) int64 {
 // RunningPeriodEnd returns the paid time of an imported service that states none: the end of the period that runs at
 // now, or 0 if the offering has no fee in advance. Times are Unix seconds.
 //
-// An anniversary counts from since. Without since, or with fees that end on different days, the result is the latest
-// day that may have been charged. known is false if that estimate is more than maxEstimatedDays ahead.
+// An anniversary counts from since. known is false if it needs since and has none, or if the fees end on different
+// days: any guess would then charge days twice, or give them away.
 func RunningPeriodEnd(o *tariff.Offering, since int64, now time.Time) (end int64, known bool) {
 	zone := zoneOf(o)
 	today := dayNumber(now.In(zone))
@@ -141,20 +138,18 @@ func RunningPeriodEnd(o *tariff.Offering, since int64, now time.Time) (end int64
 	if since > 0 {
 		start = min(dayNumber(time.Unix(since, 0).In(zone)), today)
 	}
-	var ends []int64
-	estimated := false
 	for _, fee := range o.Recurring {
-		if inAdvance(fee) {
-			_, next := rating.Billing(&fee, start, today)
-			ends = append(ends, next)
-			estimated = estimated || next != ends[0] || fee.Anchor != tariff.Calendar && since <= 0
+		if !inAdvance(fee) {
+			continue
 		}
+		_, next := rating.Billing(&fee, start, today)
+		needsSince := fee.Anchor != tariff.Calendar && next > today+1
+		if needsSince && since <= 0 || end != 0 && end != midnight(next, zone) {
+			return 0, false
+		}
+		end = midnight(next, zone)
 	}
-	if len(ends) == 0 {
-		return 0, true
-	}
-	last := slices.Max(ends)
-	return midnight(last, zone), !estimated || last-today <= maxEstimatedDays
+	return end, true
 }
 
 // dayNumber counts the days from 1970-01-01 to the date of t in its own zone.

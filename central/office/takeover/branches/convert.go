@@ -223,8 +223,7 @@ func (l *loader) assumePaid(u *unit, sub *oldSubscription, out *imports.Migrated
 	since, _ := time.Parse(time.RFC3339, out.Since) // zero if the package has none
 	switch end, known := imports.RunningPeriodEnd(o, since.Unix(), extracted); {
 	case !known:
-		u.note(Error, sub.Origin, "the offering has a fee for more than a month, and the package does not say when it is next due",
-			"fill in paid_until")
+		u.note(Error, sub.Origin, "the package does not say when the offering's fee is next due", "fill in paid_until")
 	case end != 0:
 		out.PaidUntil = end
 		u.note(Warning, sub.Origin, "paid_until is missing, so the running period counts as paid, and the first fee is due when it ends",
