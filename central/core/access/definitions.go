@@ -37,7 +37,7 @@ func builtInLimits(role Role) Limits {
 }
 
 // Fixed reports whether the role cannot be edited. Edges and earlier releases know these roles by name.
-func (r Role) Fixed() bool { return r.rank() > 0 }
+func (r Role) Fixed() bool { return r == Admin || r == Writer || r == ReadOnly }
 
 // RoleDefinition is what a role allows.
 type RoleDefinition struct {

@@ -31,22 +31,6 @@ const (
 	ReadOnly Role = "auditor"
 )
 
-// rank orders roles; 0 is no role.
-func (r Role) rank() int {
-	switch r {
-	case Admin:
-		return 3
-	case Writer:
-		return 2
-	case ReadOnly:
-		return 1
-	}
-	return 0
-}
-
-// Covers tells whether r may do what need may do.
-func (r Role) Covers(need Role) bool { return r.rank() > 0 && r.rank() >= need.rank() }
-
 // Feed is what the service needs of central/core/feed.
 type Feed interface {
 	Broadcast(ctx context.Context, tx store.Tx, kind feedrow.Kind, id string, version uint64, entity any) error

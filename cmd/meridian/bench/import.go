@@ -18,11 +18,11 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core"
 	"meridian/central/core/accounts/imports"
+	"meridian/central/core/accounts/imports/importer"
 	"meridian/central/core/feed"
 	books "meridian/central/core/ledger"
 	"meridian/central/database/cockroach"
 	"meridian/cmd/meridian/cli/exitcode"
-	"meridian/cmd/meridian/client/importer"
 	"meridian/cmd/meridian/local/plant"
 	"meridian/replication/seal"
 )

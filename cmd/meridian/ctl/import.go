@@ -12,10 +12,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"meridian/central/core/accounts/imports/importer"
 	"meridian/cmd/meridian/cli"
 	"meridian/cmd/meridian/cli/exitcode"
 	"meridian/cmd/meridian/client/apiclient"
-	"meridian/cmd/meridian/client/importer"
+	"meridian/cmd/meridian/client/importrun"
 	"meridian/internal/format/tabular"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/zones"
@@ -103,7 +104,7 @@ func (c *ctl) importSubscribers(cmd *cobra.Command, file string, cfg importer.Co
 			_, _ = fmt.Fprintln(stderr, "so far", s.Counts())
 		}
 	}
-	summary, err := importer.Run(ctx, cfg, table)
+	summary, err := importrun.Run(ctx, cfg, table)
 	cli.PrintTableWarnings(stderr, table.Warnings()[len(early):])
 	if printErr := c.printImportSummary(cmd, summary); printErr != nil {
 		err = errors.Join(err, exitcode.Missing("print the summary: %w", printErr))

@@ -61,12 +61,6 @@ func (r *Reader) SetOwnFields(fields []OwnField) error {
 	return nil
 }
 
-// OwnFields is OwnValues without the errors, for a reader without SetOwnFields, which has none.
-func (r *Row) OwnFields() *map[string]string {
-	values, _ := r.OwnValues()
-	return values
-}
-
 // OwnValues returns the values of the columns fields.KEY by key, or nil if there is none. It leaves out empty cells, and
 // those for which it returns an error of OwnValue.
 func (r *Row) OwnValues() (_ *map[string]string, refused []*Error) {

@@ -73,22 +73,3 @@ func (p *Plan) continuePeriods(s *State, fee string) {
 		next.Periods, next.Ends = max(next.Periods, u.Periods), max(next.Ends, u.Ends)
 	}
 }
-
-// Recall notes in a restored state what promotions took off a past charge that began at from. Call it for each charge,
-// oldest first.
-//
-// Deprecated: Recover does this for all charges.
-func (p *Plan) Recall(s *State, component string, from int64, off []rating.Reduction) {
-	c := Charge{Component: component, From: from, Off: off}
-	if r, x := p.recurring(component), s.part(component); r != nil && x != nil {
-		w := p.span(r, &Part{Anchor: x.Anchor, Next: from})
-		c.Kind, c.midPeriod = Fee, w.from != w.begin
-	}
-	for _, r := range off {
-		if x := p.Promotion(r.Promotion); x != nil {
-			ends, _ := p.ends(s, x, &c)
-			s.limit(x, &c, ends)
-		}
-	}
-	s.use(&c)
-}

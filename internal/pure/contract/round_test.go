@@ -73,21 +73,6 @@ func TestARefundNeverExceedsTheFee(t *testing.T) {
 	})
 }
 
-func TestRecallCountsAsTheRegionDid(t *testing.T) {
-	for rule, want := range map[tariff.PartPeriod]int64{tariff.PartCounts: 2, tariff.PartExtra: 1} {
-		p := halfPrice(t, fee("31.00"), rule)
-		p.Before = BeforeLevel8
-		s := &State{}
-		p.Activate(s, instant(t, "2026-12-28T10:00Z"))
-		for _, from := range []string{"2026-12-28T10:00Z", "2027-01-01T00:00Z"} {
-			p.Recall(s, "fee", instant(t, from), []rating.Reduction{{Promotion: "half", Amount: 1}})
-		}
-		if s.Uses[0].Periods != want {
-			t.Errorf("%s: %+v, want %d periods", rule, s.Uses, want)
-		}
-	}
-}
-
 // BeforeLevel8 has the rules that level 8 replaced.
 var BeforeLevel8 = rating.Before{
 	Unversioned: true, ChangeWithoutCarry: true, ArrearsByUsedDays: true, RefundsUsedPeriod: true, PromotionsByCharges: true,

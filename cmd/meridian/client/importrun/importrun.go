@@ -1,6 +1,6 @@
-// Package importer runs an import of subscribers from the command line. It adds retries and exit statuses to
+// Package importrun runs an import of subscribers from the command line. It adds retries and exit statuses to
 // central/core/accounts/imports/importer, which reads the file.
-package importer
+package importrun
 
 import (
 	"context"
@@ -21,31 +21,8 @@ const (
 	firstPause = 500 * time.Millisecond
 )
 
-// MaxErrors is how many errors a Summary keeps. Config.Refused gets all of them.
-const MaxErrors = importer.MaxErrors
-
-// Values of Config.Passwords.
-const (
-	PasswordsExact   = importer.PasswordsExact
-	PasswordsTrimmed = importer.PasswordsTrimmed
-)
-
-type (
-	// Centre is the part of the API that an import uses.
-	Centre = importer.Centre
-	// Config describes one import.
-	Config = importer.Config
-	// Summary counts what became of the rows of a file.
-	Summary = importer.Summary
-	// RowError is one reason why a row was refused.
-	RowError = importer.RowError
-)
-
-// Schema lists the columns of a subscriber file.
-func Schema() tabular.Schema { return importer.Schema() }
-
 // Run imports the rows of table. After an error, the summary covers the batches that the centre confirmed.
-func Run(ctx context.Context, cfg Config, table *tabular.Reader) (*Summary, error) {
+func Run(ctx context.Context, cfg importer.Config, table *tabular.Reader) (*importer.Summary, error) {
 	centre := &retrying{centre: cfg.Centre}
 	cfg.Centre = centre
 	summary, err := importer.Run(ctx, cfg, table)
@@ -66,7 +43,7 @@ func Run(ctx context.Context, cfg Config, table *tabular.Reader) (*Summary, erro
 
 // retrying sends a batch again, with the same idempotency key, if the centre is busy or out of reach.
 type retrying struct {
-	centre  Centre
+	centre  importer.Centre
 	failure error // of the last batch
 }
 

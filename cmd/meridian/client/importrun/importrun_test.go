@@ -1,4 +1,4 @@
-package importer
+package importrun
 
 import (
 	"context"
@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"meridian/central/core/accounts/imports"
+	"meridian/central/core/accounts/imports/importer"
 	"meridian/cmd/meridian/client/apiclient"
 	"meridian/internal/format/tabular"
 )
@@ -45,14 +46,14 @@ func (c *recorder) CheckSubscribers(_ context.Context, rows []imports.Row) (resu
 }
 
 // run imports a file's text and returns the errors as they are printed.
-func run(ctx context.Context, cfg Config, text string) (summary *Summary, printed []string, err error) {
-	table, err := tabular.Open(ctx, "f.csv", strings.NewReader(text), Schema(), tabular.Options{})
+func run(ctx context.Context, cfg importer.Config, text string) (summary *importer.Summary, printed []string, err error) {
+	table, err := tabular.Open(ctx, "f.csv", strings.NewReader(text), importer.Schema(), tabular.Options{})
 	if err != nil {
 		return nil, nil, err
 	}
 	defer func() { _ = table.Close() }()
 	cfg.File, cfg.Region, cfg.Currency = "f.csv", "main", "EUR"
-	cfg.Refused, cfg.Progress = func(e *tabular.Error) { printed = append(printed, e.Error()) }, func(*Summary) {}
+	cfg.Refused, cfg.Progress = func(e *tabular.Error) { printed = append(printed, e.Error()) }, func(*importer.Summary) {}
 	summary, err = Run(ctx, cfg, table)
 	return summary, printed, err
 }
@@ -71,7 +72,7 @@ func TestCellsBecomeARow(t *testing.T) {
 	centre := &recorder{}
 	text := "ФИО;Логин;Пароль;Тариф;Баланс;Kind;Since;Birthday;IP;Account;Address\n" +
 		"\"Иванов\nИван\";ivanov;0012 ٣;home;-1 234,50 €;Company;21.05.2019;31.12.1980;192.0.2.7;00101;Lenina 1\n"
-	if _, printed, err := run(t.Context(), Config{Centre: centre}, text); err != nil || printed != nil {
+	if _, printed, err := run(t.Context(), importer.Config{Centre: centre}, text); err != nil || printed != nil {
 		t.Fatal(printed, err)
 	}
 	want := imports.Row{Name: "Иванов Иван", Login: "ivanov", Password: "0012 ٣", Offering: "home", Balance: "-1234.50", Region: "main", Currency: "EUR",
@@ -84,7 +85,7 @@ func TestCellsBecomeARow(t *testing.T) {
 func TestContactsAreSentAsWritten(t *testing.T) {
 	centre := &recorder{}
 	text := "name,login,password,offering,balance,Телефон,E-mail\nAnn,ann,pw,home,0,+44 7700 900123; 0205550101,ann@example.com\n"
-	if _, printed, err := run(t.Context(), Config{Centre: centre}, text); err != nil || printed != nil {
+	if _, printed, err := run(t.Context(), importer.Config{Centre: centre}, text); err != nil || printed != nil {
 		t.Fatal(printed, err)
 	}
 	if got := centre.rows[0]; got.Phone != "+44 7700 900123; 0205550101" || got.Email != "ann@example.com" {
@@ -95,7 +96,7 @@ func TestContactsAreSentAsWritten(t *testing.T) {
 func TestEveryBadRowIsReportedInOrder(t *testing.T) {
 	text := header + "A,ann,hunter2,gold,1\nB,ben,hunter2,home,much\nSmith, C,cy,hunter2,home,1\n" + manyRows(imports.MaxRows) +
 		"D,u0,hunter2,home,1\nE,eve,hunter2" + strings.Repeat("x", 1000) + ",home,1\nF,fay,hunter2,home,\n"
-	summary, printed, err := run(t.Context(), Config{Centre: &recorder{}}, text)
+	summary, printed, err := run(t.Context(), importer.Config{Centre: &recorder{}}, text)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -117,19 +118,19 @@ func TestEveryBadRowIsReportedInOrder(t *testing.T) {
 func TestDoubtfulPasswords(t *testing.T) {
 	for _, c := range []struct{ row, mode, want string }{ // want is empty if the row is refused
 		{"A,ann,pw ,home,1", "", ""},
-		{"A,ann,pw ,home,1", PasswordsExact, "pw "},
-		{"A,ann,pw ,home,1", PasswordsTrimmed, "pw"},
+		{"A,ann,pw ,home,1", importer.PasswordsExact, "pw "},
+		{"A,ann,pw ,home,1", importer.PasswordsTrimmed, "pw"},
 		{"A , ann , pw , home , 1", "", "pw"},
 		{"A,ann,\u200epw,home,1", "", ""},
-		{"A,ann,'007,home,1", PasswordsTrimmed, "007"},
+		{"A,ann,'007,home,1", importer.PasswordsTrimmed, "007"},
 		{"A,ann,'pw,home,1", "", "'pw"},
-		{"A,ann,1.23457E+11,home,1", PasswordsTrimmed, ""},
+		{"A,ann,1.23457E+11,home,1", importer.PasswordsTrimmed, ""},
 		{"A,ann,#NAME?,home,1", "", ""},
-		{"A,ann,#NAME?,home,1", PasswordsExact, "#NAME?"},
-		{"A,ann,\"pw,home,1\nB,ben,pw\",home,1", PasswordsExact, ""},
+		{"A,ann,#NAME?,home,1", importer.PasswordsExact, "#NAME?"},
+		{"A,ann,\"pw,home,1\nB,ben,pw\",home,1", importer.PasswordsExact, ""},
 	} {
 		centre := &recorder{}
-		_, printed, err := run(t.Context(), Config{Centre: centre, Passwords: c.mode}, header+c.row)
+		_, printed, err := run(t.Context(), importer.Config{Centre: centre, Passwords: c.mode}, header+c.row)
 		got := ""
 		if len(centre.rows) == 1 {
 			got = centre.rows[0].Password
@@ -143,7 +144,7 @@ func TestDoubtfulPasswords(t *testing.T) {
 func TestRowsOfOneAccountMustAgree(t *testing.T) {
 	centre := &recorder{}
 	text := "name,login,password,offering,balance,account_id\nA,a1,pw,home,5,7\nA,a2,pw,home,5.00,7\nA,a3,pw,home,6,7\nA,a4,pw,home,6,7\nB,a5,pw,home,,7\n"
-	_, printed, err := run(t.Context(), Config{Centre: centre, DryRun: true}, text)
+	_, printed, err := run(t.Context(), importer.Config{Centre: centre, DryRun: true}, text)
 	want := []string{`f.csv:4: balance: "6" differs from line 2`, `f.csv:5: balance: "6" differs from line 2`, `f.csv:6: name: "B" differs from line 2`}
 	if err != nil || !slices.EqualFunc(printed, want, strings.HasPrefix) {
 		t.Errorf("printed %q, %v", printed, err)
@@ -155,7 +156,7 @@ func TestRowsOfOneAccountMustAgree(t *testing.T) {
 
 func TestLostResponseIsRepeatedWithItsKeyAndARefusalStops(t *testing.T) {
 	centre := &recorder{failures: []error{errors.New("connection reset"), nil, &apiclient.APIError{Status: http.StatusForbidden}}}
-	summary, _, err := run(t.Context(), Config{Centre: centre}, header+manyRows(5*imports.MaxRows))
+	summary, _, err := run(t.Context(), importer.Config{Centre: centre}, header+manyRows(5*imports.MaxRows))
 	if !apiclient.Refused(err, http.StatusForbidden) || summary.Imported != imports.MaxRows {
 		t.Errorf("%s, %v", summary, err)
 	}
@@ -170,7 +171,7 @@ func FuzzRows(f *testing.F) {
 	f.Add("\"A\nB\",b, pw ,home,1 €,,43000,31.12.80\n")
 	f.Fuzz(func(t *testing.T, rows string) {
 		centre := &recorder{}
-		summary, printed, err := run(t.Context(), Config{Centre: centre}, "name,login,password,offering,balance,account_id,since,birthday\n"+rows)
+		summary, printed, err := run(t.Context(), importer.Config{Centre: centre}, "name,login,password,offering,balance,account_id,since,birthday\n"+rows)
 		if summary == nil {
 			return
 		}
@@ -189,7 +190,7 @@ func FuzzRows(f *testing.F) {
 
 func TestDueDateIsSent(t *testing.T) {
 	centre := &recorder{}
-	_, printed, err := run(t.Context(), Config{Centre: centre},
+	_, printed, err := run(t.Context(), importer.Config{Centre: centre},
 		"name,login,password,offering,balance,due_date\nA,a,pw,home,-850,31.01.2027\nB,b,pw,home,-1,soon\n")
 	if err != nil || len(centre.rows) != 1 || centre.rows[0].DueDate != "2027-01-31" || len(printed) != 1 || !strings.Contains(printed[0], "due_date") {
 		t.Errorf("sent %+v, printed %q, %v", centre.rows, printed, err)
