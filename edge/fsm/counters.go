@@ -67,14 +67,17 @@ func (s *State) advance(
 func (s *State) countBytes(
 	sess *Session, m *session.Meter, x *counterResets, nas string, r session.Report, at counter.Arrival,
 ) (d, refused session.Delta) {
-	known := counter.Session{Start: sess.Key.Start, Meter: *m, Speed: s.speed(sess), Gigawords: sess.gigawords}
+	known := counter.Session{Start: sess.Key.Start, Meter: *m, Gigawords: sess.gigawords}
 	read := counter.Reading{Report: r}
 	switch {
 	case s.Level >= command.LevelPlausible:
 		known.Speed = s.fastestSince(s.subscriptionOf(sess), sess.Service, known.Start, m.Event)
 		read = x.guard.Read(known, &x.Resets, r, at)
 	case s.Level >= command.LevelRouters:
+		known.Speed = s.speed(sess)
 		read.Report, read.Doubtful = x.Read(known, r)
+	default:
+		known.Speed = s.speed(sess)
 	}
 	d = m.Advance(known.Start, read.Report, known.Speed)
 	if read.Doubtful {

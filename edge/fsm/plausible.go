@@ -46,7 +46,7 @@ func (v *version) speed() session.Speed {
 // may keep the speed of the login.
 func (s *State) fastestSince(sub *Subscription, service string, start, last int64) session.Speed {
 	speed := s.lineOf(sub, service)
-	if sub == nil {
+	if sub == nil || sub.rare == nil && len(s.versionsOf(sub.Offering)) == 1 { // it has had no other
 		return speed
 	}
 	for _, at := range [...]int64{start, last} {

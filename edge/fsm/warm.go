@@ -35,6 +35,9 @@ func (s *State) Warm(commands []command.Command) {
 		if d := x.details; d != nil {
 			sum += int64(len(d.NASIdentifier)+len(d.NASPort)+len(d.DelegatedPrefix)+len(d.UserName)+len(d.via)) + d.granted
 		}
+		if m := x.remarks; m != nil {
+			sum += int64(len(m.OneWay) + len(m.Routes) + len(m.resets))
+		}
 		if len(x.Slices) > 0 {
 			sum += x.Slices[0].Quantity
 		}
