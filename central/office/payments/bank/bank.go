@@ -167,27 +167,6 @@ type place struct {
 // ids returns each id under which the line may have been imported.
 func (l *line) ids() []string { return append([]string{l.ID, cmp.Or(l.Former, l.ID)}, l.Misread...) }
 
-// addMisread gives lines the ids that they have in another reading of their file.
-func addMisread(lines, others []*line) {
-	byPlace := map[place][]*line{}
-	for _, l := range others {
-		at := place{l.Sources[0], l.Day, l.Amount}
-		byPlace[at] = append(byPlace[at], l)
-	}
-	for _, l := range lines {
-		at := place{l.Sources[0], l.Day, l.Amount}
-		if len(byPlace[at]) == 0 {
-			continue
-		}
-		for _, id := range byPlace[at][0].ids() {
-			if !slices.Contains(l.ids(), id) {
-				l.Misread = append(l.Misread, id)
-			}
-		}
-		byPlace[at] = byPlace[at][1:]
-	}
-}
-
 // linesOf splits a file into lines. Credits come first, so that a reversal finds its original.
 func linesOf(f *bankfile.File) []*line {
 	former := map[place][]string{}

@@ -55,6 +55,7 @@ type Import struct {
 // File describes the content of an import.
 type File struct {
 	Format       string             `json:"format"`
+	Encoding     string             `doc:"If the upload or its mapping named one." json:"encoding,omitempty"`
 	Transactions int                `doc:"Each part of a batch counts." json:"transactions"`
 	Statements   []bankfile.Summary `json:"statements"`
 	Warnings     []string           `json:"warnings,omitempty"`
@@ -95,7 +96,7 @@ type Upload struct {
 	Start    bool              `doc:"Import at once, without a preview." json:"start,omitempty"`
 }
 
-// parse reads an upload, and splits it into lines.
+// parse reads an upload, and splits it into lines. An upload without an encoding gets that of its mapping.
 func (s *service) parse(ctx context.Context, tx store.Tx, in *Upload) (*bankfile.File, []*line, error) {
 	o := bankfile.Options{Currency: s.Installation.Currency}
 	switch {
@@ -113,7 +114,8 @@ func (s *service) parse(ctx context.Context, tx store.Tx, in *Upload) (*bankfile
 	if _, err := charset.Named(in.Encoding); err != nil {
 		return nil, nil, fault.Bad("encoding", in.Encoding, "this is not an encoding", err.Error())
 	}
-	o.Encoding = cmp.Or(in.Encoding, o.Encoding)
+	in.Encoding = cmp.Or(in.Encoding, o.Encoding)
+	o.Encoding = in.Encoding
 	data, err := base64.StdEncoding.DecodeString(in.Content)
 	if err != nil {
 		return nil, nil, fault.Bad("content", "", "the content is not base64", "encode the file's bytes in standard base64")
@@ -126,11 +128,8 @@ func (s *service) parse(ctx context.Context, tx store.Tx, in *Upload) (*bankfile
 		return nil, nil, err
 	}
 	lines := linesOf(f)
-	for other := range f.Misreadings(ctx, data, o) {
-		if err := fillCurrency(ctx, tx, other); err != nil {
-			return nil, nil, err
-		}
-		addMisread(lines, linesOf(other))
+	if err := recogniseMisread(ctx, tx, lines, f.Misreadings(ctx, data, o)); err != nil {
+		return nil, nil, err
 	}
 	return f, lines, ctx.Err()
 }
@@ -181,9 +180,12 @@ func (s *service) upload(ctx context.Context, tx store.Tx, c *api.Call, in Uploa
 		return Import{}, err
 	}
 	id := s.NewID()
-	file := File{Format: f.Format, Transactions: len(lines), Warnings: f.Warnings}
+	file := File{Format: f.Format, Encoding: in.Encoding, Transactions: len(lines), Warnings: f.Warnings}
 	for i := range f.Statements {
 		file.Statements = append(file.Statements, f.Statements[i].Summary())
+	}
+	if err := discardMisreadDrafts(ctx, tx, file); err != nil {
+		return Import{}, err
 	}
 	summary, err := json.Marshal(file)
 	if err != nil {

@@ -29,4 +29,12 @@ func TestStatementInAnotherEncodingIsImportedOnce(t *testing.T) {
 	f.Post("/v1/bank/imports", in, &second)
 	f.Equal("the second import", f.await(second.ID).Totals[0].State, bank.Repeated)
 	f.Equal("transactions", f.Number(`SELECT count(*) FROM bank_lines`), int64(1))
+
+	var garbled bank.Import
+	in = upload(transfer(daysAgo(2), "26.00", "Dvo\xf8\xe1k", "p\xf8edplatn\xe9"))
+	in.Encoding = "windows-1252"
+	f.Post("/v1/bank/imports", in, &garbled)
+	in.Encoding = "windows-1250"
+	f.Post("/v1/bank/imports", in, nil)
+	f.Refused(http.StatusNotFound, http.MethodPost, "/v1/bank/imports/"+garbled.ID+"/start", struct{}{})
 }
