@@ -71,7 +71,7 @@ func importRow(n int) imports.Row {
 		balance = "-" + balance
 	}
 	return imports.Row{Name: "Subscriber " + strconv.Itoa(n), Login: login, Password: "pw-" + login,
-		Offering: plant.Person(n).Offering(), Balance: balance, Region: plant.Region}
+		Offering: plant.Person(n).Offering(), Balance: balance, Region: plant.Region, PaidUntil: "2020-01-31"}
 }
 
 func writeImportFile(name string, first, count int) error {
@@ -80,10 +80,10 @@ func writeImportFile(name string, first, count int) error {
 		return err
 	}
 	w := bufio.NewWriter(f)
-	_, _ = fmt.Fprintln(w, "name,login,password,offering,balance") // Flush returns any write error
+	_, _ = fmt.Fprintln(w, "name,login,password,offering,balance,paid_until") // Flush returns any write error
 	for n := first; n < first+count; n++ {
 		r := importRow(n)
-		_, _ = fmt.Fprintf(w, "%s,%s,%s,%s,%s\n", r.Name, r.Login, r.Password, r.Offering, r.Balance)
+		_, _ = fmt.Fprintf(w, "%s,%s,%s,%s,%s,%s\n", r.Name, r.Login, r.Password, r.Offering, r.Balance, r.PaidUntil)
 	}
 	return errors.Join(w.Flush(), f.Close())
 }

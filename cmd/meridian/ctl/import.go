@@ -35,7 +35,8 @@ func (c *ctl) imports() *cobra.Command {
 			"Optional columns: region, currency, account_id, customer_id, subscription_id, kind, segment, channel, ip_address,\n" +
 			"since, birthday, phone, email, imsi, msisdn, due_date (of a debt), paid_until (the last paid day), status (active,\n" +
 			"suspended or blocked). Other columns are ignored with a warning, unless they resemble one of these.\n" +
-			"No set-up charge is due, and no fee before the end of paid_until. Without it, the running period counts as paid.\n\n" +
+			"No set-up charge is due, and no fee before the end of paid_until. Without it, the running period counts as paid,\n" +
+			"and a fee that renews on an anniversary needs since.\n\n" +
 			"Good rows are imported, and each bad row is reported on standard error with its line. The exit status is 1 if any row\n" +
 			"was refused. Run the command again after an interruption or a correction: rows that are already there are skipped.",
 		Example: "  printf 'name,login,password,offering,balance\\nBo Berg,bo,secret,prepaid-volume,10.00\\n' > subscribers.csv\n" +

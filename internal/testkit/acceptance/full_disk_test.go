@@ -77,8 +77,8 @@ func TestFullDiskOfOneMachine(t *testing.T) {
 	h.env = "export MERIDIAN_DIR=disk/billing"
 	h.run("meridian catalog example flat-home | sed 's/session_limit: 3/session_limit: 1/' > flat.yaml")
 	h.run(`meridian catalog example starter > starter.yaml; meridian ctl catalog publish starter.yaml; meridian ctl catalog publish flat.yaml
-		printf 'name,login,password,offering,balance\nAnna,anna,anna-password,starter,10\n` +
-		`Fay,fay,fay-password,flat-home,30\n' | meridian ctl import subscribers -
+		printf 'name,login,password,offering,balance,paid_until\nAnna,anna,anna-password,starter,10,\n` +
+		`Fay,fay,fay-password,flat-home,30,2020-01-31\n' | meridian ctl import subscribers -
 		echo my-radius-secret | meridian ctl nas create --id nas1 --address 127.0.0.1 --vendor generic`)
 	send := func(attributes, to string) error {
 		_, err := h.try(fmt.Sprintf("echo '%s' | radclient -r 1 -t 1 127.0.0.1:%s my-radius-secret", attributes, to))

@@ -58,7 +58,7 @@ func importedSIMsReachTheCore(s tvShop) {
 	calls := startCoreScript(s.World)
 	load := func(login, imsi string) (out imports.Result) {
 		s.Post("/v1/imports/subscribers", body{"rows": []imports.Row{{Name: "Sam", Login: login, Password: "secret",
-			Offering: "wireless", Region: "north", Balance: "50.00", IMSI: imsi}}}, &out)
+			Offering: "wireless", Region: "north", Balance: "50.00", IMSI: imsi, PaidUntil: "2020-01-31"}}}, &out)
 		return out
 	}
 	row := load("sam", first).Imported[0]
