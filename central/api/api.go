@@ -123,6 +123,8 @@ type Stats struct {
 // API is the handler of all routes.
 type API struct {
 	Deps
+	// PlaceOrder, if set, places the orders of POST /v1/orders instead of the core.
+	PlaceOrder func(ctx context.Context, tx store.Tx, o feedrow.Order, terms orders.Terms) (orders.Order, error)
 	// OrderWarnings, if set, gives the warnings of an order that has just been placed.
 	OrderWarnings func(ctx context.Context, tx store.Tx, o feedrow.Order) ([]string, error)
 	// VersionEffects, if set, says what a version does to its offering's subscribers. A draft has version 0.

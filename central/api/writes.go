@@ -114,7 +114,11 @@ func (a *API) placeOrder(ctx context.Context, tx store.Tx, c *Call, in PlaceOrde
 	if err != nil {
 		return orderBody{}, err
 	}
-	placed, err := a.Orders.SellTx(ctx, tx, o, orders.Terms{Channel: in.Channel, PromoCode: in.PromoCode})
+	place := a.PlaceOrder
+	if place == nil {
+		place = a.Orders.SellTx
+	}
+	placed, err := place(ctx, tx, o, orders.Terms{Channel: in.Channel, PromoCode: in.PromoCode})
 	if err != nil {
 		return orderBody{}, err
 	}

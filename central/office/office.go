@@ -189,9 +189,7 @@ func (o *wiring) staff(env *feature.Env) {
 func (o *wiring) customers(env *feature.Env) {
 	o.Customers = records.Register(env)
 	customerpages.Register(env.Console)
-	care.Register(env, o.Customers, func(ctx context.Context, tx store.Tx, subscription, offering string, at time.Time) error {
-		return o.Billing.CheckCarriedValue(ctx, tx, subscription, offering, at) // billing is registered later
-	})
+	care.Register(env, o.Customers)
 	carepages.Register(env.Console)
 	o.holidays = pauses.Register(env)
 	timelineview.Register(env)
@@ -274,6 +272,7 @@ func (o *wiring) sales(env *feature.Env) {
 		Termination: o.Termination, Leads: o.Leads, Dealers: o.Dealers, Notify: o.Notify, Tickets: o.Tickets,
 		Billing: o.Billing,
 	})
+	env.Door, env.API.PlaceOrder = o.Flows, o.Flows.PlaceDirect
 	salespages.Register(env.Console)
 	o.TicketPages.AddCard(salespages.VisitsCard())
 	o.waves = mass.Register(env, mass.Deps{

@@ -7,6 +7,7 @@ type Cause string
 
 // Causes.
 const (
+	Direct        Cause = ""         // POST /v1/orders
 	ByCustomer    Cause = "customer" // also through staff
 	ByOperator    Cause = "operator"
 	ByTakeover    Cause = "takeover"

@@ -18,7 +18,6 @@ import (
 
 	"meridian/central/base/fault"
 	"meridian/central/base/observe"
-	"meridian/central/base/readahead"
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
 	"meridian/central/core/buckets"
@@ -155,44 +154,14 @@ func (s *Service) place(ctx context.Context, tx store.Tx, in feedrow.Order, term
 	if in.ID == "" {
 		in.ID = s.NewID()
 	}
-	found, err := s.Accounts(tx).Subscriptions(ctx, []string{in.Subscription})
+	sub, err := s.prepare(ctx, tx, &in, terms)
 	if err != nil {
-		return Order{}, fmt.Errorf("read subscription %s: %w", in.Subscription, err)
-	}
-	if len(found) == 0 {
-		return Order{}, fault.Missing("subscription", in.Subscription, "the subscription", "check the subscription id")
-	}
-	sub := found[0]
-	if (in.Action == feedrow.ActionDebit || in.Action == feedrow.ActionTransfer) && in.Bucket == "" {
-		in.Bucket = buckets.CashID(sub.Account)
-	}
-	if err := check(in, sub); err != nil {
 		return Order{}, err
 	}
 	if in.Action == feedrow.ActionChange {
-		if err := s.checkOffering(ctx, tx, in.Offering, &sub, terms); err != nil {
-			return Order{}, err
-		}
 		if in.To, err = s.promote(ctx, tx, &in, &sub, terms); err != nil {
 			return Order{}, err
 		}
-	}
-	if in.Action == feedrow.ActionMove {
-		if err := s.checkMove(ctx, tx, in.To, &sub); err != nil {
-			return Order{}, err
-		}
-	}
-	if in.Action == feedrow.ActionTransfer {
-		if err := s.checkTransfer(ctx, tx, &in, &sub); err != nil {
-			return Order{}, err
-		}
-	}
-	in.Epoch, err = readahead.Once(ctx, tx, "epoch of "+sub.Home, func() (uint64, error) { return s.Epoch(ctx, tx, sub.Home) })
-	if err != nil {
-		return Order{}, fmt.Errorf("read the epoch of region %s: %w", sub.Home, err)
-	}
-	if readahead.IsTrial(ctx) {
-		return Order{}, nil
 	}
 	in.PlacedAt = s.instant()
 	o := Order{Order: in, Account: sub.Account, Region: sub.Home, Status: Open, Cause: terms.Cause}

@@ -67,7 +67,21 @@ type shownChange struct {
 
 func (l *pairLine) preview(request object) (shown shownChange, ok bool) {
 	l.post("/v1/service-changes/preview", request, &shown)
-	return shown, l.accepted()
+	return shown, l.previewAccepted("/v1/service-changes", request)
+}
+
+// previewAccepted is accepted for a preview. If that was refused, it wants the change to be refused with the same words.
+func (l *pairLine) previewAccepted(path string, request object) bool {
+	var previewed, changed refusal
+	if errors.As(l.err, &previewed) {
+		other := l.world.client()
+		other.post(path, request, nil)
+		if !errors.As(other.err, &changed) || changed.Error() != previewed.Error() {
+			l.err = nil
+			l.failf("the preview is %s, and its change gets: %v", previewed, other.err)
+		}
+	}
+	return l.accepted()
 }
 
 // confirm carries out a change. A refusal is a failure now, because the preview has not shown it.
@@ -110,9 +124,14 @@ func (l *pairLine) takeHoliday() {
 	for _, addOn := range shown.AddOns {
 		shown.AtStart += addOn.AtStart
 	}
-	if l.accepted() {
-		l.expectCharge("the pause's preview", shown.AtStart)
-		l.pause(object{"cause": "holiday", "from": from, "until": until})
+	request := object{"cause": "holiday", "from": from, "until": until}
+	if !l.previewAccepted("/v1/subscriptions/"+l.service+"/pauses", request) {
+		return
+	}
+	l.expectCharge("the pause's preview", shown.AtStart)
+	l.pause(request)
+	if l.refused != "" {
+		l.failf("the pause is refused after its preview: %s", l.refused)
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"meridian/central/core/orders"
 	"meridian/central/database/db"
 	"meridian/central/office/billing/invoices"
+	"meridian/central/office/kit/change"
 	"meridian/central/office/kit/events"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
@@ -132,7 +133,7 @@ func (w *work) apply(ctx context.Context, acts []act) error {
 		}
 		if a.action == Terminate {
 			ids := db.Column(a.services, func(r restriction) string { return r.Subscription })
-			if err := (*w.terminate)(ctx, w.tx, ids); err != nil {
+			if err := w.terminate(ctx, w.tx, ids); err != nil {
 				return fmt.Errorf("terminate the services of account %s: %w", w.d.Account, err)
 			}
 		}
@@ -206,7 +207,7 @@ func (w *work) writeOff(ctx context.Context, invoice string) (sum money.Amount, 
 }
 
 func (w *work) onService(ctx context.Context, action Action, r restriction) (err error) {
-	core, id := w.env.Core, r.Subscription
+	id := r.Subscription
 	switch action {
 	case SlowDown:
 		return w.capSpeed(ctx, id, r.SpeedKbps*1000)
@@ -214,7 +215,8 @@ func (w *work) onService(ctx context.Context, action Action, r restriction) (err
 		now := w.d.restrictions[id]
 		now.Pause = PausePrefix + w.env.NewID()
 		w.d.restrictions[id] = now
-		_, err = core.Orders.PauseTx(ctx, w.tx, orders.Pause{ID: now.Pause, Subscription: id, Cause: feed.PauseDebt})
+		pause := orders.Pause{ID: now.Pause, Subscription: id, Cause: feed.PauseDebt}
+		_, err = w.env.Door.Submit(ctx, w.tx, change.Pause(pause))
 	case Restore:
 		return w.liftFrom(ctx, r)
 	}
@@ -244,7 +246,7 @@ func (w *work) liftFrom(ctx context.Context, lifted restriction) error {
 	}
 	list, err := orders.Pauses(ctx, w.env.DB.Orders(w.tx), []string{id})
 	if err == nil && slices.ContainsFunc(list, func(p orders.Pause) bool { return p.ID == lifted.Pause && p.Live() && !p.Ending }) {
-		_, err = w.env.Core.Orders.ResumeTx(ctx, w.tx, id, lifted.Pause)
+		_, err = w.env.Door.Submit(ctx, w.tx, change.Resume(id, lifted.Pause))
 	}
 	return err
 }

@@ -31,13 +31,12 @@ type Service struct {
 	invoices  *invoices.Service
 	customers *records.Service
 	zone      *time.Location
-	terminate *func(context.Context, store.Tx, []string) error // a pointer keeps the released type comparable
+	terminate func(context.Context, store.Tx, []string) error
 }
 
 // Register adds the routes, the job, and the observers that restore service in a payment's transaction.
 func Register(env *feature.Env, c *records.Service, inv *invoices.Service) *Service {
 	s := &Service{env: env, invoices: inv, customers: c, zone: tz.Of(env.Installation)}
-	s.TerminateWith(s.orderEnds)
 	s.routes()
 	inv.OnSettled(s.restoreSettled)
 	env.Core.Changes.Subscribe(s.observe)

@@ -37,6 +37,11 @@ func ForecastCharge(
 		Day: Day(at), Kind: kind, Offering: plan.ID, Component: component, Currency: plan.Currency, Amount: sum}}
 }
 
+// TaxOnNet returns the tax that an invoice adds to a net amount.
+func TaxOnNet(net money.Amount, rate tariff.Percent, currency money.Currency) money.Amount {
+	return taxOf(0, net, rate, currency.MinorUnit())
+}
+
 // SplitCharge returns a charge as the projection keeps it: with its tax code, and with a row for each part of a bundle.
 func SplitCharge(plan *tariff.Offering, c projection.Unbilled) (rows []projection.Unbilled) {
 	discounts := plan.Split(c.Component, c.Amount, c.Discount)

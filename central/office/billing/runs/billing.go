@@ -46,8 +46,8 @@ func Register(env *feature.Env, documents *invoices.Service) *Service {
 	documents.OnOpen(s.issueGoodwill)
 	env.Core.Payments.LimitPayout = s.limitPayout
 	env.Core.Revenue.LoadDefaultTax = loadDefaultTax
+	env.TaxOfChange = s.taxOfChange
 	env.Core.Changes.Subscribe(s.checkNetSales)
-	env.Core.Changes.Subscribe(s.checkCarriedByOrders)
 	env.Core.Changes.Subscribe(s.checkCreditChanges)
 	env.Core.Changes.Subscribe(s.watchTerminations)
 	loop.Start(env, loop.Loop{Name: "start scheduled billing runs", Every: time.Second,

@@ -6,11 +6,9 @@ import (
 	"time"
 
 	"meridian/central/base/fault"
-	"meridian/central/base/observe"
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
 	"meridian/central/office/customers/timeline"
-	"meridian/internal/pure/feed"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
@@ -73,26 +71,4 @@ func (s *Service) addsTax(ctx context.Context, tx store.Tx, sub *accounts.Subscr
 		}
 	}
 	return highest > 0, nil
-}
-
-// checkCarriedByOrders applies CheckCarriedValue to POST /v1/orders. Sales checks the orders that have a cause.
-func (s *Service) checkCarriedByOrders(ctx context.Context, tx store.Tx, changes []observe.Change) error {
-	for i := range changes {
-		c := &changes[i]
-		if c.Kind != observe.OrderPlaced || c.Action != string(feed.ActionChange) {
-			continue
-		}
-		placed, err := s.env.DB.Orders(tx).Get(ctx, []string{c.Order})
-		if err != nil {
-			return err
-		}
-		if len(placed) == 0 || placed[0].Cause != "" {
-			continue
-		}
-		o := &placed[0]
-		if err := s.CheckCarriedValue(ctx, tx, o.Subscription, o.Offering, time.Unix(o.NotBefore, 0)); err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -10,7 +10,6 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/base/fault"
-	"meridian/central/base/observe"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/core/statements/revenue"
@@ -20,7 +19,6 @@ import (
 	"meridian/central/office/kit/feature"
 	"meridian/central/office/kit/settings"
 	"meridian/internal/format/sheet"
-	"meridian/internal/pure/feed"
 	"meridian/internal/pure/tariff"
 )
 
@@ -223,36 +221,4 @@ func (s *Service) setNetPrices(ctx context.Context, tx store.Tx, c *api.Call, in
 		return out, err
 	}
 	return s.taxes(ctx, tx)
-}
-
-// checkNetSales refuses to sell an offering with net prices to a prepaid account, whose balance would not hold the tax.
-func (s *Service) checkNetSales(ctx context.Context, tx store.Tx, changes []observe.Change) error {
-	var sales []*observe.Change
-	for i := range changes {
-		if c := &changes[i]; c.Kind == observe.SubscriptionCreated || c.Kind == observe.OrderPlaced && c.Action == string(feed.ActionChange) {
-			sales = append(sales, c)
-		}
-	}
-	if len(sales) == 0 {
-		return nil
-	}
-	rules, err := loadTaxRules(ctx, tx)
-	if err != nil {
-		return err
-	}
-	if sales = slices.DeleteFunc(sales, func(c *observe.Change) bool { return !slices.Contains(rules.Net, c.Offering) }); len(sales) == 0 {
-		return nil
-	}
-	postpaid, err := s.env.Core.Payments.PostpaidTx(ctx, tx, db.Column(sales, func(c *observe.Change) string { return c.Account }))
-	if err != nil {
-		return err
-	}
-	for _, c := range sales {
-		if !postpaid[c.Account] {
-			return fault.New(fault.Conflict, "offering", c.Offering,
-				"this offering has net prices, so it is sold to postpaid accounts only",
-				"make the account postpaid first, or choose another offering")
-		}
-	}
-	return nil
 }

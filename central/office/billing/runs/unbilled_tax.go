@@ -2,9 +2,11 @@ package runs
 
 import (
 	"context"
+	"maps"
 	"time"
 
 	"meridian/central/base/store"
+	"meridian/central/database/db"
 	"meridian/central/office/platform/projection"
 	"meridian/internal/pure/money"
 )
@@ -28,6 +30,15 @@ func (s *Service) UnbilledTax(ctx context.Context, tx store.Tx, id string, comin
 		return 0, err
 	}
 	b.charges = map[string][]projection.Unbilled{id: append(b.charges[id], coming...)}
+	if len(coming) > 0 { // their days are those of their plans' zones
+		offerings := db.Column(b.charges[id], func(c projection.Unbilled) string { return c.Offering })
+		more, err := s.loadOfferings(ctx, tx, offerings)
+		if err != nil {
+			return 0, err
+		}
+		maps.Copy(more, b.offerings)
+		b.offerings = more
+	}
 	v := s.document(payer, b.settings, b.sellers)
 	maker := lineMaker{batch: &b, payer: payer, zone: time.UTC}
 	if v.Lines, err = maker.lines(s.inLanguage(ctx, v.Language), a); err == nil {

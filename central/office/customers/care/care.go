@@ -6,12 +6,9 @@
 package care
 
 import (
-	"context"
 	"sync"
-	"time"
 
 	"meridian/central/api"
-	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/office/customers/records"
 	"meridian/central/office/kit/feature"
@@ -27,18 +24,14 @@ type service struct {
 	*feature.Env
 	customers *records.Service
 	asker     *asker
-	responded sync.Map    // by region, when it last did: see checkRegion
-	check     changeCheck // may be nil
+	responded sync.Map // by region, when it last did: see checkRegion
 
 	assumed []contract.Discount // not given yet, but counted in estimates
 }
 
-// changeCheck reports why a plan change would be refused. The zero time means now.
-type changeCheck = func(ctx context.Context, tx store.Tx, subscription, offering string, at time.Time) error
-
-// Register adds the routes. check is one more check for the preview of a plan change.
-func Register(env *feature.Env, base *records.Service, check changeCheck) {
-	s := &service{Env: env, customers: base, asker: newAsker(env.Core.Regions), check: check}
+// Register adds the routes.
+func Register(env *feature.Env, base *records.Service) {
+	s := &service{Env: env, customers: base, asker: newAsker(env.Core.Regions)}
 	base.Hold(records.Holder{Name: "notes", Export: s.exportNotes, Erase: eraseNotes, Tables: []string{"customer_notes"}})
 	env.Run(s.asker.probe)
 	s.registerDiscounts()

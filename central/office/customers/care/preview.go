@@ -10,9 +10,11 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
+	"meridian/central/core/orders"
 	"meridian/central/office/customers/addons/bundles"
 	"meridian/central/office/customers/care/status"
 	"meridian/central/office/customers/timeline"
+	"meridian/central/office/kit/change"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
@@ -29,7 +31,7 @@ type Preview struct {
 	FeesUntil string    `doc:"The fees that fall due before that date. They are not in the total." json:"fees_until,omitempty" needs:"money:read"`
 
 	Lines     []PreviewLine `doc:"Charged or refunded at once." json:"lines,omitempty" needs:"money:read"`
-	Total     string        `doc:"Charges less refunds." json:"total,omitempty" needs:"money:read"`
+	Total     string        `doc:"Charges less refunds. Between a net price and a price with tax, all amounts include tax." json:"total,omitempty" needs:"money:read"`
 	Carried   string        `doc:"The value of unused days that counts towards the new plan's fees. It is never refunded." json:"carried,omitempty" needs:"money:read"`
 	Deposit   string        `doc:"For equipment. It is taken beside the total." json:"deposit,omitempty" needs:"money:read"`
 	Available string        `doc:"The money that can pay for it." json:"available,omitempty" needs:"money:read"`
@@ -131,17 +133,27 @@ type orderPreviewRequest struct {
 	SalesOrder   string    `doc:"The order that was promised a promotion." json:"-" maxLength:"200" query:"sales_order"`
 }
 
+// request is the order of POST /v1/orders that is previewed. at is in Unix seconds.
+func (in *orderPreviewRequest) request(at int64) change.Request {
+	order := feed.Order{Subscription: in.Subscription, Action: feed.Action(in.Action), NotBefore: at}
+	if order.Action != feed.ActionChange {
+		return change.Request{Order: order, Cause: orders.Direct}
+	}
+	order.Offering = in.Offering
+	return change.Request{Order: order, Cause: orders.Direct, Channel: in.Channel}
+}
+
 // orderFacts is what the centre knows about an order before it is placed.
 type orderFacts struct {
 	action   feed.Action
 	sub      accounts.Subscription
 	from, to *tariff.Offering    // the versions of the order's day
-	onSale   *tariff.Offering    // of a change: the new plan's version now
 	parts    []status.BundlePart // of to
 	funds    funds
 	estimate contract.Quote
 	sold     string // the promotion of a change
 
+	tax       *mixedTax      // nil unless only one of the two plans has net prices
 	following *timeline.Bill // see timeline.Estimate
 	feesUntil money.Amount   // of an order for later
 	otherFees money.Amount   // the part of a fixed limit that the account's other services need
@@ -177,9 +189,10 @@ func (s *service) previewOrder(ctx context.Context, _ *api.Call, in orderPreview
 			return orderFacts{}, err
 		}
 		facts, err := s.orderFacts(ctx, tx, req, at)
-		if err == nil && req.Action == feed.ActionChange {
-			err = s.mayChange(ctx, tx, &facts, in.Channel)
+		if err != nil {
+			return facts, err
 		}
+		_, err = change.Check(ctx, tx, s.Door, in.request(at))
 		return facts, err
 	})
 	if err != nil {
@@ -195,6 +208,9 @@ func (s *service) previewOrder(ctx context.Context, _ *api.Call, in orderPreview
 	var exact contract.Quote
 	if s.asker.ask(ctx, facts.sub.Home, feed.QueryQuote, string(subject), &exact) != answered {
 		return facts.preview(facts.estimate), nil
+	}
+	if err := facts.tax.addTo(&exact); err != nil {
+		return Preview{}, err
 	}
 	out := facts.preview(exact)
 	out.Exact = true
@@ -215,21 +231,6 @@ func (s *service) promotionOfChange(ctx context.Context, tx store.Tx, in *orderP
 	return s.promotionFor(ctx, tx, sale, in.Offering)
 }
 
-// mayChange reports why the order would be refused.
-func (s *service) mayChange(ctx context.Context, tx store.Tx, f *orderFacts, channel string) error {
-	if f.onSale.ValidFrom > s.Now().Unix() {
-		return fault.Bad("offering", f.to.ID, "the offering is not in force yet", "wait until "+unix(f.onSale.ValidFrom).Format(time.RFC3339))
-	}
-	buyer, err := accounts.BuyerTx(ctx, tx, s.DB.Accounts(tx), &offeringCache{Catalog: s.Core.Catalog}, f.sub.Account, f.sub.Home, channel, f.sub.ID)
-	if err != nil {
-		return err
-	}
-	if err := s.eligible(f.onSale, *buyer); err != nil {
-		return err
-	}
-	return s.check(ctx, tx, f.sub.ID, f.onSale.ID, unix(f.at))
-}
-
 // orderFacts estimates an order at a later instant in Unix seconds, or now if that is 0.
 func (s *service) orderFacts(ctx context.Context, tx store.Tx, req feed.QuoteRequest, at int64) (f orderFacts, err error) {
 	f.action, f.sold, f.now, f.at = req.Action, req.Promotion, s.Now().Unix(), at
@@ -244,7 +245,7 @@ func (s *service) orderFacts(ctx context.Context, tx store.Tx, req feed.QuoteReq
 	order, currency := timeline.Order{At: at, Action: req.Action}, line.Held().Currency
 	if req.Action == feed.ActionChange {
 		order.Offering, order.Promotion = req.Offering, req.Promotion
-		if f.onSale, err = s.offeringFor(ctx, tx, line.Catalog, req.Offering, currency); err != nil {
+		if _, err = s.offeringFor(ctx, tx, line.Catalog, req.Offering, currency); err != nil {
 			return f, err
 		}
 	}
@@ -259,6 +260,11 @@ func (s *service) orderFacts(ctx context.Context, tx store.Tx, req feed.QuoteReq
 		return f, err
 	}
 	f.estimate, f.from, f.to, f.feesUntil, f.following = e.Quote, e.From, e.To, e.FeesUntil, e.Following
+	if req.Action == feed.ActionChange {
+		if err := s.addTax(ctx, tx, &f, line.With(order)); err != nil {
+			return f, err
+		}
+	}
 	f.parts, err = bundles.Parts(ctx, tx, s.Env, f.to)
 	return f, err
 }

@@ -7,6 +7,7 @@ import (
 	"meridian/central/office/customers/addons"
 	"meridian/central/office/customers/care"
 	"meridian/central/office/customers/offerings/naming"
+	"meridian/central/office/kit/change"
 )
 
 // PreviewWithAddOns is the cost of a pause, with the add-ons that it suspends.
@@ -23,6 +24,9 @@ func (s *Service) PreviewAll(ctx context.Context, tx store.Tx, in Request) (out 
 	}
 	p, err := plan(in, others, s.env.Now().In(zone))
 	if err != nil {
+		return out, err
+	}
+	if _, err := change.Check(ctx, tx, s.env.Door, change.Pause(p)); err != nil {
 		return out, err
 	}
 	if out.PausePreview, err = care.PreviewPause(ctx, tx, s.env, &sub, p.From, p.Until); err != nil {

@@ -14,6 +14,7 @@ import (
 	"meridian/central/core/accounts"
 	"meridian/central/core/orders"
 	"meridian/central/office/customers/care"
+	"meridian/central/office/kit/change"
 	"meridian/central/office/kit/events"
 	"meridian/central/office/kit/feature"
 	"meridian/central/office/kit/readtx"
@@ -70,7 +71,8 @@ func (s *Service) Add(ctx context.Context, tx store.Tx, in Request) (Pause, erro
 	if err != nil {
 		return Pause{}, err
 	}
-	p, err = s.env.Core.Orders.PauseTx(ctx, tx, p)
+	made, err := s.env.Door.Submit(ctx, tx, change.Pause(p))
+	p.ID, p.PlacedAt, p.State = made.Command.ID, made.Command.PlacedAt, orders.PauseScheduled
 	return view(p, zone), err
 }
 
@@ -108,7 +110,7 @@ func (s *Service) End(ctx context.Context, tx store.Tx, id string) (Pause, error
 		return Pause{}, fault.New(fault.Conflict, "id", id, "the pause is "+p.State+" already", "choose a pause that is running or scheduled")
 	}
 	if !p.Ending {
-		_, err = s.env.Core.Orders.ResumeTx(ctx, tx, p.Subscription, p.ID)
+		_, err = s.env.Door.Submit(ctx, tx, change.Resume(p.Subscription, p.ID))
 	}
 	p.Ending = true
 	return view(p, zone), err
@@ -163,8 +165,8 @@ type Resumption struct {
 // resume also ends a pause that the centre does not know, as after a restore from a backup.
 func (s *Service) resume(ctx context.Context, tx store.Tx, c *api.Call, in byID) (Resumption, error) {
 	c.Object = "subscription/" + in.ID
-	o, err := s.env.Core.Orders.ResumeTx(ctx, tx, in.ID, "")
-	return Resumption{o.ID}, err
+	made, err := s.env.Door.Submit(ctx, tx, change.Resume(in.ID, ""))
+	return Resumption{made.Command.ID}, err
 }
 
 // observe writes the events of pauses that a region has started or ended.

@@ -29,6 +29,7 @@ import (
 	"meridian/central/core/statements/usage"
 	"meridian/central/database/cockroach"
 	"meridian/central/office/kit/agenda"
+	"meridian/central/office/kit/change"
 	"meridian/central/office/kit/console"
 	"meridian/central/office/kit/events"
 	"meridian/central/office/kit/hold"
@@ -109,6 +110,11 @@ type Env struct {
 	Disclose DiscloseFunc
 	// ServiceObserver is called by ServicesChanged. It may be nil.
 	ServiceObserver func(ctx context.Context, tx store.Tx, subscriptions []string) error
+
+	// Door changes services. It is set once all features have registered.
+	Door change.Service
+	// TaxOfChange returns a service's tax if exactly one of two plans has net prices, and otherwise nil. Billing sets it.
+	TaxOfChange func(ctx context.Context, tx store.Tx, sub *accounts.Subscription, from, to string) (change.Tax, error)
 
 	API     *api.API
 	Console *console.Console

@@ -60,12 +60,3 @@ func readCash(ctx context.Context, tx store.Tx, account string) (cash, error) {
 	}
 	return found[0], nil
 }
-
-// inForce reports whether a version of an offering has begun.
-func (s *service) inForce(ctx context.Context, tx store.Tx, offering string) (bool, error) {
-	const what = "check that a plan is on sale"
-	return readahead.Once(ctx, tx, what+": "+offering, func() (bool, error) {
-		return db.Value[bool](ctx, tx, what,
-			`SELECT EXISTS (SELECT 1 FROM published.offerings WHERE id = $1 AND valid_from <= $2)`, offering, s.Now().Unix())
-	})
-}

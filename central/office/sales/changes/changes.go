@@ -85,34 +85,23 @@ func (s *service) draft(ctx context.Context, tx store.Tx, user access.Principal,
 		if err != nil {
 			return d, err
 		}
-		if o.Region = sub.Home; o.Process == Termination {
+		o.Region = sub.Home
+		if o.Process == Termination {
 			o.Offering = sub.Offering
-		} else if o.Offering == sub.Offering {
-			return d, errSamePlan(o.Offering)
 		}
 	} else if err := s.checkApplicant(ctx, tx, o); err != nil {
 		return d, err
 	}
-	if err := s.checkBlocklist(ctx, tx, o); err != nil {
+	d.guided = o.chooseSteps(user, in)
+	c := o.candidate(asked)
+	c.guided = d.guided
+	if o.Process == PlanChange && o.Cause == orders.ByOperator { // a move has its own timing rule
+		c.stage = undated
+	} else if d.at, err = s.chooseInstant(ctx, tx, o, in.Date); err != nil {
 		return d, err
 	}
-	if isMove := o.Process == PlanChange && o.Cause == orders.ByOperator; !isMove { // a move has its own timing rule
-		if d.at, err = s.instant(ctx, tx, o, in.Date); err != nil {
-			return d, err
-		}
-	}
-	if d.guided = o.chooseSteps(user, in); o.Process == Termination && d.at.IsZero() && !d.guided {
-		return d, nil // it overtakes any running order
-	}
-	if free, err := knownUnheld(ctx, tx, o.Subscription); free || err != nil {
-		return d, err
-	}
-	busy, err := db.Value[bool](ctx, tx, "find a running order",
-		`SELECT EXISTS (SELECT 1 FROM sales_holds WHERE kind = 'subscription' AND value = $1)`, o.Subscription)
-	if err == nil && busy {
-		err = errHeld(heldSubscription)
-	}
-	return d, err
+	c.at = d.at
+	return d, s.check(ctx, tx, c)
 }
 
 // check wants the fields of the process, and no others.

@@ -106,25 +106,6 @@ func errBlocked() error {
 	return conflict("the customer is on the blocklist", "cancel the order, or ask for the entry to be removed")
 }
 
-// recheck applies the rules whose results may have changed since the order's steps, or that had no step.
-func (s *service) recheck(ctx context.Context, tx store.Tx, o *record) error {
-	if err := s.checkBlocklist(ctx, tx, o); err != nil || !slices.Contains(o.Steps, Credit) {
-		return err
-	}
-	return s.creditDecided(ctx, tx, o)
-}
-
-func (s *service) checkBlocklist(ctx context.Context, tx store.Tx, o *record) error {
-	if o.Process == Termination {
-		return nil
-	}
-	blocked, err := s.Screening.Blocked(ctx, tx, o.Customer)
-	if err == nil && blocked != "" {
-		return errBlocked()
-	}
-	return err
-}
-
 // guardBlocklist keeps every route from connecting a blocked customer. A bulk import brings services that already run.
 func (s *service) guardBlocklist(ctx context.Context, tx store.Tx, changes []observe.Change) error {
 	var ids []string

@@ -30,8 +30,8 @@ type request interface{ ref() Ref }
 // action changes a running order. Its caller saves the order.
 type action[In request] func(ctx context.Context, tx store.Tx, c *api.Call, o *record, in In) error
 
-// change turns an action into a route's handler.
-func change[In request](s *service, do action[In]) api.Writer[In, Order] {
+// handler turns an action into a route's handler.
+func handler[In request](s *service, do action[In]) api.Writer[In, Order] {
 	return func(ctx context.Context, tx store.Tx, c *api.Call, in In) (Order, error) {
 		ref := in.ref()
 		o, err := s.load(ctx, tx, c.User, ref.ID)

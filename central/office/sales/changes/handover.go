@@ -125,7 +125,7 @@ func (s *service) mayHandOver(ctx context.Context, tx store.Tx, user access.Prin
 	if _, err := s.customer(ctx, tx, h.next); err != nil {
 		return err
 	}
-	if err := s.checkBlocklist(ctx, tx, h.next); err != nil {
+	if err := s.check(ctx, tx, h.next.candidate(asked)); err != nil {
 		return err
 	}
 	limited, cancel := context.WithTimeout(ctx, regions.AskTimeout)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"time"
 
-	"meridian/central/base/readahead"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/core/accounts"
@@ -51,12 +50,9 @@ func (f *Flows) Move(ctx context.Context, tx store.Tx, in moves.Request) (out mo
 	if out, err = s.planner.Check(ctx, tx, &subject, o.move); err != nil {
 		return out, err
 	}
-	if !out.Renewal && in.Date != "" { // like a customer's change, it must not carry over a fee that is credited in full
-		if _, err := s.instant(ctx, tx, o, in.Date); err != nil {
-			return out, err
-		}
-	}
-	if err := s.checkCarriedValue(ctx, tx, o, out.At.Add(-time.Second)); err != nil {
+	c := o.candidate(asked)
+	c.at = s.ifAhead(sendTime(&out))
+	if err := s.check(ctx, tx, c); err != nil {
 		return out, err
 	}
 	if len(o.move.Given) > 0 {
@@ -65,8 +61,10 @@ func (f *Flows) Move(ctx context.Context, tx store.Tx, in moves.Request) (out mo
 		}
 	}
 	if in.Trial {
-		err = s.tryPlacing(ctx, tx, o, &out)
-		return out, err
+		if !o.move.At.IsZero() {
+			out.ScheduledAt = sendTime(&out)
+		}
+		return out, nil
 	}
 	o.move.Rise, out.Taper = out.Rise, o.move.Taper
 	o.move.AddOnsStay = len(out.Effects.AddOns) == 0
@@ -133,15 +131,6 @@ func (s *service) placeMove(ctx context.Context, tx store.Tx, o *record, planned
 		return err
 	}
 	return s.save(ctx, tx, o)
-}
-
-// tryPlacing makes the checks of placeMove, and writes nothing.
-func (s *service) tryPlacing(ctx context.Context, tx store.Tx, o *record, planned *moves.Result) error {
-	if !o.move.At.IsZero() {
-		planned.ScheduledAt = sendTime(planned)
-		return nil
-	}
-	return s.carryOut(readahead.Trial(ctx), tx, o, "")
 }
 
 // sendTime returns when a move goes to its region.
@@ -247,11 +236,14 @@ func (s *service) redateMove(ctx context.Context, tx store.Tx, o *record, date s
 	if err != nil {
 		return err
 	}
-	o.Date = date
+	o.Date, o.ScheduledAt = date, nil
 	if err := s.setTiming(ctx, tx, o, &sub); err != nil {
 		return err
 	}
-	return s.sendMove(ctx, tx, o, s.Now())
+	if err := s.sendMove(ctx, tx, o, s.Now()); err != nil || o.ScheduledAt == nil {
+		return err
+	}
+	return s.recheck(ctx, tx, o)
 }
 
 // Imposed reports whether a service waits for an imposed change.

@@ -10,7 +10,6 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/core/accounts"
-	"meridian/central/core/orders"
 	"meridian/central/database/db"
 	"meridian/central/office/billing/postpaid"
 	"meridian/central/office/customers/care"
@@ -28,60 +27,36 @@ type OfferRequest struct {
 }
 
 func (s *service) offer(ctx context.Context, tx store.Tx, _ *api.Call, o *record, in OfferRequest) error {
+	c := o.candidate(undated)
+	c.Offering, c.PromoCode, c.guided = in.Offering, in.PromoCode, true
+	if o.Process == NewConnection {
+		c.account = in.Account
+	} else if in.Account != "" && in.Account != o.Account {
+		return fault.Bad("account", in.Account, "a plan change keeps the account", "omit the field")
+	}
+	if err := s.check(ctx, tx, c); err != nil {
+		return err
+	}
 	if err := s.sell(ctx, tx, o, in); err != nil {
 		return err
 	}
 	return s.pass(ctx, tx, o, "")
 }
 
-func errSamePlan(offering string) error {
-	return fault.Bad("offering", offering, "the service already has this plan", "choose another plan")
-}
-
 // channel is where the order was taken.
 func (o *record) channel() string { return cmp.Or(o.Channel, care.Channel) }
 
-// sell applies the rules of sale, and gives the order its plan and account. It reserves the promotion, so the
+// sell gives an order that has passed the rules its plan and account. It reserves the promotion, so the
 // customer gets it however long the order takes.
 func (s *service) sell(ctx context.Context, tx store.Tx, o *record, in OfferRequest) error {
 	offering, err := s.Core.Catalog.Latest(ctx, tx, "offering", in.Offering)
 	if err != nil {
 		return err
 	}
-	var faults fault.Collector
-	if o.Process == PlanChange {
-		sub, err := s.liveService(ctx, tx, o)
-		if err != nil {
+	if o.Process == NewConnection {
+		if o.Account, err = s.accountFor(ctx, tx, o, in.Account, offering.Currency); err != nil {
 			return err
 		}
-		if sub.Offering == in.Offering {
-			faults.Add(errSamePlan(in.Offering))
-		}
-		faults.Need(in.Account == "" || in.Account == o.Account, "account", in.Account, "a plan change keeps the account", "omit the field")
-	} else if o.Account, err = s.accountFor(ctx, tx, o, in.Account, offering.Currency); err != nil {
-		return err
-	}
-	facts, err := readCash(ctx, tx, o.Account)
-	if err != nil {
-		return err
-	}
-	inForce, err := s.inForce(ctx, tx, in.Offering)
-	if err != nil {
-		return err
-	}
-	if facts.Home != "" && facts.Home != o.Region {
-		return fault.Bad("account", o.Account, "the account is in another region", "choose another account, or the account's region")
-	}
-	buyer, err := accounts.BuyerTx(ctx, tx, s.DB.Accounts(tx), s.Core.Catalog, o.Account, o.Region, o.channel(), o.Subscription)
-	if err != nil {
-		return err
-	}
-	buyer.TakenOver = o.Cause == orders.ByTakeover
-	faults.Need(inForce, "offering", in.Offering, "the plan is not on sale yet", "choose another plan")
-	faults.Need(facts.Currency == offering.Currency, "offering", in.Offering, "the plan and the account have different currencies", "choose another plan")
-	accounts.Eligible(&faults, "offering", &offering, buyer, s.Now().Unix())
-	if err := faults.Err(); err != nil {
-		return err
 	}
 	o.Offering, o.PromoCode = in.Offering, in.PromoCode
 	if o.trial || o.move != nil && !offering.HasOffers() { // a move is a new order, so it has no promotion to release
@@ -103,12 +78,7 @@ func (s *service) sell(ctx context.Context, tx store.Tx, o *record, in OfferRequ
 // advance. An order that was sent back keeps its unused account.
 func (s *service) accountFor(ctx context.Context, tx store.Tx, o *record, chosen string, currency money.Currency) (string, error) {
 	if chosen != "" {
-		own, err := db.Value[bool](ctx, tx, "check an account's owner",
-			`SELECT EXISTS (SELECT 1 FROM published.accounts WHERE id = $1 AND customer = $2)`, chosen, o.Customer)
-		if err == nil && !own {
-			err = fault.Bad("account", chosen, "the customer has no such account", "choose one of this customer's accounts")
-		}
-		return chosen, err
+		return chosen, nil
 	}
 	unused, err := db.Value[bool](ctx, tx, "check that an account is unused", `SELECT EXISTS (SELECT 1 FROM published.accounts WHERE id = $1 AND currency = $2)
 		AND NOT EXISTS (SELECT 1 FROM published.subscriptions WHERE account = $1)`, o.Account, currency)

@@ -104,8 +104,8 @@ func (s *service) quote(ctx context.Context, c *api.Call, d draft) (Preview, err
 	}
 	if d.Cause == orders.ByTakeover { // the route below refuses a grandfathered plan, which is not on sale
 		cost, err := store.Read(ctx, s.DB, "sales.estimate", func(ctx context.Context, tx store.Tx) (care.OrderPreview, error) {
-			asked := feed.QuoteRequest{Subscription: d.Subscription, Action: feed.ActionChange, Offering: d.Offering}
-			return care.EstimateOrder(ctx, tx, s.Env, asked, d.at)
+			order := feed.QuoteRequest{Subscription: d.Subscription, Action: feed.ActionChange, Offering: d.Offering}
+			return care.EstimateOrder(ctx, tx, s.Env, order, d.at)
 		})
 		out.Cost, out.ChargedAgain = &cost.Preview, cost.ChargedAgain
 		return out, err

@@ -9,49 +9,47 @@ import (
 	"meridian/central/office/customers/timeline"
 )
 
-// instant returns when an order with a date is carried out, or the zero time for at once. A plan change does not carry
-// over a fee that is credited in full: without a date it waits for that fee's end, and otherwise it is refused.
-func (s *service) instant(ctx context.Context, tx store.Tx, o *record, date string) (time.Time, error) {
-	at, err := s.requestedInstant(ctx, tx, o, date)
-	if err != nil {
+// instant returns when a saved order with a date is carried out, or the zero time for at once. It refuses an order
+// that would break a rule then.
+func (s *service) instant(ctx context.Context, tx store.Tx, o *record, date string) (at time.Time, err error) {
+	if at, err = s.chooseInstant(ctx, tx, o, date); err != nil || o.Process == Relocation { // it has only recheck
 		return at, err
 	}
-	if o.Process != PlanChange || o.Offering == "" {
-		return at, nil
+	if at.IsZero() {
+		o.ScheduledAt = nil // recheck reads it
 	}
-	if at, err = s.atFullValue(ctx, tx, o, date, at); err != nil {
+	c := o.candidate(asked)
+	c.at, c.date = at, date
+	return at, s.check(ctx, tx, c)
+}
+
+// chooseInstant returns the instant of an order's date. A plan change without a date waits while the rules would
+// refuse to carry its unused days over. Without the data key no order can wait.
+func (s *service) chooseInstant(ctx context.Context, tx store.Tx, o *record, date string) (time.Time, error) {
+	at, err := s.requestedInstant(ctx, tx, o, date)
+	mayWait := date == "" && o.Process == PlanChange && o.Offering != "" && s.DataKey.Err() == nil
+	if err != nil || !mayWait {
+		return at, err
+	}
+	if at, err = s.atFullValue(ctx, tx, o, at); err != nil {
 		return at, err
 	}
 	reuse, err := timeline.ReusedByOrder(ctx, tx, s.Env, o.Subscription, o.Offering, at)
-	switch {
-	case reuse.Until.IsZero():
+	if err != nil || reuse.Until.IsZero() {
 		return at, err
-	case date == "" && s.DataKey.Err() == nil:
-		return s.ifAhead(justBefore(reuse.Until)), nil
 	}
-	return at, fault.New(fault.Conflict, "date", date, "the running fee is credited in full, so it cannot pay for another plan",
-		"change the plan at the end of the period")
+	return s.ifAhead(justBefore(reuse.Until)), nil
 }
 
-// atFullValue does the same for a change that would carry unused days over at a wrong value.
-func (s *service) atFullValue(ctx context.Context, tx store.Tx, o *record, date string, at time.Time) (time.Time, error) {
-	refusal := s.checkCarriedValue(ctx, tx, o, at)
-	if !fault.Is(refusal, fault.Conflict) || date != "" || s.DataKey.Err() != nil {
+// atFullValue postpones a change that would carry unused days over at a wrong value to the end of the period.
+func (s *service) atFullValue(ctx context.Context, tx store.Tx, o *record, at time.Time) (time.Time, error) {
+	refusal := s.Billing.CheckCarriedValue(ctx, tx, o.Subscription, o.Offering, at)
+	if !fault.Is(refusal, fault.Conflict) {
 		return at, refusal
 	}
 	end, err := s.requestedInstant(ctx, tx, o, PeriodEnd)
 	if fault.Is(err, fault.Invalid) { // no period is running
 		return at, refusal
 	}
-	if err != nil {
-		return at, err
-	}
-	return end, s.checkCarriedValue(ctx, tx, o, end)
-}
-
-func (s *service) checkCarriedValue(ctx context.Context, tx store.Tx, o *record, at time.Time) error {
-	if s.Billing == nil {
-		return nil
-	}
-	return s.Billing.CheckCarriedValue(ctx, tx, o.Subscription, o.Offering, at)
+	return end, err
 }

@@ -35,9 +35,9 @@ func (s *service) routes() {
 	stepRoute(s, Activation, "Confirm an order: start, change, move or terminate the service, now or on a date", s.activate)
 	stepRoute(s, Welcome, "Send the welcome message", s.welcome)
 
-	api.Post(s.API, op(orderPath+"/assign", "assign-sales-order", "Assign an order to a staff user", access.SalesWrite), change(s, s.assign))
-	api.Post(s.API, op(orderPath+"/send-back", "send-back-sales-order", "Send an order back to an earlier step", access.SalesWrite), change(s, s.sendBack))
-	api.Post(s.API, op(orderPath+"/cancel", "cancel-sales-order", "Cancel an order before its activation", access.SalesWrite), change(s, s.cancel))
+	api.Post(s.API, op(orderPath+"/assign", "assign-sales-order", "Assign an order to a staff user", access.SalesWrite), handler(s, s.assign))
+	api.Post(s.API, op(orderPath+"/send-back", "send-back-sales-order", "Send an order back to an earlier step", access.SalesWrite), handler(s, s.sendBack))
+	api.Post(s.API, op(orderPath+"/cancel", "cancel-sales-order", "Cancel an order before its activation", access.SalesWrite), handler(s, s.cancel))
 
 	preview := op(orderPath+"/preview", "preview-sales-order", "Preview what confirming an order will charge", access.SalesRead)
 	preview.And = []access.Permission{access.CustomersRead}
@@ -57,7 +57,7 @@ func (s *service) routes() {
 func stepRoute[In request](s *service, step Step, summary string, do action[In]) {
 	o := op(orderPath+"/"+string(step), "sales-order-"+string(step), summary, access.SalesWrite)
 	o.And, o.MayWait = step.needs()[1:], step == Contract || step == Activation
-	api.Post(s.API, o, change(s, func(ctx context.Context, tx store.Tx, c *api.Call, order *record, in In) error {
+	api.Post(s.API, o, handler(s, func(ctx context.Context, tx store.Tx, c *api.Call, order *record, in In) error {
 		if err := s.admit(ctx, tx, c.User, order, step); err != nil {
 			return err
 		}
@@ -74,7 +74,7 @@ func (s *service) changeRoutes() {
 	write.MayWait = true
 	api.Post(s.API, write, s.makeChange)
 	api.Query(s.API, preview, s.previewChange)
-	api.Post(s.API, op(path+"/{id}/cancel", "cancel-service-change", "Cancel a scheduled order", access.ServicesWrite), change(s, s.unschedule))
+	api.Post(s.API, op(path+"/{id}/cancel", "cancel-service-change", "Cancel a scheduled order", access.ServicesWrite), handler(s, s.unschedule))
 
 	list := op("/v1/customers/{id}/service-changes", "list-service-changes", "List a customer's scheduled orders and minimum terms", access.CustomersRead)
 	list.Refs = api.Refs{"id": api.CustomerRef}

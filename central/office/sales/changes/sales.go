@@ -3,7 +3,9 @@
 //
 // The steps before activation only collect data and reserve things, so they can be repeated or undone. Activation
 // is the one step that changes a service or charges money. It happens at once, or on a date (schedule.go). A change that
-// needs no further step goes straight to it (changes.go), so every door has the same rules.
+// needs no further step goes straight to it (changes.go).
+//
+// The package is also the door through which other features change a service (door.go). Every route passes rules.go.
 package changes
 
 import (
@@ -179,8 +181,8 @@ type Deps struct {
 	Leads       *leads.Service
 	Dealers     *dealers.Service
 	Notify      *notify.Service
-	Tickets     *tickets.Service // without it there are no repairs
-	Billing     *runs.Service    // adds the tax when a move compares a net price with a gross one
+	Tickets     *tickets.Service
+	Billing     *runs.Service
 }
 
 type service struct {

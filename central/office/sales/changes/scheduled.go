@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"meridian/central/api"
-	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/core/orders"
@@ -83,46 +82,14 @@ func (s *service) unschedule(ctx context.Context, tx store.Tx, _ *api.Call, o *r
 	return s.undo(ctx, tx, o)
 }
 
-// Flows gives self-care the console's rules. Its methods check no ownership. A nil Flows refuses every change.
-type Flows struct{ s *service }
-
-func errNoFlows() error {
-	return fault.New(fault.Unavailable, "", "", "this server takes no orders", "contact support")
-}
-
-// Check applies the rules to a change, and returns when it would be carried out, or the zero time for at once.
-func (f *Flows) Check(ctx context.Context, tx store.Tx, in ChangeRequest) (time.Time, error) {
-	if f == nil {
-		return time.Time{}, errNoFlows()
-	}
-	d, err := f.s.draft(ctx, tx, access.Principal{}, &in)
-	return d.at, err
-}
-
-// Change carries a change out, or schedules it.
-func (f *Flows) Change(ctx context.Context, tx store.Tx, in ChangeRequest) (Change, error) {
-	if f == nil {
-		return Change{}, errNoFlows()
-	}
-	return f.s.makeChange(ctx, tx, &api.Call{}, in)
-}
-
-// ChangeAs is Change in the name of a staff user, whose role decides which steps need another person.
-func (f *Flows) ChangeAs(ctx context.Context, tx store.Tx, user access.Principal, in ChangeRequest) (Change, error) {
-	return f.s.makeChange(ctx, tx, &api.Call{User: user}, in)
-}
-
 // Scheduled lists the next scheduled orders of some customers.
 func (f *Flows) Scheduled(ctx context.Context, tx store.Tx, customers []string) ([]Scheduled, error) {
-	if f == nil {
-		return nil, nil
-	}
 	return f.s.scheduled(ctx, tx, access.Principal{}, customers)
 }
 
-// Cancel cancels an order that Scheduled has listed.
-func (f *Flows) Cancel(ctx context.Context, tx store.Tx, order string) error {
-	_, err := change(f.s, f.s.unschedule)(ctx, tx, &api.Call{}, Ref{ID: order})
+// Withdraw cancels a scheduled order.
+func (f *Flows) Withdraw(ctx context.Context, tx store.Tx, order string) error {
+	_, err := handler(f.s, f.s.unschedule)(ctx, tx, &api.Call{}, Ref{ID: order})
 	return err
 }
 

@@ -19,8 +19,6 @@ import (
 // startRepair opens the order for a visit. It changes neither the service nor the customer's profile.
 func (s *service) startRepair(ctx context.Context, tx store.Tx, c *api.Call, o *record, in *StartRequest) (Order, error) {
 	switch {
-	case s.Tickets == nil:
-		return Order{}, errNoFlows()
 	case !c.User.Can(access.TicketsWrite):
 		return Order{}, fault.New(fault.Forbidden, "ticket", "", "a repair needs the permission tickets:write",
 			"ask a colleague")

@@ -14,7 +14,7 @@ import (
 	"meridian/central/database/corerows"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/care"
-	"meridian/central/office/sales/changes"
+	door "meridian/central/office/kit/change"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"
@@ -196,9 +196,11 @@ func (w *worker) changeAsAgreed(ctx context.Context, tx store.Tx, r *row) (err e
 	if err := w.changeable(ctx, tx, r); err != nil {
 		return err
 	}
-	in := changes.ChangeRequest{Process: changes.PlanChange, Subscription: r.Subscription, Offering: r.Target,
-		Channel: care.Channel, Cause: orders.ByTakeover}
-	if r.EffectiveAt, err = w.Flows.Check(ctx, tx, in); err != nil {
+	in := door.Request{
+		Order: feed.Order{Subscription: r.Subscription, Action: feed.ActionChange, Offering: r.Target},
+		Cause: orders.ByTakeover, Channel: care.Channel, Sale: &door.Sale{},
+	}
+	if r.EffectiveAt, err = door.Check(ctx, tx, w.Door, in); err != nil {
 		return err
 	}
 	cost, err := w.quote(ctx, tx, r, feed.ActionChange)
@@ -208,8 +210,8 @@ func (w *worker) changeAsAgreed(ctx context.Context, tx store.Tx, r *row) (err e
 	if err := w.checkCost(r, &cost); err != nil {
 		return err
 	}
-	made, err := w.Flows.Change(ctx, tx, in)
-	r.Command, r.SalesOrder = made.Command, made.Order
+	made, err := w.Door.Submit(ctx, tx, in)
+	r.Command, r.SalesOrder = made.Command.ID, made.SalesOrder
 	return err
 }
 
@@ -226,8 +228,9 @@ func (w *worker) pauseWithoutEnd(ctx context.Context, tx store.Tx, r *row) error
 	if r.Amount, err = money.Parse(cost.AtStart); err != nil {
 		return err
 	}
-	made, err := w.Core.Orders.PauseTx(ctx, tx, orders.Pause{Subscription: sub.ID, Cause: feed.PauseHoliday, Reason: w.Terms.Reason})
-	r.Command = made.ID
+	pause := orders.Pause{Subscription: sub.ID, Cause: feed.PauseHoliday, Reason: w.Terms.Reason}
+	made, err := w.Door.Submit(ctx, tx, door.Pause(pause))
+	r.Command = made.Command.ID
 	return err
 }
 

@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/customers/addons"
 	"meridian/central/office/customers/addons/bundles"
 	"meridian/central/office/customers/care"
+	door "meridian/central/office/kit/change"
 	"meridian/central/office/platform/giveaway"
 	"meridian/central/office/sales/changes"
 	"meridian/central/office/sales/changes/moves"
@@ -49,9 +50,11 @@ func (w *worker) checkTerm(ctx context.Context, tx store.Tx, r *row) error {
 	return w.warn(r, "a minimum term is running")
 }
 
-func (w *worker) endRequest(r *row) changes.ChangeRequest {
-	return changes.ChangeRequest{Process: changes.Termination, Subscription: r.Subscription, Date: w.Terms.When,
-		Reason: w.Terms.Cause, Note: w.Terms.Reason, Cause: w.Terms.CausedBy}
+func (w *worker) endRequest(r *row) door.Request {
+	return door.Request{
+		Order: feed.Order{Subscription: r.Subscription, Action: feed.ActionTerminate}, Cause: w.Terms.CausedBy,
+		Sale: &door.Sale{Date: w.Terms.When, By: w.user, Reason: w.Terms.Cause, Note: w.Terms.Reason},
+	}
 }
 
 // quote gives a row the charges less the refunds of an order at the row's time.
@@ -189,7 +192,7 @@ func (w *worker) changePlan(ctx context.Context, tx store.Tx, r *row) error {
 
 func (w *worker) estimateEnd(ctx context.Context, tx store.Tx, r *row) (err error) {
 	if w.Terms.When != Now {
-		if r.EffectiveAt, err = w.Flows.Check(ctx, tx, w.endRequest(r)); err != nil {
+		if r.EffectiveAt, err = door.Check(ctx, tx, w.Door, w.endRequest(r)); err != nil {
 			return err
 		}
 	}
@@ -286,14 +289,15 @@ func (w *worker) terminate(ctx context.Context, tx store.Tx, r *row) error {
 	if err := w.changeable(ctx, tx, r); err != nil {
 		return err
 	}
-	made, err := w.Flows.ChangeAs(ctx, tx, w.user, w.endRequest(r))
+	made, err := w.Door.Submit(ctx, tx, w.endRequest(r))
 	if err != nil {
 		return err
 	}
-	if made.Order != "" && made.ScheduledAt.IsZero() {
+	if made.SalesOrder != "" && made.ScheduledAt.IsZero() {
 		return refuse("the order process has steps that need a person")
 	}
-	if r.Command, r.SalesOrder, r.EffectiveAt = made.Command, made.Order, made.ScheduledAt; made.Termination != "" {
+	r.Command, r.SalesOrder, r.EffectiveAt = made.Command.ID, made.SalesOrder, made.ScheduledAt
+	if made.Termination != "" {
 		if r.Command, err = w.openCommand(ctx, tx, r, feed.ActionTerminate); err != nil {
 			return err
 		}

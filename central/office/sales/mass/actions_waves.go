@@ -186,5 +186,5 @@ func (w *worker) announceMove(ctx context.Context, tx store.Tx, r *row) error {
 }
 
 func (w *worker) withdrawMove(ctx context.Context, tx store.Tx, r *row) error {
-	return w.Flows.Cancel(ctx, tx, r.SalesOrder)
+	return w.Door.Withdraw(ctx, tx, r.SalesOrder)
 }

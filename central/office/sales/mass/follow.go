@@ -105,7 +105,7 @@ func (s *service) followPostponed(ctx context.Context, tx store.Tx, r *row) erro
 		return nil //nolint:nilerr // without the data key the order cannot be cancelled, so it goes on
 	}
 	r.State, r.Note = Cancelled, ""
-	return s.Flows.Cancel(ctx, tx, r.SalesOrder)
+	return s.Door.Withdraw(ctx, tx, r.SalesOrder)
 }
 
 func (s *service) followRows(ctx context.Context, tx store.Tx, rows []row) error {

@@ -17,6 +17,7 @@ import (
 	"meridian/central/office/billing/runs"
 	"meridian/central/office/customers/care"
 	"meridian/central/office/customers/timeline"
+	door "meridian/central/office/kit/change"
 	"meridian/central/office/sales/equipment"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
@@ -152,7 +153,11 @@ func (s *Service) quote(
 		if _, err := s.env.API.Do(ctx, c.User, api.Local{Method: http.MethodGet, Target: target, From: c.From}, &quote); err != nil {
 			return Preview{}, err
 		}
-		total, lines, err := s.totalOf(ctx, &subs[i], &quote)
+		ahead, err := s.chargesUntilEnd(ctx, &subs[i], at)
+		if err != nil {
+			return Preview{}, err
+		}
+		total, lines, err := s.totalOf(ctx, &subs[i], &quote, ahead)
 		if err != nil {
 			return Preview{}, err
 		}
@@ -172,7 +177,7 @@ func (s *Service) quote(
 		credits = append(credits, credit)
 		feesUntil, _ := money.Parse(quote.FeesUntil) // absent if there are none
 		fees := untaxed{offering: subs[i].Offering, amount: feesUntil - credit.Unbilled - credit.Outages}
-		toTax = append(append(toTax, lines...), fees)
+		toTax = slices.Concat(toTax, lines, feesBefore(ahead, at, fees))
 		change, quoted.Exact = change-total-feesUntil-fee.Amount, quoted.Exact && quote.Exact
 		quoted.Services = append(quoted.Services,
 			PreviewService{subs[i].ID, subs[i].Login, quote.Plan.Name, (-total).String(), quote.FeesUntil, unlessZero(fee.Amount), fee.FreeFrom,
@@ -194,14 +199,20 @@ func (s *Service) quote(
 // totalOf is a quote's charges less its refunds, as far as these will reach the balance. It also returns the lines that no
 // invoice has taxed.
 func (s *Service) totalOf(
-	ctx context.Context, sub *accounts.Subscription, quote *care.Preview,
+	ctx context.Context, sub *accounts.Subscription, quote *care.Preview, ahead []door.Line,
 ) (total money.Amount, lines []untaxed, _ error) {
 	err := s.env.DB.View(ctx, "termination.refunds", func(ctx context.Context, tx store.Tx) error {
 		lines = nil
 		total, _ = money.Parse(quote.Total) // absent for a user who gets no amounts of this preview either
 		for i := range quote.Lines {
 			line := untaxed{offering: sub.Offering, component: quote.Lines[i].Component}
-			if line.amount, _ = money.Parse(quote.Lines[i].Amount); line.amount < 0 {
+			line.amount, _ = money.Parse(quote.Lines[i].Amount)
+			line.dated = datedLike(ahead, &quote.Lines[i], line.amount)
+			ofLaterFee := false // which no invoice has yet
+			if line.dated != nil {
+				line.offering, ofLaterFee = line.dated.Plan.ID, line.dated.Supplied.After(s.env.Now())
+			}
+			if line.amount < 0 && !ofLaterFee {
 				effect, err := s.billing.RefundEffect(ctx, tx, sub.Account, sub.ID, line.component, -line.amount)
 				if err != nil {
 					return err

@@ -6,11 +6,15 @@ import (
 	"time"
 
 	"meridian/central/base/store"
+	"meridian/central/core/accounts"
 	"meridian/central/database/db"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/billing/runs"
+	"meridian/central/office/customers/care"
 	"meridian/central/office/customers/timeline"
+	"meridian/central/office/kit/change"
 	"meridian/central/office/platform/projection"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 )
@@ -20,6 +24,41 @@ type untaxed struct {
 	offering  string
 	component string // empty if the amount is of all the plan's fees
 	amount    money.Amount
+	dated     *change.Line // if set, its days decide the tax rate
+}
+
+// chargesUntilEnd returns a service's charges and refunds from now until it ends at an instant.
+func (s *Service) chargesUntilEnd(ctx context.Context, sub *accounts.Subscription, at time.Time) ([]change.Line, error) {
+	return store.Read(ctx, s.env.DB, "termination.charges", func(ctx context.Context, tx store.Tx) ([]change.Line, error) {
+		line, err := timeline.LoadOne(ctx, tx, s.env, sub)
+		if err != nil {
+			return nil, err
+		}
+		end := max(at.Unix(), s.env.Now().Unix()+1)
+		return line.With(timeline.Order{At: end, Action: feed.ActionTerminate}).Charges(end)
+	})
+}
+
+// feesBefore divides a service's sum into the charges that fall due before an instant, and the rest.
+func feesBefore(ahead []change.Line, at time.Time, sum untaxed) (list []untaxed) {
+	for i := range ahead {
+		if l := &ahead[i]; l.Due.Before(at) {
+			list = append(list, untaxed{offering: l.Plan.ID, amount: l.Amount, dated: l})
+			sum.amount -= l.Amount
+		}
+	}
+	return append(list, sum)
+}
+
+// datedLike returns a line of a quote with the days of the last charge like it, or nil if there is none.
+func datedLike(ahead []change.Line, quoted *care.PreviewLine, amount money.Amount) *change.Line {
+	for _, l := range slices.Backward(ahead) {
+		if l.Kind == quoted.Kind && l.Component == quoted.Component {
+			l.Amount = amount
+			return &l
+		}
+	}
+	return nil
 }
 
 // addedTax is the tax on net prices that is not invoiced yet.
@@ -35,6 +74,14 @@ func (s *Service) taxToAdd(
 	var coming []projection.Unbilled
 	for _, x := range amounts {
 		if x.amount == 0 || !slices.Contains(net, x.offering) {
+			continue
+		}
+		if x.dated != nil {
+			rows, err := runs.ChargesOf(*x.dated)
+			if err != nil {
+				return tax, err
+			}
+			coming = append(coming, rows...)
 			continue
 		}
 		plan, err := timeline.OnSale(ctx, tx, x.offering, at)

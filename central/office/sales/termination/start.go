@@ -16,6 +16,7 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/billing/runs"
 	"meridian/central/office/customers/addons"
+	"meridian/central/office/kit/change"
 	"meridian/internal/pure/feed"
 )
 
@@ -67,6 +68,12 @@ func idsOf(subs []accounts.Subscription) []string {
 
 func beingEnded(ctx context.Context, tx store.Tx, ids []string) ([]string, error) {
 	return db.Values[string](ctx, tx, "find ending services", `SELECT subscription FROM terminated_services WHERE subscription = ANY($1::TEXT[])`, ids)
+}
+
+// CheckEndable refuses a service that has ended or is being ended.
+func (s *Service) CheckEndable(ctx context.Context, tx store.Tx, subscription string) error {
+	_, err := s.endable(ctx, tx, []string{subscription})
+	return err
 }
 
 // endable reads subscriptions that can be terminated together, without repeats.
@@ -136,8 +143,8 @@ func (s *Service) Start(ctx context.Context, tx store.Tx, in Request) (Terminati
 // command orders a subscription's region to end it, and returns the order's id.
 func (s *Service) command(ctx context.Context, tx store.Tx, subscription string, why orders.Cause) (string, error) {
 	end := feed.Order{Subscription: subscription, Action: feed.ActionTerminate}
-	o, err := s.env.Core.Orders.SellTx(ctx, tx, end, orders.Terms{Cause: why})
-	return o.ID, err
+	made, err := s.env.Door.Submit(ctx, tx, change.Request{Order: end, Cause: why})
+	return made.Command.ID, err
 }
 
 func (s *Service) insert(ctx context.Context, tx store.Tx, in *Request, first *accounts.Subscription) (t Termination, _ error) {

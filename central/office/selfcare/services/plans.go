@@ -10,14 +10,17 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
+	"meridian/central/core/orders"
 	"meridian/central/database/db"
+	"meridian/central/office/billing/runs"
 	"meridian/central/office/customers/care"
 	"meridian/central/office/customers/care/status"
 	"meridian/central/office/customers/offerings/minterm"
 	"meridian/central/office/customers/timeline"
+	"meridian/central/office/kit/change"
 	"meridian/central/office/sales/advisor"
-	"meridian/central/office/sales/changes"
 	"meridian/central/office/selfcare/portal"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
@@ -153,7 +156,8 @@ func (s *service) offers(ctx context.Context, tx store.Tx, l *line, ids ...strin
 	fits := func(o *tariff.Offering) bool {
 		var faults fault.Collector
 		accounts.Eligible(&faults, "offering", o, &buyer, now.Unix())
-		return faults.Err() == nil && replaces(o, l.plan, buyer.Holds) && (owner.Postpaid || !slices.Contains(l.net, o.ID))
+		net := slices.Contains(l.net, o.ID)
+		return faults.Err() == nil && replaces(o, l.plan, buyer.Holds) && runs.MayBuy(net, owner.Postpaid)
 	}
 	shelf := care.ShelfFor(s.Env, &l.Subscription)
 	inForce := func(o *tariff.Offering) bool { return o.ValidFrom <= now.Unix() && !o.Ended(now.Unix()) }
@@ -307,7 +311,7 @@ func (s *service) previewPlan(ctx context.Context, c *portal.Call, in previewReq
 		if out.Plan, err = s.offer(ctx, tx, l, in.Offering); err != nil {
 			return out, err
 		}
-		if out.At, err = s.flows.Check(ctx, tx, planChange(l.ID, in.Offering, in.Date)); err != nil {
+		if out.At, err = change.Check(ctx, tx, s.Door, planChange(l.ID, in.Offering, in.Date)); err != nil {
 			return out, forCustomer(err)
 		}
 		out.Waits = in.Date == "" && !out.At.IsZero()
@@ -359,28 +363,26 @@ func (s *service) changePlan(ctx context.Context, tx store.Tx, c *portal.Call, i
 	if err != nil {
 		return ServiceOrder{}, err
 	}
-	change := planChange(l.ID, plan.ID, in.Date)
-	change.PromoCode, change.Promotion = in.PromoCode, in.Promotion
-	made, err := s.flows.Change(ctx, tx, change)
+	request := planChange(l.ID, plan.ID, in.Date)
+	request.PromoCode, request.Sale.Promotion = in.PromoCode, in.Promotion
+	made, err := s.Door.Submit(ctx, tx, request)
 	if err != nil {
 		return ServiceOrder{}, forCustomer(err)
 	}
-	if c.Object = "subscription/" + l.ID; made.Command == "" {
+	c.Object = "subscription/" + l.ID
+	if made.Command.ID == "" {
 		return ServiceOrder{
-			ID: made.Order, Subscription: l.ID, Kind: "plan", Name: plan.Name, State: Waiting, PlacedAt: s.Now().UTC(),
+			ID: made.SalesOrder, Subscription: l.ID, Kind: "plan", Name: plan.Name, State: Waiting, PlacedAt: s.Now().UTC(),
 			StartsAt: made.ScheduledAt,
 		}, nil
 	}
-	o, _, err := s.Core.Orders.FindTx(ctx, tx, made.Command)
-	c.After = o.Order
-	return orderOf(&o, plan.Name), err
+	c.After = made.Command.Order
+	return orderOf(&made.Command, plan.Name), nil
 }
 
-func planChange(subscription, offering, date string) changes.ChangeRequest {
-	return changes.ChangeRequest{
-		Process: changes.PlanChange, Subscription: subscription, Offering: offering, Date: date, Channel: Channel,
-		CommandNote: orderReason,
-	}
+func planChange(subscription, offering, date string) change.Request {
+	order := feed.Order{Subscription: subscription, Action: feed.ActionChange, Offering: offering, Reason: orderReason}
+	return change.Request{Order: order, Cause: orders.ByCustomer, Channel: Channel, Sale: &change.Sale{Date: date}}
 }
 
 // forCustomer rewords the office's refusal. A customer does not learn of the blocklist.

@@ -58,7 +58,7 @@ func (s *service) cancelScheduled(ctx context.Context, tx store.Tx, c *portal.Ca
 			web.Mark("this is not a change that you can cancel"), web.Mark("contact support"))
 	}
 	c.Object = "sales-order/" + list[i].Order
-	return scheduledOf(list[i]), s.flows.Cancel(ctx, tx, list[i].Order)
+	return scheduledOf(list[i]), s.Door.Withdraw(ctx, tx, list[i].Order)
 }
 
 func scheduledItem(ctx context.Context, x *ScheduledChange) portal.Item {

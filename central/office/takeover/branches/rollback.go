@@ -14,6 +14,7 @@ import (
 	"meridian/central/core/orders"
 	"meridian/central/core/payments"
 	"meridian/central/database/db"
+	door "meridian/central/office/kit/change"
 	"meridian/central/office/kit/jobs"
 	"meridian/central/office/kit/loop"
 	"meridian/central/office/network/loginrules"
@@ -152,7 +153,7 @@ func (w *worker) terminate(ctx context.Context, tx store.Tx, r *Run, b *waveBatc
 			return o.Subscription == id && o.Action == feed.ActionTerminate && o.NotBefore == 0
 		}) {
 			end := feed.Order{Subscription: id, Action: feed.ActionTerminate, Reason: rollBackName(r.Branch, r.Number)}
-			_, err = w.Core.Orders.SellTx(ctx, tx, end, orders.Terms{Cause: orders.ByTakeover})
+			_, err = w.Door.Submit(ctx, tx, door.Request{Order: end, Cause: orders.ByTakeover})
 		}
 	}
 	return err

@@ -12,6 +12,7 @@ import (
 	"meridian/central/office/billing/collections"
 	"meridian/central/office/billing/postpaid"
 	"meridian/central/office/customers/care"
+	door "meridian/central/office/kit/change"
 	sales "meridian/central/office/sales/changes"
 	"meridian/central/office/takeover/branches/internal/changes"
 	"meridian/internal/pure/contract/addon"
@@ -63,7 +64,7 @@ func (l *loader) placeSteps(ctx context.Context, tx store.Tx, u *unit) error {
 	}
 	for _, o := range u.barOrders() {
 		o.Reason = asBefore(l.branch.ID)
-		if _, err := l.Core.Orders.SellTx(ctx, tx, o, orders.Terms{Cause: orders.ByTakeover}); err != nil {
+		if _, err := l.Door.Submit(ctx, tx, door.Request{Order: o, Cause: orders.ByTakeover}); err != nil {
 			return err
 		}
 	}
@@ -126,6 +127,6 @@ func (l *loader) placePause(ctx context.Context, tx store.Tx, u *unit, i int) (e
 	default:
 		return nil
 	}
-	_, err = l.Core.Orders.PauseTx(ctx, tx, pause)
+	_, err = l.Door.Submit(ctx, tx, door.Pause(pause))
 	return err
 }

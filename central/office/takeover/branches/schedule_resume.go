@@ -14,6 +14,7 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/billing/postpaid"
+	door "meridian/central/office/kit/change"
 	"meridian/central/office/kit/tz"
 	"meridian/internal/pure/money"
 )
@@ -73,7 +74,7 @@ func (s *service) reviewSuspension(ctx context.Context, tx store.Tx, p orders.Pa
 	}
 	switch postponed := p.From > s.Now().Unix(); {
 	case due <= 0:
-		_, err := s.Core.Orders.ResumeTx(ctx, tx, p.Subscription, p.ID)
+		_, err := s.Door.Submit(ctx, tx, door.Resume(p.Subscription, p.ID))
 		return err
 	case postponed && b.Promised == 0:
 		return s.moveSuspension(ctx, tx, p, 0)
@@ -91,15 +92,15 @@ func (s *service) reviewSuspension(ctx context.Context, tx store.Tx, p orders.Pa
 
 // moveSuspension replaces a suspension with one that has another start, where 0 is at once, and the same end.
 func (s *service) moveSuspension(ctx context.Context, tx store.Tx, p orders.Pause, from int64) error {
-	if _, err := s.Core.Orders.ResumeTx(ctx, tx, p.Subscription, p.ID); err != nil {
+	if _, err := s.Door.Submit(ctx, tx, door.Resume(p.Subscription, p.ID)); err != nil {
 		return err
 	}
 	if p.Until != 0 && p.Until <= max(from, s.Now().Unix()) {
 		return nil // the next fee decides
 	}
-	_, err := s.Core.Orders.PauseTx(ctx, tx, orders.Pause{
+	_, err := s.Door.Submit(ctx, tx, door.Pause(orders.Pause{
 		ID: renewedPause + s.NewID(), Subscription: p.Subscription, Cause: p.Cause, Reason: p.Reason, From: from, Until: p.Until,
-	})
+	}))
 	return err
 }
 

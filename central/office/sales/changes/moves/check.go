@@ -44,7 +44,7 @@ func (p *Planner) Check(ctx context.Context, tx store.Tx, x *Subject, m *Move) (
 	}
 	out.At, out.Renewal, out.Effects = a.at, a.renewal, a.Effects()
 	if x.Quote {
-		if err := p.checkFit(ctx, tx, m, a); err != nil {
+		if err := checkFit(ctx, tx, m, a); err != nil {
 			return out, err
 		}
 	}

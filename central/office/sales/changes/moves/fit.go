@@ -7,7 +7,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/readahead"
 	"meridian/central/base/store"
-	"meridian/central/office/billing/runs"
 	"meridian/central/office/network/replies"
 	"meridian/internal/pure/contract/addon"
 )
@@ -41,7 +40,7 @@ func (a *Arrival) SameKind() bool {
 }
 
 // checkFit refuses a new move whose target the service cannot have.
-func (p *Planner) checkFit(ctx context.Context, tx store.Tx, m *Move, a *Arrival) error {
+func checkFit(ctx context.Context, tx store.Tx, m *Move, a *Arrival) error {
 	if m.Undoes == nil && !a.SameKind() {
 		return refuse("it is another kind of service")
 	}
@@ -49,23 +48,7 @@ func (p *Planner) checkFit(ctx context.Context, tx store.Tx, m *Move, a *Arrival
 		return refuse(scheduledToEnd)
 	}
 	if m.Notice {
-		if err := checkAttributes(ctx, tx, m, a); err != nil {
-			return err
-		}
-	}
-	net, err := runs.NetOfferings(ctx, tx)
-	if err != nil {
-		return err
-	}
-	if !slices.Contains(net, m.Target) {
-		return nil
-	}
-	b, err := p.balance(ctx, tx, a.line.Account)
-	if err != nil {
-		return err
-	}
-	if !b.Postpaid { // billing would refuse the order only on its day
-		return refuse("this offering has net prices, so it is sold to postpaid accounts only")
+		return checkAttributes(ctx, tx, m, a)
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"meridian/central/base/fault"
 	"meridian/central/core/accounts"
+	"meridian/central/office/billing/runs"
 	"meridian/central/office/sales/changes/moves"
 	"meridian/central/office/sales/changes/moves/sample"
 	"meridian/internal/pure/contract"
@@ -175,7 +176,7 @@ func (e *engine) broken(x *subject, old bill, c candidate) (set rules) {
 func (e *engine) sells(x *subject, o *tariff.Offering) bool {
 	var faults fault.Collector
 	accounts.Eligible(&faults, "offering", e.newest(o.ID), x.buyer, x.Move.At.Unix())
-	return faults.Err() == nil && (x.postpaid || !x.billing.Net(o.ID))
+	return faults.Err() == nil && runs.MayBuy(x.billing.Net(o.ID), x.postpaid)
 }
 
 // sameTerms reports whether a plan has all services and sessions of the old one, and asks for no longer payment.

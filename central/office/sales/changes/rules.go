@@ -1,0 +1,185 @@
+package changes
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"meridian/central/base/fault"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/core/orders"
+	"meridian/central/database/db"
+	"meridian/central/office/customers/timeline"
+	"meridian/central/office/kit/change"
+	"meridian/internal/pure/feed"
+)
+
+// The actions of sales orders that send no command.
+const (
+	connect  feed.Action = "connect"
+	relocate feed.Action = "relocate" // within a region
+)
+
+// stage says how far a change has come.
+type stage int
+
+const (
+	undated stage = iota // its plan is chosen, and its date is not
+	asked                // it is previewed or submitted
+	agreed               // it was accepted, and is being carried out
+)
+
+// candidate is a change as the rules see it.
+type candidate struct {
+	change.Request
+	stage stage
+	at    time.Time // zero for at once
+
+	// Of a sales order. The rules find the account and the region of a single command themselves.
+	order, customer, account, region string
+	date                             string
+	guided                           bool // it has steps that a person must still pass
+	continues                        bool // it connects a service that another customer hands over
+
+	service accounts.Subscription // set by checkCommand
+}
+
+// rule may refuse a change. It writes nothing, and reads through package readahead where a mass change needs it.
+type rule struct {
+	applies bool
+	check   func(context.Context, store.Tx, *candidate) error
+}
+
+// check is the one list of rules. It runs for a preview, for the change, and again on the day of a scheduled change.
+// A single command, as of POST /v1/orders, has no sales order, and so passes fewer rules.
+func (s *service) check(ctx context.Context, tx store.Tx, c *candidate) error {
+	var (
+		connects = c.Action == connect
+		changes  = c.Action == feed.ActionChange
+		ends     = c.Action == feed.ActionTerminate
+		sells    = connects || changes
+		ordered  = c.order != ""
+		dated    = c.stage != undated
+		open     = c.stage != agreed // what was agreed holds, whatever has been ordered or credited since
+	)
+	for _, r := range []rule{
+		{ordered && changes && open, s.checkOtherPlan},
+		{ordered && !ends, s.checkBlocklist},
+		{ordered && !connects && open, s.checkRunningOrders},
+		{ordered && ends && open, s.checkEndable},
+		{!connects && c.Action != relocate, s.checkCommand},
+		{connects, s.checkConnection},
+		{sells && !c.continues, s.checkInForce},
+		{ordered && sells && !c.at.IsZero(), s.checkSoldThen},
+		{sells && c.stage == asked && c.PromoCode != "", s.checkPromoCode},
+		{changes || connects && !c.guided, s.checkNetPrices}, // a new account can become postpaid during the steps
+		{changes && dated, s.checkCarriedValue},
+		{ordered && changes && c.stage == asked, s.checkCreditedFee},
+	} {
+		if !r.applies {
+			continue
+		}
+		if err := r.check(ctx, tx, c); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// candidate describes a sales order to the rules.
+func (o *record) candidate(at stage) *candidate {
+	c := &candidate{
+		stage: at, order: o.ID, customer: o.Customer, account: o.Account, region: o.Region, date: o.Date,
+		continues: o.takenOver != nil,
+	}
+	c.Subscription, c.Cause, c.Channel, c.PromoCode = o.Subscription, o.Cause, o.channel(), o.PromoCode
+	switch {
+	case o.Process == NewConnection:
+		c.Action, c.Offering = connect, o.Offering
+	case o.Process == PlanChange:
+		c.Action, c.Offering = feed.ActionChange, o.Offering
+	case o.Process == Termination:
+		c.Action = feed.ActionTerminate
+	case o.FromRegion != "":
+		c.Action, c.To = feed.ActionMove, o.Region
+	default:
+		c.Action = relocate
+	}
+	return c
+}
+
+// recheck applies the rules to an accepted order, for the instant at which it will be carried out.
+func (s *service) recheck(ctx context.Context, tx store.Tx, o *record) error {
+	c := o.candidate(agreed)
+	if o.notBefore != 0 {
+		c.at = s.ifAhead(time.Unix(o.notBefore, 0))
+	} else if o.ScheduledAt != nil {
+		c.at = s.ifAhead(*o.ScheduledAt)
+	}
+	if err := s.check(ctx, tx, c); err != nil || !slices.Contains(o.Steps, Credit) {
+		return err
+	}
+	return s.creditDecided(ctx, tx, o)
+}
+
+func (s *service) checkOtherPlan(ctx context.Context, tx store.Tx, c *candidate) error {
+	sub, err := s.Core.Accounts.Subscription(ctx, tx, "subscription", c.Subscription)
+	if err == nil && sub.Offering == c.Offering {
+		return fault.Bad("offering", c.Offering, "the service already has this plan", "choose another plan")
+	}
+	return err
+}
+
+func (s *service) checkBlocklist(ctx context.Context, tx store.Tx, c *candidate) error {
+	blocked, err := s.Screening.Blocked(ctx, tx, c.customer)
+	if err == nil && blocked != "" {
+		return errBlocked()
+	}
+	return err
+}
+
+// checkRunningOrders lets a service have one sales order at a time. An end at once overtakes it.
+func (s *service) checkRunningOrders(ctx context.Context, tx store.Tx, c *candidate) error {
+	if c.Action == feed.ActionTerminate && c.at.IsZero() && !c.guided {
+		return nil
+	}
+	if free, err := knownUnheld(ctx, tx, c.Subscription); free || err != nil {
+		return err
+	}
+	busy, err := db.Value[bool](ctx, tx, "find a running order", `SELECT EXISTS (SELECT 1 FROM sales_holds
+		WHERE kind = 'subscription' AND value = $1 AND sales_order <> $2)`, c.Subscription, c.order)
+	if err == nil && busy {
+		return errHeld(heldSubscription)
+	}
+	return err
+}
+
+func (s *service) checkEndable(ctx context.Context, tx store.Tx, c *candidate) error {
+	return s.Termination.CheckEndable(ctx, tx, c.Subscription)
+}
+
+// checkCommand applies the core's rules, which include the conditions of sale.
+func (s *service) checkCommand(ctx context.Context, tx store.Tx, c *candidate) (err error) {
+	c.service, err = s.Core.Orders.CheckTx(ctx, tx, c.Order, orders.Terms{Channel: c.Channel, Cause: c.Cause})
+	c.account, c.region = c.service.Account, c.service.Home
+	return err
+}
+
+func (s *service) checkNetPrices(ctx context.Context, tx store.Tx, c *candidate) error {
+	return s.Billing.CheckNetSale(ctx, tx, c.account, c.Offering)
+}
+
+func (s *service) checkCarriedValue(ctx context.Context, tx store.Tx, c *candidate) error {
+	return s.Billing.CheckCarriedValue(ctx, tx, c.Subscription, c.Offering, c.at)
+}
+
+// checkCreditedFee refuses to carry over a fee that is credited in full.
+func (s *service) checkCreditedFee(ctx context.Context, tx store.Tx, c *candidate) error {
+	reuse, err := timeline.ReusedByOrder(ctx, tx, s.Env, c.Subscription, c.Offering, c.at)
+	if err != nil || reuse.Until.IsZero() {
+		return err
+	}
+	return fault.New(fault.Conflict, "date", c.date, "the running fee is credited in full, so it cannot pay for another plan",
+		"change the plan at the end of the period")
+}
