@@ -25,14 +25,23 @@ var (
 	notAdopted = web.Mark("its user was disabled, and nobody adopted the change")
 )
 
+// askedByCustomers is the condition that c enters the customers' own pauses or notices. They give nothing away, so their
+// scheduled rows do not depend on the user who entered them.
+const askedByCustomers = `((c.terms::JSONB ->> 'action') IN ('pause', 'terminate')
+	AND coalesce(c.terms::JSONB ->> 'caused_by', '') IN ('', 'customer'))`
+
+// customersOrders adds the rows of a branch, which are the customers' orders in its old system.
+const customersOrders = `(coalesce(c.terms::JSONB ->> 'branch', '') <> '' OR ` + askedByCustomers + `)`
+
 // heldChanges selects as c the changes that a disabled user has left unfinished.
 const heldChanges = ` FROM mass_changes AS c WHERE c.actor IN (SELECT id FROM published.disabled_staff)
 	AND c.state IN ('running', 'paused') AND EXISTS (SELECT 1 FROM mass_rows AS o
-		WHERE o.mass_change = c.id AND o.state IN ('ready', 'held', 'scheduled'))`
+		WHERE o.mass_change = c.id
+			AND (o.state IN ('ready', 'held') OR o.state = 'scheduled' AND NOT ` + askedByCustomers + `))`
 
-// firstScheduled is when the first scheduled row of c takes effect. A branch's rows are the customers' own orders.
+// firstScheduled is when the first row to withdraw of c takes effect.
 const firstScheduled = `(SELECT min(effective_at) FROM mass_rows AS r WHERE r.mass_change = c.id AND r.state = 'scheduled'
-	AND coalesce(c.terms::JSONB ->> 'branch', '') = '')`
+	AND NOT ` + customersOrders + `)`
 
 // dueHeld lists the held changes that still run, or have a row to withdraw by $1.
 const dueHeld = `SELECT c.id` + heldChanges + ` AND (c.state = 'running' OR ` + firstScheduled + ` <= $1)`
@@ -100,14 +109,13 @@ func (w *worker) holdNext(ctx context.Context, tx store.Tx) (more bool, _ error)
 	if err := saveChange(ctx, tx, &w.change); err != nil {
 		return false, err
 	}
-	if w.Terms.Branch != "" {
-		return true, nil
-	}
 	rows, err := db.Rows[row](ctx, tx, "read the rows to withdraw", `SELECT `+rowColumns+` FROM mass_rows
-		WHERE mass_change = $1 AND state = 'scheduled' AND effective_at <= $2 ORDER BY effective_at, unit LIMIT $3`,
+		WHERE mass_change = $1 AND state = 'scheduled' AND effective_at <= $2
+			AND EXISTS (SELECT 1 FROM mass_changes AS c WHERE c.id = $1 AND NOT `+customersOrders+`)
+		ORDER BY effective_at, unit LIMIT $3`,
 		w.ID, until, batchSize)
-	if err != nil {
-		return false, err
+	if len(rows) == 0 {
+		return true, err
 	}
 	// The user's role may have been changed too, and a withdrawal only undoes their own work.
 	w.user.Permissions = append([]access.Permission{w.action.Permission}, w.user.Permissions...)
