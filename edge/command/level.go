@@ -81,6 +81,7 @@ const (
 	LevelGiven     = 10 // records keep every address that an Accept or a report gave, and the error of the NAS's clock
 	LevelClosed    = 10 // a region remembers that a NAS signs, a garden takes no IPv6 prefix, and profiles inherit speeds
 	LevelOneTime   = 10 // a new epoch keeps one-time allowances, and a refunded message returns its free units
+	LevelStandby   = 10 // an offline region carries out scheduled terminations and plan changes
 	LevelPunctual  = 10 // a usage limit follows due dates also while billing is manual
 )
 

@@ -112,6 +112,7 @@ func (s *State) applySetLevel(c *command.SetLevel) command.Result {
 	s.setPaces()
 	s.setSources()
 	s.setAllFiles()
+	s.wakeStandbys()
 	return command.Result{}
 }
 
@@ -152,6 +153,9 @@ func (s *State) applyAcked(c *command.Acked) command.Result {
 func (s *State) applySetMode(c *command.SetMode) command.Result {
 	if c.Mode == s.Mode {
 		return command.Result{Code: command.Repeated}
+	}
+	if s.Mode == command.Connected {
+		s.wakeStandbys()
 	}
 	s.Mode, s.ModeSince = c.Mode, s.Now
 	return command.Result{}

@@ -219,10 +219,7 @@ func (s *State) executeOrder(o feed.Order) {
 		return
 	}
 	outcome, rest := s.tryOrder(&o)
-	detail := "executed"
-	if rest != "" {
-		detail += ": " + rest
-	}
+	detail := executed(rest)
 	if outcome != "" {
 		detail = "refused: " + outcome
 	}
@@ -234,6 +231,14 @@ func (s *State) executeOrder(o feed.Order) {
 		}
 	default:
 	}
+}
+
+// executed is the result of an order that was carried out, with what else there is to report.
+func executed(rest string) string {
+	if rest == "" {
+		return "executed"
+	}
+	return "executed: " + rest
 }
 
 // answer says by an entry what became of an order, which is not carried out any more. One of a

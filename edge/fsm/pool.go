@@ -125,6 +125,8 @@ func (s *State) settingChanged(row *feed.Operator) {
 	switch ref, value, _ := feed.ReadSetting(row); ref.Kind {
 	case local.DecidedSetting:
 		s.repairsDecided(value)
+	case feed.StandbySetting:
+		s.standbyChanged(ref.Key, value)
 	case pool.Kind:
 		s.indexPools()
 		s.noteAllAddresses()

@@ -215,7 +215,10 @@ func (s *State) renewSoon(sub *Subscription) {
 
 // renewAll charges what has fallen due and gives allowances anew. What fees have left of money may
 // have come to a threshold.
-func (s *State) renewAll(sub *Subscription) { s.renewWith(sub, s.renew) }
+func (s *State) renewAll(sub *Subscription) {
+	s.renewWith(sub, s.renew)
+	s.awaitStandby(sub)
+}
 
 func (s *State) renewWith(sub *Subscription, charge func(*Subscription)) {
 	before := sub.Version

@@ -77,6 +77,7 @@ func (s *State) handleTimer(t timer) bool {
 		if sub := s.subscriptions.get(t.id); sub != nil && sub.wake == t.due {
 			s.beforeSubscription(sub)
 			sub.wake = 0
+			s.runStandby(sub)
 			s.renewAll(sub)
 			s.forgetFormer(sub)
 			s.windUp(sub)

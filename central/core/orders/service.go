@@ -286,6 +286,9 @@ func (s *Service) Answered(ctx context.Context, tx store.Tx, region string, epoc
 	if err != nil {
 		return nil, fmt.Errorf("read %d orders: %w", len(ids), err)
 	}
+	if found, err = s.adoptStandbys(ctx, tx, region, epoch, answers, found); err != nil {
+		return nil, err
+	}
 	open, moved := make(map[string]*Order, len(found)), map[string]bool{}
 	for i := range found {
 		if o := &found[i]; o.Status == Open && o.Region == region && max(o.Epoch, 1) == epoch {

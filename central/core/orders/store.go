@@ -34,6 +34,9 @@ type Answer struct {
 	At     int64
 	Away   bool // the region served no such subscription
 
+	Standby      *feed.Standby // the copy that an offline region has carried out, if it was one
+	Subscription string        // of an executed order
+
 	Untaken money.Amount // of what a transfer sends: the centre does not count it as taken
 }
 

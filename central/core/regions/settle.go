@@ -12,6 +12,7 @@ import (
 	"meridian/central/core/buckets/settlement"
 	"meridian/central/core/ledger"
 	"meridian/central/core/orders"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 )
@@ -236,6 +237,9 @@ func answer(e *journal.Entry) orders.Answer {
 	a := orders.Answer{Order: e.Ref, Status: orders.Executed, Detail: e.Detail, At: e.At, Away: e.Account == ""}
 	if strings.HasPrefix(e.Detail, "refused") {
 		a.Status = orders.Refused
+	} else {
+		a.Detail, a.Standby = feed.CutStandby(e.Ref, e.Detail)
+		a.Subscription = e.Subscription
 	}
 	return a
 }

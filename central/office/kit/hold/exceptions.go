@@ -17,7 +17,7 @@ var exceptions = sync.OnceValue(func() []string {
 
 		// Work that only records or withdraws what the regions do by themselves.
 		"follow mass changes", "hold the mass changes of disabled users", "withdraw held discounts",
-		"sales.prices", "sales.renewals",
+		"sales.prices", "sales.renewals", "sales.review",
 		"tell the regions who gets no emergency credit", "take expired vouchers from the regions",
 		"take lost hotspot cards from the regions", "branches.keep_logins",
 		"outages.tell", "work out viewers' states",

@@ -105,6 +105,10 @@ func List[T any](ctx context.Context, tx store.Tx, kind feedrow.SettingKind) ([]
 	if err != nil {
 		return nil, err
 	}
+	return itemsOf[T](rows)
+}
+
+func itemsOf[T any](rows []row) ([]Item[T], error) {
 	items := make([]Item[T], len(rows))
 	for i, r := range rows {
 		items[i].Ref, items[i].Changed = r.ref(), time.UnixMilli(r.Version).UTC()
@@ -113,6 +117,16 @@ func List[T any](ctx context.Context, tx store.Tx, kind feedrow.SettingKind) ([]
 		}
 	}
 	return items, nil
+}
+
+// Everywhere reads the settings of a kind and a key that regions have, by region.
+func Everywhere[T any](ctx context.Context, tx store.Tx, kind feedrow.SettingKind, key string) ([]Item[T], error) {
+	rows, err := db.Rows[row](ctx, tx, "a setting of every region", `SELECT kind, key, region, value, version
+		FROM region_settings WHERE kind = $1 AND key = $2 AND value <> '' ORDER BY region`, string(kind), key)
+	if err != nil {
+		return nil, err
+	}
+	return itemsOf[T](rows)
 }
 
 // Changed is the probe of changes to the settings of a kind. Each change raises a version.

@@ -73,10 +73,11 @@ func (s *service) carryOut(ctx context.Context, tx store.Tx, o *record, saved st
 	case o.Process == NewConnection:
 		return s.connect(ctx, tx, o)
 	case o.Process == PlanChange:
-		return s.command(ctx, tx, o, feed.Order{Action: feed.ActionChange, Offering: o.Offering, NotBefore: o.notBefore, Expires: o.expires})
+		return s.command(ctx, tx, o, feed.Order{ID: o.commandID, Action: feed.ActionChange, Offering: o.Offering,
+			NotBefore: o.notBefore, Expires: o.expires})
 	case o.Process == Termination:
 		t, err := s.Termination.Start(ctx, tx, termination.Request{Order: saved, Subscriptions: []string{o.Subscription},
-			Reason: o.Reason, Note: o.Note, AsOf: o.past, Cause: o.Cause})
+			Reason: o.Reason, Note: o.Note, AsOf: o.past, Cause: o.Cause, Command: o.commandID})
 		o.Termination = t.ID
 		return err
 	case o.FromRegion != "":

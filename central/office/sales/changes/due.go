@@ -84,6 +84,9 @@ func (s *service) whenDue(ctx context.Context, id string, until time.Time,
 }
 
 func (s *service) sendDue(ctx context.Context, tx store.Tx, o *record) error {
+	if done, err := s.catchUp(ctx, tx, o); done || err != nil {
+		return err
+	}
 	if o.Process != NewConnection {
 		sub, err := s.Core.Accounts.Subscription(ctx, tx, "subscription", o.Subscription)
 		if err != nil {

@@ -47,7 +47,11 @@ func handler[In request](s *service, do action[In]) api.Writer[In, Order] {
 		if err := s.adopt(ctx, tx, o); err != nil {
 			return Order{}, err
 		}
+		due := o.ScheduledAt
 		if err := do(ctx, tx, c, o, in); err != nil {
+			return Order{}, err
+		}
+		if err := s.checkWithdrawal(ctx, tx, o, due); err != nil {
 			return Order{}, err
 		}
 		err = s.save(ctx, tx, o)

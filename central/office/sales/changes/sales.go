@@ -23,6 +23,7 @@ import (
 	"meridian/central/office/kit/events"
 	"meridian/central/office/kit/feature"
 	restorehold "meridian/central/office/kit/hold"
+	"meridian/central/office/kit/jobs"
 	"meridian/central/office/kit/loop"
 	"meridian/central/office/sales/changes/moves"
 	"meridian/central/office/sales/contracts"
@@ -162,6 +163,9 @@ type record struct {
 	notBefore int64 // of a command that is sent ahead, in Unix seconds
 	expires   int64 // of a command that must come before a renewal
 
+	standby   string // the id of the copy that its region had when the order was read: see standby.go
+	commandID string // for its command; empty for a new one
+
 	move      *moves.Move // of a plan change that the provider has decided
 	trial     bool        // the move is only checked, so it reserves nothing
 	overtakes bool        // the service already waits for another such change, which gives way
@@ -202,6 +206,10 @@ func Register(env *feature.Env, deps Deps) *Flows {
 	env.Core.Changes.Subscribe(s.guardBlocklist)
 	env.Core.Changes.Subscribe(s.watchEnds)
 	env.Core.Changes.Subscribe(s.watchMoves)
+	env.Core.Changes.Subscribe(s.watchStandbys)
+	env.Core.Changes.Subscribe(s.watchDelays)
+	env.Jobs.Register(jobs.Kind{Name: reviewJob, Run: s.reviewStandby, AnyOrder: true})
+	env.Jobs.Register(jobs.Kind{Name: delayJob, Run: s.creditDelay})
 	env.Core.Changes.Subscribe(s.bindDirectSales)
 	env.Events.Consume("sales.prices", []events.Kind{warnings.PriceChanged}, s.watchPrices)
 	env.Events.Consume("sales.renewals", []events.Kind{events.ServiceResumed, events.PauseEnded}, s.watchRenewals)

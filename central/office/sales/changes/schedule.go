@@ -156,7 +156,7 @@ func (s *service) dayOf(ctx context.Context, tx store.Tx, offering, date string,
 	return at.UTC(), nil
 }
 
-// schedule leaves a confirmed order to the clock. The centre keeps it, because a region cannot take a command back.
+// schedule leaves a confirmed order to the clock. Its region gets a copy when it is saved: see standby.go.
 func (s *service) schedule(ctx context.Context, o *record, at time.Time) {
 	o.ScheduledAt, o.DueAt, o.Assignee = &at, o.due(at), ""
 	s.note(ctx, o, LogScheduled, "")

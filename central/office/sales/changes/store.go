@@ -34,6 +34,7 @@ func (s *service) load(ctx context.Context, tx store.Tx, user access.Principal, 
 		return nil, fault.New(fault.Forbidden, "id", id, "the order is outside your regions", "ask a colleague of that region")
 	}
 	o := &record{Order: row.Order, move: row.Move}
+	o.standby = o.standbyID()
 	if o.settings, err = readSettings(ctx, tx, o.Process); err != nil || row.Sealed == nil {
 		return o, err
 	}
@@ -57,6 +58,9 @@ func (s *service) save(ctx context.Context, tx store.Tx, o *record) error {
 	}
 	sealed, err := s.Customers.SealText(ctx, tx, o.Customer, sealLabel(o.ID), string(text))
 	if err != nil {
+		return err
+	}
+	if err := s.tellRegion(ctx, tx, o); err != nil {
 		return err
 	}
 	return write(ctx, tx, o, sealed)

@@ -101,6 +101,9 @@ func (s *Service) step(ctx context.Context, tx store.Tx, t *Termination) error {
 	if err := s.confirm(ctx, tx, t, services); err != nil || t.Waiting != "" {
 		return err
 	}
+	if err := s.countFromRequest(ctx, tx, t, services); err != nil {
+		return err
+	}
 	if standing.Ended { // the core has withdrawn the credit limit
 		if err := gateways.EndAutomaticPayment(ctx, tx, s.env, t.Account); err != nil {
 			return err
@@ -133,7 +136,7 @@ func (s *Service) confirm(ctx context.Context, tx store.Tx, t *Termination, serv
 			if err != nil {
 				return err
 			}
-			if x.Command, err = s.command(ctx, tx, x.Subscription, refused.Cause); err != nil {
+			if x.Command, err = s.command(ctx, tx, "", x.Subscription, refused.Cause); err != nil {
 				return err
 			}
 		default:
@@ -216,6 +219,7 @@ func (s *Service) save(ctx context.Context, tx store.Tx, t *Termination) error {
 		}
 	}
 	_, err := db.Exec(ctx, tx, "save a termination", `UPDATE terminations SET state = $2, waiting = $3, problem = $4, final = $5, invoice = $6, closed_at = $7,
-		next_at = CASE WHEN $8::BOOL THEN next_at END WHERE id = $1`, t.ID, t.State, t.Waiting, t.Problem, t.Final, t.Invoice, t.ClosedAt, t.State != Closed)
+		next_at = CASE WHEN $8::BOOL THEN next_at END, as_of = $9 WHERE id = $1`,
+		t.ID, t.State, t.Waiting, t.Problem, t.Final, t.Invoice, t.ClosedAt, t.State != Closed, t.AsOf)
 	return err
 }

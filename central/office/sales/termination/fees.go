@@ -111,7 +111,8 @@ func (s *Service) chargeFees(ctx context.Context) error {
 
 // chargeFee books the fee of a service that has ended, once.
 func (s *Service) chargeFee(ctx context.Context, tx store.Tx, subscription string) error {
-	ended, err := db.Values[time.Time](ctx, tx, "read when a service ended", `SELECT coalesce((SELECT t.as_of
+	ended, err := db.Values[time.Time](ctx, tx, "read when a service ended", `SELECT coalesce((SELECT
+			coalesce(t.as_of, least(t.requested_at, exit_fees.ended_at))
 			FROM terminated_services AS x JOIN terminations AS t ON t.id = x.termination WHERE x.subscription = $1), ended_at)
 		FROM exit_fees WHERE subscription = $1 AND ended_at IS NOT NULL`, subscription)
 	if len(ended) == 0 {

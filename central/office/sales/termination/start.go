@@ -35,7 +35,8 @@ type Request struct {
 
 	AsOf time.Time `json:"-"` // the end of a last day of service before today; the caller has checked it
 
-	Cause orders.Cause `json:"-"`
+	Cause   orders.Cause `json:"-"`
+	Command string       `json:"-"` // the id for the command of a single service, if its region has a copy under that id
 }
 
 // Check validates the reason and the note.
@@ -127,22 +128,32 @@ func (s *Service) Start(ctx context.Context, tx store.Tx, in Request) (Terminati
 		return t, err
 	}
 	for i := range subs {
-		command, err := s.command(ctx, tx, subs[i].ID, in.Cause)
+		id := ""
+		if i == len(subs)-1 { // its add-ons come first
+			id = in.Command
+		}
+		command, err := s.command(ctx, tx, id, subs[i].ID, in.Cause)
 		if err != nil {
 			return t, err
 		}
-		if _, err := db.Exec(ctx, tx, "store an ending service", `INSERT INTO terminated_services
-			(subscription, termination, customer, account, region, offering, reason, command, requested_at) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)`,
-			subs[i].ID, t.ID, t.Customer, t.Account, subs[i].Home, subs[i].Offering, t.Reason, command, t.RequestedAt); err != nil {
+		if err := addService(ctx, tx, &t, &subs[i], command); err != nil {
 			return t, err
 		}
 	}
 	return t, s.env.Events.Emit(ctx, tx, t.event(Started))
 }
 
-// command orders a subscription's region to end it, and returns the order's id.
-func (s *Service) command(ctx context.Context, tx store.Tx, subscription string, why orders.Cause) (string, error) {
-	end := feed.Order{Subscription: subscription, Action: feed.ActionTerminate}
+func addService(ctx context.Context, tx store.Tx, t *Termination, sub *accounts.Subscription, command string) error {
+	_, err := db.Exec(ctx, tx, "store an ending service", `INSERT INTO terminated_services
+		(subscription, termination, customer, account, region, offering, reason, command, requested_at)
+		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)`,
+		sub.ID, t.ID, t.Customer, t.Account, sub.Home, sub.Offering, t.Reason, command, t.RequestedAt)
+	return err
+}
+
+// command orders a subscription's region to end it, and returns the order's id. An empty id is chosen.
+func (s *Service) command(ctx context.Context, tx store.Tx, id, subscription string, why orders.Cause) (string, error) {
+	end := feed.Order{ID: id, Subscription: subscription, Action: feed.ActionTerminate}
 	made, err := s.env.Door.Submit(ctx, tx, change.Request{Order: end, Cause: why})
 	return made.Command.ID, err
 }

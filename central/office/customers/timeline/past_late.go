@@ -1,0 +1,77 @@
+package timeline
+
+import (
+	"time"
+
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/uptime"
+	"meridian/internal/pure/tariff"
+)
+
+// Delay is the time between an order's date and its arrival in the region.
+type Delay struct{ Date, Arrived time.Time }
+
+// OfPause returns the price of the days that were charged because a pause began late.
+func (d Delay) OfPause(periods []*Period) (out []Overcharge) {
+	for _, p := range periods {
+		if p.Origin != Charged {
+			continue
+		}
+		days := p.wholeDays(d.Date.Unix(), d.Arrived.Unix())
+		if amount := p.paidFor(days); amount > 0 {
+			out = append(out, Overcharge{p, amount, days})
+		}
+	}
+	return out
+}
+
+// OfChange returns what the old plan has cost beyond the new one because a plan change came late. A fee that is not
+// refundable counts only if it fell due after the date, and then for all the days that it runs on.
+func (d Delay) OfChange(periods []*Period, to *tariff.Offering) (out []Overcharge) {
+	for _, p := range periods {
+		if p.Origin != Charged || p.Plan.ID == to.ID || !d.prolongs(p) {
+			continue
+		}
+		days := p.wholeDays(d.Date.Unix(), p.Stop.Unix())
+		paid := p.paidFor(days)
+		if paid == 0 {
+			continue
+		}
+		// A personal discount would have applied to the new plan too, and the old plan's promotion would not.
+		whole := p.Value + p.Discount - p.Personal
+		listed := fractionOf(whole, p.days.Count(days.From, days.To), p.days.Count(p.From.Unix(), p.Until.Unix()))
+		timely := fractionOf(listed, int64(contract.Yearly(to)), int64(contract.Yearly(p.Plan.Offering)))
+		if paid > timely {
+			out = append(out, Overcharge{p, paid - timely, days})
+		}
+	}
+	return out
+}
+
+// prolongs reports whether a timely plan change would have ended a period early, or have prevented it.
+func (d Delay) prolongs(p *Period) bool {
+	if !p.From.Before(d.Date) {
+		return !p.From.After(d.Arrived)
+	}
+	byDays := contract.Refundable(p.Fee) || p.Fee.Due == tariff.Arrears
+	return byDays && p.Until.Sub(d.Date) > atPeriodEnd
+}
+
+// atPeriodEnd is how long before the end of a period a plan change counts as made at that end.
+const atPeriodEnd = 30 * time.Minute
+
+// wholeDays returns the days that the period still pays for, from the day of one instant to the day before another.
+func (p *Period) wholeDays(from, to int64) uptime.Span {
+	to = min(to, p.Stop.Unix())
+	if to < p.Until.Unix() {
+		to = p.days.Floor(to)
+	}
+	return uptime.Span{From: max(p.days.Floor(from), p.From.Unix()), To: to}
+}
+
+// paidFor returns what the account has paid for some of the period's days, after credit notes.
+func (p *Period) paidFor(days uptime.Span) money.Amount {
+	all := p.days.Count(p.From.Unix(), p.Until.Unix())
+	return fractionOf(p.Paid-p.Reduced(Credited), p.days.Count(days.From, days.To), all)
+}

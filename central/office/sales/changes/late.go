@@ -1,0 +1,160 @@
+package changes
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"meridian/central/base/observe"
+	"meridian/central/base/store"
+	"meridian/central/core/accounts"
+	"meridian/central/core/orders"
+	"meridian/central/office/billing/entities"
+	"meridian/central/office/billing/runs"
+	"meridian/central/office/customers/addons"
+	"meridian/central/office/customers/addons/bundles"
+	"meridian/central/office/customers/timeline"
+	"meridian/central/office/kit/jobs"
+	"meridian/central/office/sales/termination"
+	"meridian/internal/pure/feed"
+)
+
+// A plan change or a holiday pause that reaches its region late counts from its date: a job credits what the delay has
+// cost. A termination does that itself.
+const (
+	delayJob   = "sales.delay"
+	delayRetry = 5 * time.Minute // while the account cannot get a credit note
+)
+
+// delayOf returns the time by which an answered order has missed its date. It is not ok for one that was on time.
+func delayOf(o *orders.Order) (_ timeline.Delay, ok bool) {
+	d := timeline.Delay{Date: time.UnixMicro(o.PlacedAt), Arrived: time.UnixMicro(o.DoneAt)}
+	if order, date := parseStandbyID(o.ID); order != "" {
+		d.Date = date
+	} else if from := time.Unix(o.NotBefore, 0); from.After(d.Date) {
+		d.Date = from
+	}
+	switch {
+	case o.Action == feed.ActionChange: // POST /v1/orders keeps its timing
+		ok = o.Status == orders.Executed && o.Cause != "" && o.Cause != orders.ByRestore
+	case o.Status == orders.Executed:
+		ok = true
+	case o.Detail == "refused: "+expired: // the whole pause has passed
+		d.Arrived, ok = time.Unix(o.Expires, 0), true
+	}
+	return d, ok && d.Arrived.Sub(d.Date) >= termination.OnTime
+}
+
+func (s *service) watchDelays(ctx context.Context, tx store.Tx, changes []observe.Change) error {
+	var ids []string
+	for i := range changes {
+		c := &changes[i]
+		holiday := c.Action == string(feed.ActionPause) && c.To == feed.PauseHoliday
+		answered := c.Kind == observe.OrderExecuted || c.Kind == observe.OrderRefused
+		if answered && (holiday || c.Action == string(feed.ActionChange)) {
+			ids = append(ids, c.Order)
+		}
+	}
+	if len(ids) == 0 {
+		return nil
+	}
+	commands, err := s.DB.Orders(tx).Get(ctx, ids)
+	if err != nil {
+		return fmt.Errorf("read %d answered orders: %w", len(ids), err)
+	}
+	for i := range commands {
+		if _, late := delayOf(&commands[i]); !late {
+			continue
+		}
+		if _, err := s.Jobs.Enqueue(ctx, tx, jobs.Request{Kind: delayJob, Args: commands[i].ID}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// lateService is a service that a late order has cost something.
+type lateService struct {
+	accounts.Subscription
+	date time.Time
+	cost func([]*timeline.Period) []timeline.Overcharge
+}
+
+// lateServices returns those of an order's service and, for a pause, of its add-ons.
+func (s *service) lateServices(ctx context.Context, tx store.Tx, command string) (out []lateService, _ error) {
+	o, _, err := s.Core.Orders.FindTx(ctx, tx, command)
+	if err != nil {
+		return nil, err
+	}
+	sub, err := s.Core.Accounts.Subscription(ctx, tx, "subscription", o.Subscription)
+	if err != nil {
+		return nil, err
+	}
+	delay, _ := delayOf(&o)
+	zone, err := s.zoneOf(ctx, tx, sub.Offering)
+	if err != nil {
+		return nil, err
+	}
+	subs, cost := []accounts.Subscription{sub}, delay.OfPause
+	if o.Action == feed.ActionChange {
+		to, err := bundles.InForce(ctx, tx, s.Env, o.Offering)
+		if err != nil {
+			return nil, err
+		}
+		cost = func(periods []*timeline.Period) []timeline.Overcharge { return delay.OfChange(periods, to) }
+	} else if !sub.Terminated {
+		account, err := addons.Read(ctx, tx, s.Env, sub.Account)
+		if err != nil {
+			return nil, err
+		}
+		subs = append(subs, account.Ending(nil, sub.ID)...)
+	}
+	for i := range subs {
+		past, err := timeline.Past(ctx, tx, s.Env, []string{subs[i].ID})
+		if err != nil {
+			return nil, err
+		}
+		if len(cost(past[subs[i].ID])) > 0 {
+			out = append(out, lateService{subs[i], delay.Date.In(zone), cost})
+		}
+	}
+	return out, nil
+}
+
+func (s *service) creditDelay(ctx context.Context, job *jobs.Run) error {
+	var command string
+	if err := job.Decode(&command); err != nil {
+		return err
+	}
+	late, err := store.Read(ctx, s.DB, "sales.delay", func(ctx context.Context, tx store.Tx) ([]lateService, error) {
+		return s.lateServices(ctx, tx, command)
+	})
+	if len(late) == 0 || s.Billing == nil {
+		return err
+	}
+	collected, err := s.Billing.CollectUsage(ctx, late[0].Account)
+	if err != nil {
+		return err
+	}
+	return job.Commit(ctx, func(ctx context.Context, tx store.Tx, _ *jobs.Job, progress *jobs.Progress) error {
+		progress.Finished = true
+		standing, err := runs.StandingWithout(ctx, tx, late[0].Account, nil)
+		if err != nil {
+			return err
+		}
+		confirmed, err := entities.Confirmed(ctx, tx, entities.CreditNote)
+		if err != nil {
+			return err
+		}
+		if !collected || !confirmed || standing.Held {
+			_, err := s.Jobs.Enqueue(ctx, tx, jobs.Request{Kind: delayJob, Args: command, RunAt: s.Now().Add(delayRetry)})
+			return err
+		}
+		for i := range late {
+			if err := s.Billing.CreditDelay(ctx, tx, &late[i].Subscription, late[i].date, late[i].cost); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}

@@ -1,0 +1,53 @@
+package feed
+
+import (
+	"fmt"
+	"strings"
+)
+
+// StandbySetting is the kind of region setting whose value is a Standby. Its key is a subscription.
+const StandbySetting SettingKind = "scheduled-order"
+
+// Standby is a region's copy of a scheduled termination or plan change. The centre checks the order on its date, and
+// sends it under the same id. A region that is offline then carries out the copy, from feature level 10 on.
+//
+// It is a setting, so the centre can replace or withdraw it, and it outlasts a snapshot and a new epoch.
+type Standby struct {
+	ID        string `json:"id"`
+	At        int64  `json:"at"`                 // Unix seconds
+	Offering  string `json:"offering,omitempty"` // the new plan; empty for a termination
+	Promotion string `json:"promotion,omitempty"`
+	Cause     string `json:"cause,omitempty"` // for the centre
+}
+
+// Order returns the order that the copy stands for.
+func (c *Standby) Order(subscription string) Order {
+	o := Order{ID: c.ID, Subscription: subscription, Action: ActionTerminate}
+	if c.Offering != "" {
+		o.Action, o.Offering, o.To = ActionChange, c.Offering, c.Promotion
+	}
+	return o
+}
+
+const (
+	standbyMark   = "; as scheduled"
+	standbyFields = ", plan %q, promotion %q, cause %q"
+)
+
+// Result appends the copy to the result of its order, because the centre may not know that order.
+func (c *Standby) Result(result string) string {
+	return result + standbyMark + fmt.Sprintf(standbyFields, c.Offering, c.Promotion, c.Cause)
+}
+
+// CutStandby reverses Result. The copy has no time, and is nil if the result is that of any other order.
+func CutStandby(order, result string) (string, *Standby) {
+	plain, fields, ok := strings.Cut(result, standbyMark)
+	if !ok {
+		return result, nil
+	}
+	c := &Standby{ID: order}
+	if _, err := fmt.Sscanf(fields, standbyFields, &c.Offering, &c.Promotion, &c.Cause); err != nil {
+		return result, nil
+	}
+	return plain, c
+}

@@ -1,0 +1,113 @@
+package moneytest
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+// dated has customers who have paid April 2028, on "home" for 30.00 or on "big" for 60.00. Neither plan refunds anything.
+type dated struct {
+	*world
+	of map[string]*customer
+}
+
+func newDated(t *testing.T, home, big string) dated {
+	w := dated{&world{sandbox: newSandbox(t, april(1, 0, 10)), regions: 1}, map[string]*customer{}}
+	w.post("/v1/billing/tax/default", object{"country": "DE", "percent": "19", "code": "STD", "scheduled": false})
+	w.connectThroughRelay()
+	for plan, x := range map[string]struct{ price, ids string }{"home": {"30.00", home}, "big": {"60.00", big}} {
+		w.post("/v1/offerings", outagePlan(plan, "every: month, price: "+x.price))
+		for id := range strings.FieldsSeq(x.ids) {
+			w.of[id] = &customer{client: w.client(), site: w.sandbox, t: t, id: id}
+			w.of[id].connect(plan)
+			w.post("/v1/accounts/"+id+"/collection-holds", object{"reason": "no late fees"})
+		}
+	}
+	w.settle()
+	return w
+}
+
+// order places a change without waiting for the region, and returns its sales order.
+func (w dated) order(id string, request object) string {
+	var made struct{ Order string }
+	request["subscription"] = id
+	w.of[id].post("/v1/service-changes", request, &made)
+	w.must(w.of[id].err)
+	return made.Order
+}
+
+func (w dated) goOffline() {
+	w.setCut(true)
+	w.awaitOutage(w.node(mainRegion))
+}
+
+func downgrade(date string) object {
+	return object{"process": "plan_change", "offering": "home", "date": date}
+}
+
+func TestAnOrderCountsFromItsDate(t *testing.T) {
+	t.Parallel()
+	w := newDated(t, "notice late-notice stays too-late late-pause missed-pause mass-notice mass-pause mass-end",
+		"downgrade late-downgrade blocked")
+	cancel := func(order string) { w.post("/v1/service-changes/"+order+"/cancel", object{}) }
+	notice := w.order("notice", leaving("2028-04-30"))
+	changed := w.order("downgrade", downgrade(""))
+	cancel(w.order("stays", leaving("2028-04-30")))
+	tooLate := w.order("too-late", leaving("2028-04-30"))
+	w.order("blocked", downgrade("2028-04-28"))
+	w.post("/v1/customers/change", object{"customer": "blocked", "phones": []string{"+4915112345678"}})
+	w.post("/v1/blocklist", object{"kind": "phone", "value": "+4915112345678", "reason": "fraud"})
+
+	var made struct{ Token string }
+	c := w.of["notice"]
+	c.post("/v1/users", object{"login": "leaver", "role": "admin", "new_token": true}, &made)
+	clerk := &client{url: c.url, token: made.Token}
+	clerk.mass(object{"action": "terminate", "when": "2028-04-30"}, "subscriptions", "mass-notice")
+	clerk.mass(object{"action": "terminate", "when": "2028-04-20", "caused_by": "operator"}, "subscriptions", "mass-end")
+	clerk.mass(object{"action": "pause", "when": "2028-04-11", "until": "2028-04-21"}, "subscriptions", "mass-pause")
+	w.must(clerk.err)
+	w.post("/v1/users/leaver/disable", object{})
+
+	w.moveTo(april(27, 12, 0))
+	w.goOffline()
+	cancel(tooLate)
+	w.post("/v1/subscriptions/late-pause/pauses", object{"from": "2028-04-28", "until": "2028-06-01"})
+	w.post("/v1/subscriptions/missed-pause/pauses", object{"from": "2028-04-28", "until": "2028-04-30"})
+	w.moveTo(april(29, 6, 0))
+	w.order("late-downgrade", downgrade(""))
+	w.moveTo(april(30, 20, 0))
+	w.order("late-notice", leaving(""))
+	w.await("the centre counts the region as offline", func() bool {
+		var regions struct{ Items []struct{ State string } }
+		c.get("/v1/network/regions", &regions)
+		return c.err != nil || regions.Items[0].State == "offline"
+	})
+	c.wantRefused("/v1/service-changes/"+notice+"/cancel", object{}, "the region is offline")
+	w.moveTo(april(30, 23, 45))
+	w.moveTo(april(31, 3, 0))
+	w.setCut(false)
+	w.moveTo(april(33, 3, 0))
+
+	for id, want := range map[string]string{
+		"notice": "-30.00", "late-notice": "-30.00", "stays": "-60.00", "too-late": "-30.00",
+		"downgrade": "-90.00", "late-downgrade": "-90.00", "blocked": "-120.00",
+		"missed-pause": "-58.00", "mass-notice": "-30.00", "mass-pause": "-50.00", "mass-end": "-60.00",
+	} {
+		c.want("the balance of "+id, c.balance(id), want)
+	}
+	for _, id := range []string{notice, changed, tooLate} {
+		var order struct{ State string }
+		c.get("/v1/sales-orders/"+id, &order)
+		c.want("the state of order "+id, order.State, "done")
+	}
+	for _, id := range []string{"notice", "downgrade"} {
+		for _, d := range c.documents(id) {
+			c.want("a document of "+id+", whose region was on time", d.Kind, "invoice")
+		}
+	}
+	w.moveTo(time.Date(2028, time.June, 1, 12, 0, 0, 0, time.UTC))
+	c.want("27 days of April, and June", c.balance("late-pause"), "-57.00")
+	w.wantNoWrongFees()
+	w.verify()
+}
