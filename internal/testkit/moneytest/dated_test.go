@@ -13,8 +13,9 @@ type dated struct {
 }
 
 func newDated(t *testing.T, home, big string) dated {
-	w := dated{&world{sandbox: newSandbox(t, april(1, 0, 10)), regions: 1}, map[string]*customer{}}
+	w := dated{&world{sandbox: newSandbox(t, april(1, 0, 10)), regions: 2}, map[string]*customer{}}
 	w.post("/v1/billing/tax/default", object{"country": "DE", "percent": "19", "code": "STD", "scheduled": false})
+	w.post("/v1/regions", object{"name": otherRegion})
 	w.connectThroughRelay()
 	for plan, x := range map[string]struct{ price, ids string }{"home": {"30.00", home}, "big": {"60.00", big}} {
 		w.post("/v1/offerings", outagePlan(plan, "every: month, price: "+x.price))
@@ -37,6 +38,11 @@ func (w dated) order(id string, request object) string {
 	return made.Order
 }
 
+func (w dated) relocate(id, region string) {
+	w.post("/v1/orders", object{"subscription": id, "action": "move", "to": region})
+	w.advance(object{"by": "1hour"})
+}
+
 func (w dated) goOffline() {
 	w.setCut(true)
 	w.awaitOutage(w.node(mainRegion))
@@ -49,12 +55,16 @@ func downgrade(date string) object {
 func TestAnOrderCountsFromItsDate(t *testing.T) {
 	t.Parallel()
 	w := newDated(t, "notice late-notice stays too-late late-pause missed-pause mass-notice mass-pause mass-end",
-		"downgrade late-downgrade blocked")
+		"downgrade late-downgrade blocked moved too-late-change")
 	cancel := func(order string) { w.post("/v1/service-changes/"+order+"/cancel", object{}) }
 	notice := w.order("notice", leaving("2028-04-30"))
 	changed := w.order("downgrade", downgrade(""))
 	cancel(w.order("stays", leaving("2028-04-30")))
 	tooLate := w.order("too-late", leaving("2028-04-30"))
+	tooLateChange := w.order("too-late-change", downgrade(""))
+	w.relocate("moved", otherRegion)
+	w.order("moved", downgrade(""))
+	w.relocate("moved", mainRegion)
 	w.order("blocked", downgrade("2028-04-28"))
 	w.post("/v1/customers/change", object{"customer": "blocked", "phones": []string{"+4915112345678"}})
 	w.post("/v1/blocklist", object{"kind": "phone", "value": "+4915112345678", "reason": "fraud"})
@@ -72,6 +82,7 @@ func TestAnOrderCountsFromItsDate(t *testing.T) {
 	w.moveTo(april(27, 12, 0))
 	w.goOffline()
 	cancel(tooLate)
+	cancel(tooLateChange)
 	w.post("/v1/subscriptions/late-pause/pauses", object{"from": "2028-04-28", "until": "2028-06-01"})
 	w.post("/v1/subscriptions/missed-pause/pauses", object{"from": "2028-04-28", "until": "2028-04-30"})
 	w.moveTo(april(29, 6, 0))
@@ -91,17 +102,17 @@ func TestAnOrderCountsFromItsDate(t *testing.T) {
 
 	for id, want := range map[string]string{
 		"notice": "-30.00", "late-notice": "-30.00", "stays": "-60.00", "too-late": "-30.00",
-		"downgrade": "-90.00", "late-downgrade": "-90.00", "blocked": "-120.00",
+		"downgrade": "-90.00", "late-downgrade": "-90.00", "blocked": "-120.00", "moved": "-90.00", "too-late-change": "-90.00",
 		"missed-pause": "-58.00", "mass-notice": "-30.00", "mass-pause": "-50.00", "mass-end": "-60.00",
 	} {
 		c.want("the balance of "+id, c.balance(id), want)
 	}
-	for _, id := range []string{notice, changed, tooLate} {
+	for _, id := range []string{notice, changed, tooLate, tooLateChange} {
 		var order struct{ State string }
 		c.get("/v1/sales-orders/"+id, &order)
 		c.want("the state of order "+id, order.State, "done")
 	}
-	for _, id := range []string{"notice", "downgrade"} {
+	for _, id := range []string{"notice", "downgrade", "moved"} {
 		for _, d := range c.documents(id) {
 			c.want("a document of "+id+", whose region was on time", d.Kind, "invoice")
 		}
