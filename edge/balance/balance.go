@@ -50,6 +50,11 @@ type Made struct {
 	Given        int64 // what it had then
 	Children     []Child
 	Fired        []string // thresholds that were crossed since
+
+	// These are kept from feature level 10 on.
+	Offering  string // whose terms it keeps after a plan change; "" = those of the plan in force
+	Version   uint32
+	Overdrawn int64 // used beyond what a plan change has left of the period
 }
 
 // Child is what a subscription has used of a pool since it was last given.
@@ -81,6 +86,9 @@ func (m *Made) UsedBy(subscription string) int64 {
 
 // Available is what may still be held or charged; never negative.
 func (b *Bucket) Available() int64 { return b.G + b.T + b.B - b.P - b.S - b.U - b.X - b.H }
+
+// Over reports whether the bucket has expired at an instant.
+func (b *Bucket) Over(at int64) bool { return b.Expires != 0 && b.Expires <= at }
 
 // Debt is what was borrowed and not repaid.
 func (b *Bucket) Debt() int64 { return b.B - b.P }

@@ -82,6 +82,7 @@ const (
 	LevelClosed    = 10 // a region remembers that a NAS signs, a garden takes no IPv6 prefix, and profiles inherit speeds
 	LevelOneTime   = 10 // a new epoch keeps one-time allowances, and a refunded message returns its free units
 	LevelStandby   = 10 // an offline region carries out scheduled terminations and plan changes
+	LevelIncluded  = 10 // an allowance has its fee's days, and packs, used volume and counts outlast a plan change
 	LevelPunctual  = 10 // a usage limit follows due dates also while billing is manual
 )
 

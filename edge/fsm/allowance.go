@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"meridian/edge/balance"
+	"meridian/edge/command"
 	"meridian/internal/pure/charging"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/tariff"
@@ -13,8 +14,8 @@ import (
 // giveAllowances gives what the offering in force brings and has not given for the
 // present period, to a subscription in good standing, and lets expire what is past
 // its time. It is called whenever a subscription's periods are looked at, and has
-// itself called again when the next allowance is due.
-func (s *State) giveAllowances(sub *Subscription) {
+// itself called again when the next allowance is due. renewed says that a fee's period may have just begun.
+func (s *State) giveAllowances(sub *Subscription, renewed bool) {
 	now := s.seconds()
 	if now == 0 || s.Epoch == 0 {
 		return
@@ -23,7 +24,7 @@ func (s *State) giveAllowances(sub *Subscription) {
 	s.restoreAllowances(sub, o, now)
 	if o != nil && s.inStanding(sub, o) {
 		for i := range o.Allowances {
-			s.giveAllowance(sub, o, i, now)
+			s.giveAllowance(sub, o, &o.Allowances[i], renewed)
 		}
 	}
 	s.endAllowances(sub, o, now)
@@ -46,23 +47,20 @@ func (s *State) inStanding(sub *Subscription, o *version) bool {
 	return !sub.Terminated && !sub.stopped() && !sub.unpaid(o) && sub.seldom().move == nil
 }
 
-// giveAllowance gives the i-th allowance, if its period has begun and it was not
+// giveAllowance gives the allowance, if its period has begun and it was not
 // given for it. One that is given once is not given again as long as its bucket is
 // remembered; a pool is given once to its account, whoever comes first.
-func (s *State) giveAllowance(sub *Subscription, o *version, i int, now int64) {
-	a := &o.Allowances[i]
+func (s *State) giveAllowance(sub *Subscription, o *version, a *tariff.Allowance, renewed bool) {
 	if a.SoldBy != "" {
 		return
 	}
+	now := s.seconds()
 	b := s.allowanceBucket(sub, a)
-	first := sub.allowanceAnchor(a, now)
-	if start, ok := s.firstDayOf(sub); ok && a.Every != nil && a.ValidFor == nil { // it renews with the fee
-		first = start.First
+	first := s.firstGiven(sub, a, b)
+	from, until, byFee := s.feePeriod(sub, o, a, b, renewed)
+	if !byFee {
+		from, until = o.allowancePeriod(a, first, now)
 	}
-	if b != nil && b.Made.From != 0 { // more than bonuses for payments
-		first = b.Made.First
-	}
-	from, until := o.allowancePeriod(a, first, now)
 	s.mayLend(b, a)
 	switch {
 	case from >= until && until != 0: // it is over, whatever periods come
@@ -98,17 +96,53 @@ func (s *State) giveAllowance(sub *Subscription, o *version, i int, now int64) {
 		e.Kind, e.Amount = journal.KindExpired, lost
 		s.emit(e)
 	}
+	grant := journal.Grant{From: from}
+	if byFee {
+		grant.Until = until
+	}
 	if more := target - have; more > 0 {
 		b.Take(more)
-		e.Kind, e.Amount = journal.KindGiven, more
+		e.Kind, e.Amount, e.Ref = journal.KindGiven, more, grant.Ref(sub.ID)
 		s.emit(e)
+	} else if byFee { // only the ledger tells others of the period
+		s.refill(sub, b, a.Amount, have, grant)
 	}
 	if b.Debt() > 0 {
 		s.settle(b)
 	}
 	b.Expires, b.Priority = until, a.Priority
 	b.Made.From, b.Made.Given, b.Made.Children, b.Made.Fired = from, target, nil, o.rearmed(b)
+	b.Made.Offering, b.Made.Version, b.Made.Overdrawn = "", 0, 0
 	s.sortBuckets(b)
+}
+
+// firstGiven is from when an allowance's own calendar counts. b is its bucket, or nil.
+func (s *State) firstGiven(sub *Subscription, a *tariff.Allowance, b *balance.Bucket) int64 {
+	if b != nil && b.Made.From != 0 { // more than bonuses for payments
+		return b.Made.First
+	}
+	if start, ok := s.firstDayOf(sub); ok && a.Every != nil && a.ValidFor == nil { // it renews with the fee
+		return start.First
+	}
+	return sub.allowanceAnchor(a, s.seconds())
+}
+
+// feePeriod returns the period that a fee gives an allowance now, and is not ok if none does. A running period with
+// other days, such as one from below command.LevelIncluded, lasts until it ends or the fee is renewed.
+func (s *State) feePeriod(sub *Subscription, o *version, a *tariff.Allowance, b *balance.Bucket, renewed bool) (from, until int64, ok bool) {
+	if s.Level < command.LevelIncluded {
+		return 0, 0, false
+	}
+	now := s.seconds()
+	from, until, ok = s.fees(o).Included(&sub.Contract, a, now)
+	switch {
+	case !ok || b == nil || b.Made.From == 0:
+	case b.Over(now) && from <= b.Made.From:
+		from = max(b.Expires, b.Made.From+1)
+	case !b.Over(now) && !renewed:
+		from = b.Made.From
+	}
+	return from, until, ok
 }
 
 // add gives to an allowance beside its periods, by an entry that says why, and returns its
@@ -135,13 +169,23 @@ func (s *State) add(sub *Subscription, v *version, a *tariff.Allowance, e journa
 	_, b.Expires = v.allowancePeriod(a, now, now)
 	e.Account, e.Subscription, e.Bucket, e.Unit = b.Account, sub.ID, b.ID, b.Unit
 	if e.Kind == journal.KindGiven {
-		e.Ref = fmt.Sprintf("%s/%d", sub.ID, b.Made.From)
+		e.Ref = s.grantOf(v, a, b).Ref(sub.ID)
 	}
 	b.Take(e.Amount)
 	s.emit(e)
 	b.Made.Given, b.Made.Fired = max(b.Made.Given, b.Available()+b.H), v.rearmed(b)
 	s.sortBuckets(b)
 	return b.ID
+}
+
+// grantOf describes what a version gives to a bucket beside its periods. A pack names its seller, so that a new epoch
+// finds its terms under any plan.
+func (s *State) grantOf(v *version, a *tariff.Allowance, b *balance.Bucket) journal.Grant {
+	grant := journal.Grant{From: b.Made.From}
+	if a.SoldBy != "" && s.Level >= command.LevelIncluded {
+		grant.Offering, grant.Version = v.ID, v.Version
+	}
+	return grant
 }
 
 // brought are the allowances that a sale of a component gives.
@@ -232,7 +276,9 @@ func (s *State) allowanceBucket(sub *Subscription, a *tariff.Allowance) *balance
 	}
 	for _, b := range list {
 		if b.Made != nil && (a.Shared == nil && b.Made.Allowance == a.Name || a.Shared != nil && b.Made.Pool == a.Shared.Pool) {
-			return b
+			if s.Level < command.LevelIncluded || b.Unit == journal.Unit(a.Unit) || a.Unit == tariff.Money && b.Unit.IsMoney() {
+				return b
+			}
 		}
 	}
 	return nil
@@ -266,11 +312,15 @@ func (v *version) allowancePeriod(a *tariff.Allowance, first, now int64) (from, 
 }
 
 // endAllowances ends those of a subscription that is over, and those without a term
-// of an offering that is not in force any more.
+// of an offering that is not in force any more. A pack stays.
 func (s *State) endAllowances(sub *Subscription, o *version, now int64) {
 	list := s.own[sub.ID]
 	for _, b := range list {
 		lasts := o == nil || slices.ContainsFunc(o.Allowances, func(a tariff.Allowance) bool { return a.Name == b.Made.Allowance })
+		if !lasts && b.Expires == 0 {
+			_, pack := s.kept(sub, b)
+			lasts = pack != nil
+		}
 		if sub.Terminated && (b.Expires == 0 || b.Expires > now) || b.Expires == 0 && !lasts {
 			s.beforeBucket(b)
 			b.Expires = now

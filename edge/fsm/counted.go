@@ -77,14 +77,7 @@ func (s *State) countOf(sub *Subscription, o *version, component int, at int64) 
 			fresh.by, fresh.fired = have.by, have.fired
 			return k, fresh
 		}
-		have.tally = o.follow(component, old, have.tally)
-		have.version = o.Version
-		if o.plan.Falls(component) {
-			have.draws = charging.Kept(o.plan, component, have.draws)
-		}
-		if !o.plan.Weighted(component) || have.tally == (rating.Tally{}) { // a fall gives back what this version charges
-			have.bears = charging.Ledger{}
-		}
+		have = o.continued(component, old, have)
 	}
 	have.draws = slices.Clone(have.draws)
 	return k, have

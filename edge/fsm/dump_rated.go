@@ -120,12 +120,24 @@ func readLedger(r *canon.Reader) (l charging.Ledger) {
 	return l
 }
 
+// The first byte of what appendMade writes.
+const (
+	notMade     = 0
+	madeHere    = 1
+	madeChanged = 2 // a plan change has left its mark, which follows the rest
+)
+
 // appendMade writes what is known of a bucket that was made here.
 func appendMade(w *canon.Writer, m *balance.Made) {
-	w.Bool(m != nil)
 	if m == nil {
+		w.Byte(notMade)
 		return
 	}
+	form := byte(madeHere)
+	if m.Offering != "" || m.Overdrawn != 0 {
+		form = madeChanged
+	}
+	w.Byte(form)
 	for _, v := range [...]string{m.Allowance, m.Subscription, m.Pool} {
 		w.String(v)
 	}
@@ -141,10 +153,16 @@ func appendMade(w *canon.Writer, m *balance.Made) {
 		w.String(c.Subscription)
 		w.Varint(c.Used)
 	}
+	if form == madeChanged {
+		w.String(m.Offering)
+		w.Uvarint(uint64(m.Version))
+		w.Varint(m.Overdrawn)
+	}
 }
 
 func readMade(r *canon.Reader, t *texts) *balance.Made {
-	if !r.Bool() {
+	form := r.Byte()
+	if form == notMade {
 		return nil
 	}
 	m := &balance.Made{Allowance: t.one(r.String()), Subscription: r.String(), Pool: t.one(r.String()), First: r.Varint(), From: r.Varint(), Given: r.Varint()}
@@ -153,6 +171,13 @@ func readMade(r *canon.Reader, t *texts) *balance.Made {
 	}
 	for n := r.Count(2); n > 0; n-- {
 		m.Children = append(m.Children, balance.Child{Subscription: r.String(), Used: r.Varint()})
+	}
+	if form == madeHere {
+		return m
+	}
+	m.Offering, m.Version, m.Overdrawn = t.one(r.String()), r.Uint32(), r.Varint()
+	if form != madeChanged || m.Overdrawn < 0 || m.Offering == "" && m.Overdrawn == 0 {
+		r.Fail("allowance %q has the unknown form %d: upgrade this node", m.Allowance, form)
 	}
 	return m
 }

@@ -141,6 +141,7 @@ func (s *State) applyService(e *feed.Service) {
 	s.restoreMigrated(sub, e, now)
 	s.restorePauses(sub, e.Pauses)
 	s.countOn(sub, e.Counted, now)
+	s.continueCounts(sub, s.inForce(sub, now))
 	s.noteLeft(sub, e, now)
 	s.services++
 	s.serve()

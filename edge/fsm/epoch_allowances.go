@@ -3,7 +3,6 @@ package fsm
 import (
 	"cmp"
 	"encoding/json"
-	"fmt"
 	"slices"
 
 	"meridian/edge/command"
@@ -52,7 +51,7 @@ func (s *State) noteLeft(sub *Subscription, e *feed.Service, now int64) {
 	list := s.allowancesLeft(sub.Account)
 	list = slices.DeleteFunc(list, func(x leftAllowance) bool { return x.Subscription == sub.ID })
 	for _, left := range e.Left {
-		if a := o.Allowance(left.Allowance); a != nil && givenOnce(a) {
+		if a := o.Allowance(left.Allowance); a != nil && givenOnce(a) || a == nil && left.Offering != "" {
 			list = append(list, leftAllowance{left, sub.ID})
 		}
 	}
@@ -85,8 +84,30 @@ func (s *State) restoreAllowances(sub *Subscription, o *version, now int64) {
 			s.wakeRenewal(sub, next)
 		}
 	}
+	for _, x := range list {
+		if x.Subscription == sub.ID && !sub.Terminated {
+			s.restorePack(sub, x.Left, now)
+		}
+	}
 	list = slices.DeleteFunc(list, func(x leftAllowance) bool { return x.Subscription == sub.ID })
 	s.saveLeft(sub.Account, append(list, waiting...))
+}
+
+// restorePack allocates what is left of a pack that the plan in force does not sell.
+func (s *State) restorePack(sub *Subscription, left feed.Left, now int64) {
+	seller := s.offeringVersion(left.Offering, left.Version)
+	if seller == nil {
+		return
+	}
+	a := seller.Allowance(left.Allowance)
+	if a == nil || a.Shared != nil {
+		return
+	}
+	s.restoreAllowance(sub, seller, a, left, now)
+	if b := s.allowanceBucket(sub, a); b != nil {
+		s.beforeBucket(b)
+		b.Made.Offering, b.Made.Version = seller.ID, seller.Version
+	}
 }
 
 // restoreAllowance allocates what is left of an allowance, until its old end. An allowance that is given each period
@@ -115,7 +136,7 @@ func (s *State) restoreAllowance(sub *Subscription, o *version, a *tariff.Allowa
 	b.Take(amount)
 	s.emit(journal.Entry{
 		Kind: journal.KindGiven, Account: b.Account, Subscription: sub.ID, Bucket: b.ID, Unit: b.Unit, Amount: amount,
-		Detail: a.Name, Ref: fmt.Sprintf("%s/%d", sub.ID, b.Made.From), Quantity: left.Since,
+		Detail: a.Name, Ref: s.grantOf(o, a, b).Ref(sub.ID), Quantity: left.Since,
 	})
 	b.Made.Given = max(b.Made.Given, b.Available()+b.H)
 	s.sortBuckets(b)

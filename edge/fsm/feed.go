@@ -316,6 +316,7 @@ func (s *State) tryOrder(o *feed.Order) (refused, rest string) {
 			return fmt.Sprintf("the offering was changed %d times in %d days: order it again later", mostFormer, (s.seconds()-sub.rare.former[0].until)/86400+1), ""
 		}
 		ending := s.closeAddOns(sub, to.Offering)
+		held := s.includedOf(sub)
 		if s.changeContract(sub, to); sub.Offering != o.Offering {
 			s.sellWith(sub, o.To)
 		}
@@ -323,6 +324,7 @@ func (s *State) tryOrder(o *feed.Order) (refused, rest string) {
 		x.former, sub.Held = append(x.former, former{sub.Offering, sub.Held, s.seconds()}), to.Version
 		s.forgetFormer(sub)
 		sub.serve(s.words.one(o.Offering))
+		s.continueIncluded(sub, held)
 		rest = s.endAddOns(ending)
 		s.renewSoon(sub)
 	case feed.ActionDebit, feed.ActionTransfer:

@@ -21,7 +21,8 @@ func (s *State) switchVersion(sess *Session, o *version, d session.Delta, from i
 	if old := s.offeringVersion(sess.Offering, sess.Version).of(sess.Service); s.Level >= command.LevelUnpaid && old != nil && old.metersIn(tariff.Bytes) != o.metersIn(tariff.Bytes) {
 		sess.Limit = 0 // it counted something else: see renewHold
 	}
-	next, state := o.begin(sess, sess.Meter.Seconds-d.Seconds, s.ratedBy(sess, o), s.Level)
+	plain := o.plain() && (len(o.meters) == 0 || !s.keepsVolume(s.subscriptionOf(sess), o, ""))
+	next, state := o.begin(sess, sess.Meter.Seconds-d.Seconds, s.ratedBy(sess, o), plain, s.Level)
 	sess.Offering, sess.Version, sess.rated = o.ID, o.Version, next
 	sess.Rating, sess.CutBefore = state, state
 }
@@ -37,14 +38,14 @@ func (s *State) ratedBy(sess *Session, o *version) *version {
 // begin makes the state by which a version rates what comes after so many seconds of a
 // session, from where another version of the offering has left it, if one rated it: nil
 // and the two numbers where these are all that it needs.
-func (v *version) begin(sess *Session, seconds int64, old *version, level uint64) (*rated, rating.State) {
+func (v *version) begin(sess *Session, seconds int64, old *version, plain bool, level uint64) (*rated, rating.State) {
 	tallies := make([]rating.Tally, len(v.meters))
 	for i := range tallies {
 		if old != nil && !v.byPeriod(i) {
 			tallies[i] = v.plan.Continue(v.meters[i], old.plan, old.tallyOf(sess, v.Usage[v.meters[i]].Name))
 		}
 	}
-	if v.plain() && (len(tallies) == 0 || v.plan.Follows(v.meters[0], tallies[0])) {
+	if plain && (len(tallies) == 0 || v.plan.Follows(v.meters[0], tallies[0])) {
 		if len(tallies) == 0 {
 			return nil, rating.State{}
 		}

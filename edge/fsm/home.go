@@ -366,6 +366,9 @@ func (s *State) adoptMade(from brought) {
 		a.buckets = slices.DeleteFunc(slices.Clone(a.buckets), func(o *balance.Bucket) bool { return o == b })
 		b.Made, b.Priority, b.Expires = from.Made, from.Priority, from.Expires
 	}
+	if s.Level < command.LevelIncluded {
+		b.Made.Offering, b.Made.Version, b.Made.Overdrawn = "", 0, 0
+	}
 	s.fileBucket(b)
 	if from.ahead > 0 {
 		b.Allowance = charging.MaxValue

@@ -45,7 +45,8 @@ func (s *State) holds(sub *Subscription, o *version, c tariff.Condition) bool {
 			return false
 		}
 		b := s.allowanceBucket(sub, a)
-		return b == nil || b.Expires != 0 && b.Expires <= s.seconds() || o.Left(a, b.Available()+b.H) == 0
+		used := b == nil || b.Over(s.seconds()) || o.Left(a, b.Available()+b.H) == 0
+		return used && !s.keepsVolume(sub, o, a.Unit)
 	case tariff.BalanceZero:
 		return s.moneyLeft(sub, o) <= 0
 	case tariff.BalanceNegative:

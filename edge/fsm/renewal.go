@@ -221,9 +221,9 @@ func (s *State) renewAll(sub *Subscription) {
 }
 
 func (s *State) renewWith(sub *Subscription, charge func(*Subscription)) {
-	before := sub.Version
+	before, lapsed := sub.Version, sub.Lapsed
 	charge(sub)
-	s.giveAllowances(sub)
+	s.giveAllowances(sub, sub.Version != before || lapsed)
 	if o := s.inForce(sub, s.seconds()); o != nil && sub.Version != before && len(o.Thresholds) > 0 {
 		s.notice(sub, o)
 	}

@@ -118,6 +118,7 @@ func (s *State) purse(x *charging.Bucket, b *balance.Bucket, sub *Subscription, 
 			continue
 		}
 		x.Name, x.Unit, x.Terms, x.Given, x.Since = a.Name, a.Unit, o.terms[i], b.Made.Given, b.Made.From
+		x.Bought = x.Bought && s.Level >= command.LevelIncluded
 		if a.Shared != nil && a.Shared.PerChild > 0 {
 			t := &s.till
 			t.limits = append(t.limits, charging.Limit{Left: max(a.Shared.PerChild-b.Made.UsedBy(sub.ID)+free, 0)})
@@ -125,7 +126,16 @@ func (s *State) purse(x *charging.Bucket, b *balance.Bucket, sub *Subscription, 
 		}
 		return true
 	}
-	return false // the offering in force knows no allowance of this name
+	if b.Available()+b.H+free == 0 {
+		return false
+	}
+	seller, a := s.kept(sub, b)
+	if a == nil {
+		return false
+	}
+	x.Name, x.Unit, x.Given, x.Since = a.Name, a.Unit, b.Made.Given, b.Made.From
+	x.Terms = charging.KeptTerms(seller.Offering, o.Offering, o.plan, a)
+	return true
 }
 
 // sitting makes the charging state of a component of a session.
@@ -193,6 +203,9 @@ func (s *State) usePart(sess *Session, sub *Subscription, o *version, i int, u r
 		given = sess.rated.back
 	}
 	w := s.fill(sub, o, sess.Hold, given)
+	if sess.rated == nil && len(w.Buckets) > 1 { // its records cannot name an allowance
+		w.Buckets = slices.DeleteFunc(w.Buckets, func(b *charging.Bucket) bool { return b.Bought })
+	}
 	if u.New {
 		c.Anew(o.plan)
 	}

@@ -51,7 +51,7 @@ func (t *Trial) showBalances(e *Event, at int64, out *[]Rated) {
 	case eventReset:
 		for i := range p.renewals {
 			if x := &p.renewals[i]; x.allowance.Every != nil && x.pool == nil && x.begins == 0 {
-				x.base, x.until = now, now
+				x.base, x.until, x.pinned = now, now, true
 			}
 		}
 		t.renew(p, now)

@@ -170,11 +170,13 @@ func (t *Trial) activate(e *Event, at int64, lang why.Language, out *[]Rated) {
 	}
 	t.under[e.Subscription] = c
 	v.contract().Activate(c.state, at)
+	c.p.under = c
+	c.p.takeFeeDays(at)
 	c.p.openMinimums(time.Unix(at, 0).In(v.zone))
 	t.catchUp(e, at, lang, out)
 }
 
-// change puts another offering in force. Money goes on, allowances do not.
+// change puts another offering in force. Money, volume and counts go on.
 func (t *Trial) change(e *Event, c *contracted, at int64, lang why.Language, out *[]Rated) {
 	versions := t.offerings[e.Offering]
 	if len(versions) == 0 || e.Offering == c.p.v.ID {
@@ -183,11 +185,14 @@ func (t *Trial) change(e *Event, c *contracted, at int64, lang why.Language, out
 	}
 	to := validAt(versions, at)
 	from := c.p
+	remainders, of := c.remainders(at)
 	list, err := contract.Change(c.plan(), to.contract(), c.state, &c.facts, at)
 	t.conclude(e, c, list, err, lang, out)
 	c.state.Promotion = e.Promotion
 	delete(t.people, [2]string{e.Subscription, e.Offering})
 	c.p = t.person(e, to, at)
+	c.p.under = c
+	c.continueIncluded(from, remainders, of, at)
 	c.p.limited, c.p.owed, c.p.turbo, c.p.overdue = from.limited, from.owed, from.turbo, from.overdue
 	c.p.money.Value, c.p.money.Given = from.money.Value, from.money.Given
 	c.p.openMinimums(time.Unix(at, 0).In(to.zone))

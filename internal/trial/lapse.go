@@ -33,6 +33,7 @@ func (t *Trial) recover(e *Event, c *contracted, at int64, lang why.Language, ou
 		return
 	}
 	c.state, c.lapsed = next, false
+	t.renewWithFees(c.p, at)
 	t.chargeDue(e, c, bill, lang, out)
 }
 

@@ -28,6 +28,7 @@ type person struct {
 	v        *version
 	since    int64 // from when the version is in force, Unix seconds
 	past     []stint
+	under    *contracted // nil = the file does not activate it
 	given    map[string]Balance
 	began    time.Time
 	wallet   *charging.Wallet
@@ -54,6 +55,9 @@ type renewal struct {
 	base      time.Time        // from which periods are counted that are not the calendar's
 	begins    int64            // takes effect then; 0 = it has
 	ends      int64            // is not given anew from then on; 0 = for ever
+	pinned    bool             // the file has set its days, so that it follows no fee
+	overdrawn int64            // used beyond what a plan change has left of the period
+	seller    *version         // that gave it, if the version in force lacks it
 }
 
 // pool is an allowance that subscriptions share: it is given anew once, whoever of
@@ -132,8 +136,9 @@ func (t *Trial) include(p *person, a *tariff.Allowance, at int64) []*charging.Bu
 	if b.From > at {
 		r.base, r.begins = time.Unix(b.From, 0).In(v.zone), b.From
 	}
+	r.pinned = start.From != "" || start.Renews != ""
 	if a.Every != nil {
-		_, r.until = v.within(*a.Every, a.Anchor, r.base, r.base)
+		_, r.until = p.period(&r, r.base)
 	}
 	if next, err := instant(start.Renews); err == nil {
 		r.base = time.Unix(next, 0).In(v.zone)
@@ -189,9 +194,9 @@ func (t *Trial) giveAnew(p *person, at time.Time) {
 		}
 		for r.allowance.Every != nil && !at.Before(r.until) && (r.ends == 0 || r.until.Unix() < r.ends) {
 			r.bucket.Value, r.bucket.Since = kept(t.givenAt(p, r, r.until), r.bucket.Value), r.until.Unix()
-			r.bucket.Given = r.bucket.Value
+			r.bucket.Given, r.overdrawn = r.bucket.Value, 0
 			r.makeUp()
-			_, r.until = p.v.within(*r.allowance.Every, r.allowance.Anchor, r.base, r.until)
+			_, r.until = p.period(r, r.until)
 			r.expire()
 			p.rearm(r.allowance.Name, false)
 		}

@@ -44,7 +44,7 @@ func (p *person) holds(c *tariff.Condition, at int64) bool {
 	switch c.Kind {
 	case tariff.AllowanceUsed:
 		b := p.wallet.Bucket(c.Allowance)
-		return b != nil && p.v.Left(p.v.Allowance(c.Allowance), b.Value) == 0
+		return b != nil && p.v.Left(p.v.Allowance(c.Allowance), b.Value) == 0 && !p.keepsVolume(b.Unit, at)
 	case tariff.BalanceZero:
 		return p.limited && p.money.Value == 0
 	case tariff.BalanceNegative:

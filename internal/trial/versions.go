@@ -52,13 +52,13 @@ func (t *Trial) givenAt(p *person, r *renewal, at time.Time) *tariff.Allowance {
 
 // adopt puts another version of the offering in force, as at the edges: allowances that both
 // have pay by its terms, and are given by them from their next period on. One that it adds is
-// given at once, and one that it leaves out pays no more.
+// given at once, and one that it leaves out pays no more, unless it is a pack.
 func (t *Trial) adopt(p *person, v *version, from int64) {
 	if p.v == v {
 		return
 	}
 	t.giveAnew(p, time.Unix(from-1, 0).In(p.v.zone))
-	before, watches := p.renewals, p.watches
+	before, watches, old := p.renewals, p.watches, p.v
 	p.past = append(slices.Clip(p.past), stint{p.v, from})
 	p.v, p.since, p.renewals, p.watches = v, from, nil, nil
 	buckets := []*charging.Bucket{p.money}
@@ -72,12 +72,18 @@ func (t *Trial) adopt(p *person, v *version, from int64) {
 			continue
 		}
 		r := before[k]
+		r.seller = nil
 		r.adopt(v, a, from)
 		p.renewals = append(p.renewals, r)
 		buckets = append(buckets, r.buckets()...)
 	}
 	p.wallet.Buckets = buckets
 	p.wallet.Resort()
+	for _, r := range before {
+		if v.Allowance(r.allowance.Name) == nil && (r.seller != nil || r.allowance.SoldBy != "" && r.bucket.Value > 0) {
+			p.keepVolume(r, old, from)
+		}
+	}
 	for _, x := range v.Thresholds {
 		w := p.watch(x)
 		if k := slices.IndexFunc(watches, func(o *charging.Watch) bool { return o.Name == x.Name && o.On == x.On }); k >= 0 {

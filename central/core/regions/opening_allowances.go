@@ -33,6 +33,8 @@ func (s *Service) leftAllowances(ctx context.Context, tx store.Tx, region string
 			k, list = len(list), append(list, feedrow.Left{Allowance: e.Detail, First: at})
 		}
 		list[k].Amount, list[k].Since, list[k].At = max(balances[e.Bucket], 0), at, at
+		grant, _ := e.Grant()
+		list[k].Offering, list[k].Version = grant.Offering, grant.Version
 		if e.Restored() {
 			list[k].Since = e.Quantity
 		}

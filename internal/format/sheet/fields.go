@@ -248,7 +248,7 @@ func allowanceTables() []table {
 			{name: "amount", form: measure, required: true, doc: "The quantity allocated.", noun: "amount"},
 			{name: "priority", form: count, doc: "Lower pays first, -1000 to 1000; the subscriber's money has 0.", noun: "priority"},
 			{name: "every", form: period, doc: "The period after which it is allocated again. Default: allocated once.", noun: "period"},
-			{name: "anchor", form: choice, choices: []string{"calendar", "anniversary"}, doc: "Whether periods follow the calendar or start at activation. Default: anniversary.", noun: "start of periods", absent: "anniversary"},
+			{name: "anchor", form: choice, choices: []string{"calendar", "anniversary"}, doc: "Whether periods follow the calendar or start at activation. Default: anniversary. A fee with the same period overrides it.", noun: "start of periods", absent: "anniversary"},
 			{name: "valid_for", form: period, doc: "How long it is valid. Default: as long as the subscription has the offering.", noun: "validity"},
 			{name: "sold_by", doc: "Makes it a pack: each event sold of this usage component allocates the amount.", noun: "sale"},
 			{name: "rollover", form: record, of: "rollover", doc: "How much unused allowance carries into the next period. Default: none.", noun: "rollover"},

@@ -47,6 +47,7 @@ type Terms struct {
 	Step       int64        // counts of usage that are paid at once; 0 = 1
 	RatedBy    int          // 1 + the component whose prices hold while it pays; 0 = it pays all
 	Blocking   bool         // what it cannot pay, no bucket behind it pays
+	Bought     bool         // a pack: it pays also behind a bucket that blocks
 }
 
 // Limit is what one child may still use of a shared bucket.

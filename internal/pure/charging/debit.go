@@ -248,13 +248,16 @@ func (d *debit) now() int64 {
 }
 
 // round lets the first bucket that can pay, pay. It tells whether one did, and
-// whether one that blocks stands in the way.
+// whether one that blocks stands in the way. Only a pack pays behind that.
 func (d *debit) round() (progress, blocked bool, err error) {
 	t, horizon, short := d.now(), int64(math.MaxInt64), false
 	d.turn, d.covers = math.MaxInt64, math.MaxInt64
 	for _, b := range d.w.Buckets {
 		if d.left == 0 {
 			break
+		}
+		if blocked && !b.Bought {
+			continue
 		}
 		until, ok := d.usable(b, t)
 		if !ok {
@@ -281,11 +284,10 @@ func (d *debit) round() (progress, blocked bool, err error) {
 		if paid || d.r.Cost > cost { // what stands before may pay for what comes now
 			return true, d.w.Before.LongTurns && b.Blocking && d.left > 0 && !whole && (until == math.MaxInt64 || !paid), nil
 		}
-		if d.fellShort(b); b.Blocking {
-			return false, true, nil
-		}
+		d.fellShort(b)
+		blocked = blocked || b.Blocking
 	}
-	return false, false, nil
+	return false, blocked, nil
 }
 
 // usable tells whether the bucket may pay at t, and until when that is sure. An

@@ -37,6 +37,10 @@ type Left struct {
 	First     int64  `json:"first"` // when it was first allocated
 	Since     int64  `json:"since"` // from when the validity of its newest allocation counts
 	At        int64  `json:"at"`    // of its newest entry
+
+	// Offering and Version have sold a pack, from feature level 10 on.
+	Offering string `json:"offering,omitempty"`
+	Version  uint32 `json:"version,omitempty"`
 }
 
 // Counted is how far a subscription has come with a component that is counted by period.

@@ -111,7 +111,7 @@ func (c *course) use(x *Used, p *piece, u rating.Use, at int64, out *Cost) error
 			break
 		}
 	}
-	out.Known, out.Sure = out.Known && s.known, out.Sure && !s.guess
+	out.Known, out.Sure = out.Known && s.known && !c.guessesShare(e.Subscription, at), out.Sure && !s.guess
 	if u.From > e.Usage.From && s.until != 0 {
 		if _, until := v.Plan.Around(v.Usage[p.component].CountedEvery(), true, e.Usage.From, e.Usage.From); until < s.until {
 			out.Later = append(out.Later, Later{sum, u.From})
@@ -214,7 +214,11 @@ func (c *course) sit(x *Used, p *piece, u *rating.Use) *stood {
 		}
 		from, until = v.Plan.Around(component.CountedEvery(), true, at, at)
 	}
-	same := s != nil && s.by.ID == v.ID && v.Plan.Same(p.component, s.by.Plan)
+	continued := period && p.part != nil && p.part.Before.Quantity > 0 // also over a plan change
+	same := s != nil && (s.by.ID == v.ID || continued) && v.Plan.Same(p.component, s.by.Plan)
+	if same && s.by.ID != v.ID {
+		s.begun, s.beside = map[journal.SessionKey]bool{}, charging.Beside[journal.SessionKey]{}
+	}
 	switch {
 	case s == nil, period && (u.From >= s.until || s.by != v && s.until != until), !same:
 		next := &stood{by: v, was: x.By, from: from, until: until, begun: map[journal.SessionKey]bool{}, lent: map[string]money.Amount{}}

@@ -61,7 +61,14 @@ type Moved struct {
 // Given is when an allowance was given for a period, and into which bucket.
 type Given struct {
 	Subscription, Allowance, Bucket string
-	At, From                        int64 // Unix seconds; From is the start of the period
+	At                              int64 // Unix seconds
+	journal.Grant
+}
+
+// givenBy reads an entry that gives an allowance. It is not ok if the entry names no period.
+func givenBy(e *journal.Entry) (Given, bool) {
+	grant, ok := e.Grant()
+	return Given{Subscription: e.Subscription, Allowance: e.Detail, Bucket: e.Bucket, At: e.At / 1_000_000, Grant: grant}, ok
 }
 
 // Cost is what a record comes to.

@@ -33,6 +33,8 @@ type purse struct {
 	from     int64 // start of the period that it was last given for, 0 = none
 	given    int64
 	used     map[string]int64 // by the subscriptions that share it
+	byFee    bool             // an entry has named its period: see follow
+	divided  bool             // by a plan change
 }
 
 // pay takes an amount, or gives it back where it is negative.
@@ -141,6 +143,11 @@ func (c *course) give(subscription string, v *Version, a *tariff.Allowance, at i
 	}
 	for {
 		b := c.balance(subscription, v, a)
+		if told, given := c.follow(subscription, v, a, b, at); given {
+			continue
+		} else if told {
+			return
+		}
 		now := int64(0)
 		switch {
 		case b == nil || b.from == 0:
@@ -180,7 +187,7 @@ func (b *purse) renew(a *tariff.Allowance, first, from, until int64) {
 			target = min(a.Amount+kept, charging.MaxValue)
 		}
 	}
-	b.value = target
+	b.value, b.byFee, b.divided = target, false, false
 	b.repay()
 	b.expires, b.priority, b.from, b.given, b.used = until, a.Priority, from, target, map[string]int64{}
 }

@@ -205,6 +205,9 @@ func (v *Version) wallet(u *journal.UsageRecord, paid []Paid, allowancesFirst bo
 		b := &charging.Bucket{ID: x.Bucket, Name: tariff.MoneyBalance, Unit: tariff.Money, Priority: math.MaxInt, Value: x.Amount}
 		if name := names[x.Bucket]; name != "" || !x.Unit.IsMoney() {
 			a := v.Allowance(name)
+			if a == nil && name != "" && !x.Unit.IsMoney() { // a pack of another plan
+				a = &tariff.Allowance{Name: name, Unit: tariff.Unit(x.Unit)}
+			}
 			if a == nil || a.Unit != tariff.Unit(x.Unit) && (a.Unit != tariff.Money || !x.Unit.IsMoney()) {
 				continue
 			}

@@ -21,11 +21,10 @@ type Had struct {
 func (l *Life) Begin(at int64, totals []journal.Total, gave []*journal.Entry) bool {
 	l.From = at
 	for _, e := range gave {
-		from, err := journal.PeriodOf(e.Ref)
-		if err != nil || journal.ReadActed(e.Detail).Threshold != "" {
+		g, ok := givenBy(e)
+		if !ok || journal.ReadActed(e.Detail).Threshold != "" {
 			return false
 		}
-		g := Given{Subscription: e.Subscription, Allowance: e.Detail, Bucket: e.Bucket, At: e.At / 1_000_000, From: from}
 		l.Given = append(l.Given, g)
 		if h := l.had(e.Bucket); h != nil {
 			h.Last = g
@@ -88,7 +87,9 @@ func (c *course) balance(subscription string, v *Version, a *tariff.Allowance) *
 	if a.Anchor == tariff.Calendar || a.Every == nil {
 		b.first = h.First.At
 	}
-	if first := b.first; a.Every != nil {
+	if h.Last.Until != 0 {
+		b.expires, b.byFee, b.divided = h.Last.Until, true, h.Last.Share
+	} else if first := b.first; a.Every != nil {
 		_, b.expires = v.Period(a, first, b.from)
 	} else {
 		_, b.expires = v.Period(a, h.Last.At, h.Last.At)

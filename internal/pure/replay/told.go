@@ -34,8 +34,8 @@ func (l *Life) Tell(e *journal.Entry, by *Version, order int) {
 		return
 	case journal.KindGiven:
 		l.served(e.Subscription, e.At/1_000_000)
-		if from, err := journal.PeriodOf(e.Ref); err == nil {
-			l.Given = append(l.Given, Given{Subscription: e.Subscription, Allowance: e.Detail, Bucket: e.Bucket, At: e.At / 1_000_000, From: from})
+		if g, ok := givenBy(e); ok {
+			l.Given = append(l.Given, g)
 		}
 		return
 	case journal.KindRecurring, journal.KindOneTime, journal.KindOrderDebit:

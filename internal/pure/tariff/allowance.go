@@ -69,7 +69,7 @@ func (o *Offering) Left(a *Allowance, value int64) int64 {
 	}
 	pays := false
 	for i := range o.Usage {
-		if u := &o.Usage[i]; o.covers(a, u) {
+		if u := &o.Usage[i]; o.Covers(a, u) {
 			factor, step := a.Takes(u.Unit)
 			least, err := money.MulDiv(max(step, 1), max(factor.Num, 1), max(factor.Den, 1), money.Floor)
 			if err != nil || value >= least {

@@ -22,7 +22,7 @@ func (o *Offering) RatesFor(component string) int {
 			continue
 		}
 		for k := range o.Usage {
-			if u := &o.Usage[k]; o.covers(a, u) && !o.Aside(u.Name) {
+			if u := &o.Usage[k]; o.Covers(a, u) && !o.Aside(u.Name) {
 				return k
 			}
 		}
@@ -39,7 +39,7 @@ func (a *Allowance) liveAside(c check, o *Offering) {
 	}
 	by, of := &o.Usage[k], o.RatesFor(a.RatedBy)
 	for i := range o.Usage {
-		if u := &o.Usage[i]; o.covers(a, u) && !o.Aside(u.Name) {
+		if u := &o.Usage[i]; o.Covers(a, u) && !o.Aside(u.Name) {
 			c.need(i == of, "filter.usage", u.Name, "%s already prices the usage of %s: name one component here, and give every other one its own rated_by component", a.RatedBy, o.Usage[max(of, 0)].Name)
 			c.need(len(o.Paying(u)) == 0, "rated_by", a.RatedBy, "rated_by cannot be combined with a promotion on %s that has an amount or a limit, or that runs alongside happy hours: remove the promotion or rated_by", u.Name)
 			c.need(u.Unit == by.Unit, "rated_by", a.RatedBy, "this component counts %s, but %s counts %s: name a component of the same unit", by.Unit, u.Name, u.Unit)

@@ -52,7 +52,7 @@ func (o *Offering) Warnings() error {
 	c.need(!strings.ContainsAny(o.ID, "/@ \t\r\n"), "id", o.ID, "/, @ and spaces make rule names and lists of ids ambiguous: use letters, digits and -")
 	for i := range o.Allowances {
 		a := &o.Allowances[i]
-		c.in("allowances[%d]", i).need(slices.ContainsFunc(o.Usage, func(u Usage) bool { return o.covers(a, &u) }), "unit", a.Unit, "no matching usage is counted in %s, so the allowance pays for nothing: use the unit of the usage, or add a factor", a.Unit)
+		c.in("allowances[%d]", i).need(slices.ContainsFunc(o.Usage, func(u Usage) bool { return o.Covers(a, &u) }), "unit", a.Unit, "no matching usage is counted in %s, so the allowance pays for nothing: use the unit of the usage, or add a factor", a.Unit)
 		c.in("allowances[%d]", i).need(a.Priority <= 0, "priority", a.Priority, "the allowance is used only after the subscriber's money, which has priority 0: use 0 or less")
 		c.in("allowances[%d]", i).need(!a.CarryOverage || a.Unit != Money || a.bounded(o), "carry_overage", "true", "the overage has no limit: set max_period on the usage it pays for, or shared.per_child")
 		r := a.Rollover
@@ -86,7 +86,7 @@ func (o *Offering) Warnings() error {
 func (a *Allowance) bounded(o *Offering) bool {
 	return a.Shared != nil && a.Shared.PerChild > 0 ||
 		!slices.ContainsFunc(o.Usage, func(u Usage) bool {
-			return o.covers(&Allowance{Unit: u.Unit, Filter: a.Filter}, &u) && u.Priced() && u.MaxPeriod == 0
+			return o.Covers(&Allowance{Unit: u.Unit, Filter: a.Filter}, &u) && u.Priced() && u.MaxPeriod == 0
 		})
 }
 

@@ -121,13 +121,13 @@ func (o *Offering) liveGardens(c check, service string) {
 
 // priced tells whether anything costs money that the allowance may pay for.
 func (a *Allowance) priced(o *Offering) bool {
-	return slices.ContainsFunc(o.Usage, func(u Usage) bool { return u.Priced() && o.covers(a, &u) })
+	return slices.ContainsFunc(o.Usage, func(u Usage) bool { return u.Priced() && o.Covers(a, &u) })
 }
 
 // Stops tells whether the use of a component that costs nothing ends when an allowance that
 // blocks is used up.
 func (o *Offering) Stops(u *Usage) bool {
-	return !u.Priced() && o.QuotaOf(u) > 0 && slices.ContainsFunc(o.Allowances, func(a Allowance) bool { return a.Blocking && o.covers(&a, u) })
+	return !u.Priced() && o.QuotaOf(u) > 0 && slices.ContainsFunc(o.Allowances, func(a Allowance) bool { return a.Blocking && o.Covers(&a, u) })
 }
 
 // liveBlocking reports an allowance that blocks and could not end the use of what costs
@@ -137,10 +137,10 @@ func (a *Allowance) liveBlocking(c check, o *Offering) {
 		return
 	}
 	c.need(a.SoldBy == "" && a.ValidFor == nil, "blocking", a.Blocking, "the usage is free and would continue while the allowance is absent: remove sold_by and valid_for, or give the usage a price")
-	c.need(slices.ContainsFunc(o.Usage, func(u Usage) bool { return o.covers(a, &u) }), "blocking", a.Blocking, "the allowance covers no usage that it could block: correct its filter, or remove blocking")
+	c.need(slices.ContainsFunc(o.Usage, func(u Usage) bool { return o.Covers(a, &u) }), "blocking", a.Blocking, "the allowance covers no usage that it could block: correct its filter, or remove blocking")
 	for i := range o.Usage {
 		u := &o.Usage[i]
-		if !u.Sessions() || !o.covers(a, u) {
+		if !u.Sessions() || !o.Covers(a, u) {
 			continue
 		}
 		first := slices.IndexFunc(o.Usage, func(x Usage) bool { return x.Sessions() && x.Of(o) == u.Of(o) })

@@ -44,7 +44,7 @@ func (o *Offering) factors(c check) {
 			continue
 		}
 		for i := range o.Usage {
-			if u := &o.Usage[i]; o.covers(a, u) {
+			if u := &o.Usage[i]; o.Covers(a, u) {
 				c.in("allowances[%d]", j).need(scale == 0 || scale == u.Unit.Scale(), "filter.usage", u.Name, "one factor cannot apply both to whole counts and to units or money: name components of one unit")
 				scale = u.Unit.Scale()
 			}
@@ -67,7 +67,7 @@ func (o *Offering) volumes(c check) {
 		for j := range o.Allowances {
 			a, at := &o.Allowances[j], c.in("allowances[%d]", j)
 			at.need(a.RatedBy != u.Name, "rated_by", a.RatedBy, "this component has volume tiers: name one with graduated tiers or one price")
-			at.need(a.Unit == Money && a.RatedBy == "" || !o.covers(a, u), "filter.usage", u.Name, "an allowance cannot cover usage with volume tiers: name other components, or use graduated tiers")
+			at.need(a.Unit == Money && a.RatedBy == "" || !o.Covers(a, u), "filter.usage", u.Name, "an allowance cannot cover usage with volume tiers: name other components, or use graduated tiers")
 		}
 		for j := range o.Promotions {
 			p := &o.Promotions[j]
@@ -82,7 +82,7 @@ func (o *Offering) weighted(c check, u *Usage) {
 		a, at := &o.Allowances[j], c.in("allowances[%d]", j)
 		at.need(a.RatedBy != u.Name, "rated_by", a.RatedBy, "this component has weighted units: name another")
 		at.need(a.SoldBy != u.Name, "sold_by", a.SoldBy, "this component has weighted units, which can be refunded: name another")
-		at.need(a.Unit == Money && a.RatedBy == "" || !o.covers(a, u), "filter.usage", u.Name, "an allowance cannot pay for a part of weighted units: name other components")
+		at.need(a.Unit == Money && a.RatedBy == "" || !o.Covers(a, u), "filter.usage", u.Name, "an allowance cannot pay for a part of weighted units: name other components")
 	}
 	for j := range o.Promotions {
 		p := &o.Promotions[j]
@@ -90,8 +90,8 @@ func (o *Offering) weighted(c check, u *Usage) {
 	}
 }
 
-// covers tells whether an allowance may pay for a component.
-func (o *Offering) covers(a *Allowance, u *Usage) bool {
+// Covers tells whether an allowance may pay for a component.
+func (o *Offering) Covers(a *Allowance, u *Usage) bool {
 	return (len(a.Filter.Usage) == 0 || slices.Contains(a.Filter.Usage, u.Name)) &&
 		(len(a.Filter.Services) == 0 || slices.Contains(a.Filter.Services, u.Of(o))) &&
 		(a.Factor != (Ratio{}) || a.Unit == Money || a.Unit == u.Unit)

@@ -35,6 +35,7 @@ func (w *walk) followFees(e *journal.Entry) {
 		w.level = e.Level()
 	}
 	if !changesFees(e) {
+		w.followIncluded(e)
 		return
 	}
 	var version *tariff.Offering
@@ -42,6 +43,7 @@ func (w *walk) followFees(e *journal.Entry) {
 		version = p.offering
 	}
 	w.a.fees.of(e.Subscription).add(e, version, w.level >= levelPaidDays)
+	w.expectIncluded(e, version)
 }
 
 // followLateFees adds a settled late entry to its subscription's history.
@@ -59,6 +61,7 @@ func (a *audit) checkFees() {
 			r.fault(o.strict, "%s charges %s for the days from %s to %s, which %s had charged by %s: a day is charged twice",
 				o.Second.place, o.Second.name(), utc(o.From), utc(o.To), o.First.place, o.First.name())
 		}
+		a.fees[subscription].checkIncluded(r)
 		earlier := ""
 		for _, f := range r.faults {
 			if f.strict {

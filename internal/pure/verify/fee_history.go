@@ -48,6 +48,11 @@ const (
 	feeRefunded
 	feeCarried
 	feeLate // an entry of an ended epoch, which may count in part or not at all
+
+	// These name an allowance as their component: see included.go.
+	feeIncludes // its fee was paid
+	feeUsed     // the same, and from is the start of the newest usage in that period
+	feeGranted
 )
 
 // feeEvent is what an entry, or the entries of one charge, did to a subscription's fees.
@@ -102,7 +107,11 @@ func (h *FeeHistory) add(e *journal.Entry, version *tariff.Offering, strict bool
 			return
 		}
 		x.component, x.counted = terms.Name, e.Counted()
-		if n := len(h.events); n > 0 && h.events[n-1].isPaidBy(&x) {
+		n := len(h.events)
+		for n > 0 && h.events[n-1].kind == feeIncludes {
+			n--
+		}
+		if n > 0 && h.events[n-1].isPaidBy(&x) {
 			h.events[n-1].amount += x.amount
 			return
 		}
@@ -173,6 +182,7 @@ func (h *FeeHistory) Review() *FeeReview {
 		case feeLate:
 			r.findOverlaps()
 			r.open, r.credit = nil, r.credit+x.amount
+		default:
 		}
 	}
 	r.findOverlaps()

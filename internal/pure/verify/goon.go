@@ -74,5 +74,22 @@ func (w *walk) wentOnCounted(k countedKey, version offeringKey, last countedStat
 	if was := (offeringKey{k.offering, last.version}); was != version && have == (rating.State{}) && !w.a.same(was, version, k.component) {
 		return have
 	}
+	if have != last.State && w.countedElsewhere(k, last, func(x countedState) bool { return have.Quantity > last.Quantity && have.Quantity <= x.Quantity }) {
+		return have
+	}
 	return last.State
+}
+
+// countedElsewhere reports whether another offering has counted on in a period after last, to a state that fits.
+func (w *walk) countedElsewhere(k countedKey, last countedState, fits func(countedState) bool) bool {
+	if w.level < levelIncluded {
+		return false
+	}
+	for version := range w.a.prices {
+		x, known := w.counted[countedKey{k.subscription, k.component, version.id, k.period}]
+		if known && version.id != k.offering && x.Quantity > last.Quantity && fits(x) {
+			return true
+		}
+	}
+	return false
 }

@@ -36,7 +36,9 @@ func (w *walk) minimum(e *journal.Entry) {
 				v.fail("%s: %s version %d has no minimum of %s for component %q", w.here(), l.Offering, l.Version, l.Minimum, component)
 			}
 		}
-		if last, known := w.counted[countedKey{e.Subscription, component, l.Offering, period}]; known && last.Charged != l.Usage {
+		k := countedKey{e.Subscription, component, l.Offering, period}
+		last, known := w.counted[k]
+		if known && last.Charged != l.Usage && !w.countedElsewhere(k, last, func(x countedState) bool { return l.Usage <= x.Charged }) {
 			v.fail("%s: %s states that usage of %s was charged %s, but its records sum to %s", w.here(), e.Ref, component, l.Usage, last.Charged)
 		}
 	}

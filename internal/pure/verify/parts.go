@@ -49,7 +49,7 @@ func (w *walk) priceParts(e *journal.Entry, s *ledgerSession) wide {
 			before = p.Before.State // the first that the ledger has of the period
 			if last, known := w.counted[k]; known {
 				before = w.wentOnCounted(k, version, last, p.Before.State)
-				if stood = (position{}); last.version == u.OfferingVersion {
+				if stood = (position{}); last.version == u.OfferingVersion && before == last.State {
 					stood = last.at
 				}
 			} else if n := wideOf(int64(before.Charged)); !n.isZero() { // by another home: who bore it is in its ledger

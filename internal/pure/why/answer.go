@@ -175,6 +175,10 @@ func Explain(l Language, q *Question) Answer {
 			a.Sentence = x.sentence(x.w.entries[e.Kind.String()+"_by"])
 			return a
 		}
+		if grant, _ := e.Grant(); grant.Share {
+			a.Sentence = x.sentence(x.w.entries[e.Kind.String()+"_share"])
+			return a
+		}
 		if e.Kind == journal.KindGiven && e.Ref != "" && !e.Restored() { // else no period does: see the entry's sentence
 			x.given()
 		}

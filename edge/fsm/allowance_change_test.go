@@ -1,0 +1,196 @@
+package fsm
+
+import (
+	"testing"
+
+	"meridian/edge/command"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+)
+
+// including costs 30.00 for 30 days, refunds unused days, and includes megabytes. Another one costs 1.00.
+func including(id, allowance string, megabytes int64) *tariff.Offering {
+	o := perGigabyte()
+	o.ID, o.Recurring = id, tariff.EachDays(30*eur, 30)
+	o.Recurring[0].Proration, o.Recurring[0].Cancel = tariff.ActualDays, tariff.PartCredit
+	o.Usage, o.Reservation.Quota = tariff.PerUnit(tariff.Bytes, eur, megabyte), megabyte
+	if allowance != "" {
+		o.Allowances = []tariff.Allowance{{Name: allowance, Unit: tariff.Bytes, Amount: megabytes * megabyte, Every: &o.Recurring[0].Every}}
+	}
+	return o
+}
+
+func withPack(o *tariff.Offering) *tariff.Offering {
+	o.Usage = append(o.Usage, tariff.Usage{Name: "pack", Unit: tariff.Events, Rates: []tariff.Rate{{Price: tariff.Price{Amount: 5 * eur, Per: 1}}}})
+	o.Allowances = append(o.Allowances, tariff.Allowance{
+		Name: "bought", Unit: tariff.Bytes, Amount: 8 * megabyte, SoldBy: "pack", ValidFor: &tariff.Period{Unit: tariff.Day, Count: 40},
+	})
+	return o
+}
+
+// megabytesOf is what an allowance has left.
+func (r *region) megabytesOf(allowance string) int64 {
+	b := r.s.allowanceBucket(r.s.subscriptions.get("sub"), &tariff.Allowance{Name: allowance, Unit: tariff.Bytes})
+	if b == nil || b.Over(r.now) {
+		return 0
+	}
+	return (b.Available() + b.H) / megabyte
+}
+
+func (r *region) switchTo(offering string) {
+	r.t.Helper()
+	r.tick(1)
+	r.want("the change", r.answer(feed.Order{Action: feed.ActionChange, Offering: offering}), "executed")
+	r.reloaded()
+}
+
+func (r *region) paidForUsage() (sum money.Amount) {
+	for _, e := range r.entries {
+		if e.Kind == journal.KindCharge && e.Unit.IsMoney() && e.Session.NAS != journal.SoldNAS {
+			sum += money.Amount(e.Amount)
+		}
+	}
+	return sum
+}
+
+// Each change is on the eleventh of 30 days.
+func TestPlanChangeGivesEachPlansShare(t *testing.T) {
+	for _, c := range []struct {
+		name      string
+		used      uint64
+		through   []string
+		allowance string
+		left      int64
+		next      int64
+	}{
+		{"up", 20, []string{"large"}, "data", 20 + 200 - 20, 300},
+		{"up, to another name", 20, []string{"renamed"}, "volume", 20 + 200 - 20, 300},
+		{"down", 10, []string{"tiny"}, "data", 20 + 20 - 10, 30},
+		{"down, after more than both shares", 50, []string{"tiny"}, "data", 0, 30},
+		{"down and back", 50, []string{"tiny", "small"}, "data", 10, 60},
+		{"to another name and back", 50, []string{"renamed", "small"}, "data", 10, 60},
+		{"back from a plan without it", 50, []string{"bare", "small"}, "data", 10, 60},
+		{"to an equal plan", 50, []string{"equal"}, "data", 10, 60},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r := newRegion(t, 500*eur, including("small", "data", 60), including("equal", "data", 60), including("large", "data", 300),
+				including("renamed", "volume", 300), including("tiny", "data", 30), including("bare", "", 0))
+			r.session(c.used * megabyte)
+			r.passTo(t0 + 10*86400 + 3600)
+			for _, offering := range c.through {
+				r.switchTo(offering)
+			}
+			r.want("left", r.megabytesOf(c.allowance), c.left)
+			r.passTo(t0 + 30*86400 + 3600)
+			r.want("in the next period", r.megabytesOf(c.allowance), c.next)
+		})
+	}
+}
+
+func TestUpgradeLiftsTheStop(t *testing.T) {
+	small := including("small", "data", 60)
+	small.Allowances[0].Blocking = true
+	large := including("large", "data", 300)
+	large.Allowances[0].Blocking = true
+	r := newRegion(t, 100*eur, small, large)
+	r.session(60 * megabyte)
+	r.want("stopped", r.login("a").Reason, command.ReasonNoBalance)
+	r.switchTo("large")
+	r.want("online", r.login("b").Code, command.OK)
+}
+
+// The second period is paid 20 days late, so it ends on day 80.
+func TestAllowanceMovesWithALateFee(t *testing.T) {
+	for _, c := range []struct {
+		name    string
+		level   uint64
+		days    int
+		onDay65 int64
+		onDay81 int64
+	}{
+		{"the fee's period", command.LevelIncluded, 30, 0, 20},
+		{"below the level", command.LevelIncluded - 1, 30, 20, 0},
+		{"a shorter period", command.LevelIncluded, 25, 0, 0}, // from days 50 and 75
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			o := including("late", "data", 20)
+			o.Recurring = tariff.EachDays(30*eur, 30)
+			o.Allowances[0].Every = &tariff.Period{Unit: tariff.Day, Count: c.days}
+			r := newRegion(t, 30*eur, o)
+			r.s.Level = c.level
+			r.passTo(t0 + 50*86400)
+			r.grant(200*eur, 0, 0)
+			r.session(20 * megabyte)
+			r.passTo(t0 + 65*86400)
+			r.want("on day 65", r.megabytesOf("data"), c.onDay65)
+			r.passTo(t0 + 78*86400)
+			r.session(20 * megabyte)
+			r.passTo(t0 + 81*86400)
+			r.want("on day 81", r.megabytesOf("data"), c.onDay81)
+		})
+	}
+}
+
+// Below the level the allowance runs from day 30 to 60, and the fee from day 50 to 80.
+func TestRunningAllowanceEndsAsItBegan(t *testing.T) {
+	o := including("late", "data", 20)
+	o.Recurring = tariff.EachDays(30*eur, 30)
+	r := newRegion(t, 30*eur, o)
+	r.s.Level = command.LevelIncluded - 1
+	r.passTo(t0 + 50*86400)
+	r.grant(200*eur, 0, 0)
+	r.session(15 * megabyte)
+	r.s.Level = command.LevelIncluded
+	r.s.renewAll(r.s.subscriptions.get("sub"))
+	r.want("when the level rises", r.megabytesOf("data"), 5)
+	for _, day := range []int64{61, 81} {
+		r.passTo(t0 + day*86400)
+		r.want("renewed", r.megabytesOf("data"), 20)
+		r.session(15 * megabyte)
+	}
+}
+
+func TestPackPaysBehindABlockingAllowance(t *testing.T) {
+	o := withPack(including("stops", "data", 20))
+	o.Allowances[0].Blocking = true
+	r := newRegion(t, 100*eur, o)
+	r.session(20 * megabyte)
+	r.want("stopped", r.login("a").Reason, command.ReasonNoBalance)
+	r.sell("p", "pack", 1, "")
+	r.session(8 * megabyte)
+	r.want("charged", r.paidForUsage(), 0)
+	r.want("stopped again", r.login("b").Reason, command.ReasonNoBalance)
+}
+
+func TestPackOutlastsItsPlan(t *testing.T) {
+	packs, bare := withPack(including("packs", "", 0)), including("bare", "", 0)
+	r := newRegion(t, 100*eur, packs, bare)
+	r.sell("p", "pack", 1, "")
+	r.switchTo("bare")
+	r.session(10 * megabyte)
+	r.want("beyond the pack", r.paidForUsage(), 2*eur)
+
+	left := feed.Left{Allowance: "bought", Amount: 3 * megabyte, First: t0, Since: t0, At: t0, Offering: "packs", Version: 1}
+	r.anew(&feed.Service{Offering: "bare", Given: []string{"bought"}, Left: []feed.Left{left}}, packs, bare)
+	r.tick(60)
+	before := r.paidForUsage()
+	r.session(4 * megabyte)
+	r.want("beyond what a new epoch has kept", r.paidForUsage()-before, eur)
+}
+
+func TestCapGoesOnOverAPlanChange(t *testing.T) {
+	capped := func(id string) *tariff.Offering {
+		o := including(id, "", 0)
+		o.Usage[0].Counted, o.Usage[0].MaxPeriod = tariff.ByPeriod, 10*eur
+		return o
+	}
+	r := newRegion(t, 100*eur, capped("one"), capped("two"))
+	r.session(4 * megabyte)
+	r.switchTo("two")
+	r.session(4 * megabyte)
+	r.switchTo("one")
+	r.session(6 * megabyte)
+	r.want("charged", r.paidForUsage(), 10*eur)
+}

@@ -1,0 +1,127 @@
+package contract
+
+import (
+	"slices"
+
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
+	"meridian/internal/pure/tariff"
+)
+
+// What a fee includes has the fee's days. This file says for which period an allowance is allocated, and what a plan
+// change leaves of it. The balances are the caller's.
+
+// Included returns the period of an allowance that holds an instant. It is not ok if the allowance keeps a calendar
+// of its own, which no fee moves.
+func (p *Plan) Included(s *State, a *tariff.Allowance, at int64) (from, until int64, ok bool) {
+	r := p.PayerOf(a)
+	if r == nil {
+		return 0, 0, false
+	}
+	x := s.part(r.Name)
+	if x == nil {
+		return 0, 0, false
+	}
+	if r.Every != *a.Every {
+		from, until = p.Rating.Around(*a.Every, false, x.Anchor, at)
+		return from, until, true
+	}
+	c := p.clock(r, x.Anchor)
+	begin, next := rating.Billing(r, c.start, c.day(at))
+	if c.instant(begin) > at {
+		begin, next = rating.Billing(r, c.start, begin-1)
+	}
+	return c.instant(begin), c.instant(next), true
+}
+
+// periodOf is as Included, but also for an allowance with its own calendar, which counts from first.
+func (p *Plan) periodOf(s *State, a *tariff.Allowance, first, at int64) (from, until int64) {
+	if from, until, ok := p.Included(s, a, at); ok {
+		return from, until
+	}
+	return p.Rating.Around(*a.Every, a.Anchor == tariff.Calendar, first, at)
+}
+
+// Remainder is a running period of an allowance just before a plan change.
+type Remainder struct {
+	Allowance *tariff.Allowance
+	Until     int64
+	Left      int64 // negative if more was used than an earlier change has left
+	Ahead     int64 // the share of the days from the change on
+}
+
+// Remainder describes an allowance of which something is left until the end of its period.
+func (p *Plan) Remainder(s *State, a *tariff.Allowance, first, left, until, at int64) Remainder {
+	from, end := p.periodOf(s, a, first, at)
+	return Remainder{Allowance: a, Until: until, Left: left, Ahead: p.shareOf(a, from, end, at, until)}
+}
+
+// shareOf is an allowance's amount for the days from at to until, where the whole amount is for begin to end.
+func (p *Plan) shareOf(a *tariff.Allowance, begin, end, at, until int64) int64 {
+	days := func(from, to int64) int64 {
+		first, _ := p.Rating.Local(from)
+		last, _ := p.Rating.Local(to)
+		return max(last-first, 1)
+	}
+	n, err := money.MulDiv(a.Amount, days(at, until), days(begin, end), money.Floor)
+	if err != nil {
+		return a.Amount
+	}
+	return n
+}
+
+// Predecessors returns for each of the plan's allowances the index of the remainder that it continues, or -1. That is
+// the one with its name, or else the first other one that pays for the same.
+func (p *Plan) Predecessors(old []Remainder) []int {
+	found := slices.Repeat([]int{-1}, len(p.Allowances))
+	sameName := func(a, b *tariff.Allowance) bool { return a.Name == b.Name }
+	sameUse := func(a, b *tariff.Allowance) bool {
+		return slices.Equal(a.Filter.Windows, b.Filter.Windows) && slices.Equal(a.Filter.Zones, b.Filter.Zones)
+	}
+	for _, matches := range []func(a, b *tariff.Allowance) bool{sameName, sameUse} {
+		for i := range p.Allowances {
+			a := &p.Allowances[i]
+			for k := 0; k < len(old) && found[i] < 0 && a.Renews(); k++ {
+				if b := old[k].Allowance; a.Unit == b.Unit && matches(a, b) && !slices.Contains(found, k) {
+					found[i] = k
+				}
+			}
+		}
+	}
+	return found
+}
+
+// Share is an allowance of the new plan just after a plan change.
+type Share struct {
+	Until int64
+	Ahead int64 // the new plan's share of the period
+	Left  int64 // both plans' shares, less what was used; it may be negative
+	Whole bool  // nothing continues, and the whole period is ahead
+}
+
+// Share returns what an allowance has after a change to the plan. s is the state just after Change, and old may be
+// nil. A paid period that runs on keeps its end, and at least its own amount.
+func (p *Plan) Share(s *State, a *tariff.Allowance, first int64, old *Remainder, at int64) Share {
+	from, until := p.periodOf(s, a, first, at)
+	x := Share{Until: until}
+	waits := slices.ContainsFunc(s.Parts, func(x Part) bool { return x.Next > at+1 })
+	runsOn := old != nil && (waits || len(s.Former) > 0)
+	if runsOn {
+		x.Until = old.Until
+	}
+	x.Ahead = p.shareOf(a, from, until, at, x.Until)
+	switch {
+	case old == nil:
+		x.Left, x.Whole = x.Ahead, x.Ahead == a.Amount
+	case runsOn:
+		x.Left = old.Left + max(x.Ahead-old.Ahead, 0)
+	default:
+		x.Left = old.Left + x.Ahead - old.Ahead
+	}
+	return x
+}
+
+// RunsOn reports whether a period that was paid under an earlier offering holds an instant.
+func (s *State) RunsOn(offering string, at int64) bool {
+	return slices.ContainsFunc(s.Former, func(x Former) bool { return x.Offering == offering && at < x.end() })
+}
