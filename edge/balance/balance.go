@@ -50,11 +50,24 @@ type Made struct {
 	Given        int64 // what it had then
 	Children     []Child
 	Fired        []string // thresholds that were crossed since
+	Included
+}
 
-	// These are kept from feature level 10 on.
+// Included is what an allowance keeps from feature level 10 on.
+type Included struct {
+	ByFee     bool   // its running period was allocated with a fee's days
 	Offering  string // whose terms it keeps after a plan change; "" = those of the plan in force
 	Version   uint32
 	Overdrawn int64 // used beyond what a plan change has left of the period
+}
+
+// Moving returns what the account's next home is told. An ordinary allowance needs no feature level 10 there.
+func (m *Made) Moving() *Made {
+	out := *m
+	if out.Included == (Included{ByFee: true}) {
+		out.ByFee = false
+	}
+	return &out
 }
 
 // Child is what a subscription has used of a pool since it was last given.

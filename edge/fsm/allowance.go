@@ -112,7 +112,7 @@ func (s *State) giveAllowance(sub *Subscription, o *version, a *tariff.Allowance
 	}
 	b.Expires, b.Priority = until, a.Priority
 	b.Made.From, b.Made.Given, b.Made.Children, b.Made.Fired = from, target, nil, o.rearmed(b)
-	b.Made.Offering, b.Made.Version, b.Made.Overdrawn = "", 0, 0
+	b.Made.Included = balance.Included{ByFee: byFee}
 	s.sortBuckets(b)
 }
 

@@ -19,7 +19,7 @@ type included struct {
 }
 
 // includedOf notes the running periods of a subscription's allowances, those of the plan in force first.
-func (s *State) includedOf(sub *Subscription) (held included) {
+func (s *State) includedOf(sub *Subscription, to *version) (held included) {
 	now := s.seconds()
 	if s.Level < command.LevelIncluded {
 		return held
@@ -31,8 +31,8 @@ func (s *State) includedOf(sub *Subscription) (held included) {
 		if b == nil || a == nil || !a.Renews() || b.Made.From == 0 || b.Expires <= now {
 			return
 		}
-		left := b.Available() + b.H - b.Made.Overdrawn
-		held.remainders = append(held.remainders, s.fees(held.plan).Remainder(&sub.Contract, a, b.Made.First, left, b.Expires, now))
+		left := contract.Volume{Allowance: a, Left: b.Available() + b.H - b.Made.Overdrawn, Until: b.Expires}
+		held.remainders = append(held.remainders, s.fees(held.plan).Remainder(&sub.Contract, s.fees(to), left, b.Made.First, now))
 		held.buckets = append(held.buckets, b)
 	}
 	for i := range held.plan.Allowances {
@@ -108,6 +108,7 @@ func (s *State) shareAllowance(sub *Subscription, o *version, a *tariff.Allowanc
 	left := min(max(share.Left, b.H), charging.MaxValue)
 	b.Made.First, b.Made.From, b.Expires = first, max(now, b.Made.From+1), share.Until
 	b.Made.Given, b.Made.Overdrawn = min(used+left, charging.MaxValue), max(left-share.Left, 0)
+	b.Made.ByFee = true
 	grant := journal.Grant{From: b.Made.From, Until: share.Until, Share: true, Left: left}
 	s.refill(sub, b, max(share.Ahead, left-b.Available()-b.H, 1), left, grant)
 	s.mayLend(b, a)
@@ -129,6 +130,17 @@ func (s *State) refill(sub *Subscription, b *balance.Bucket, amount, left int64,
 		b.Expire(e.Amount)
 		s.emit(e)
 	}
+}
+
+// volumeOf is what a subscription has left of the allowances that a plan's fees have allocated.
+func (s *State) volumeOf(sub *Subscription, p *contract.Plan) (list []contract.Volume) {
+	for i := 0; p.ID == sub.Offering && i < len(p.Allowances); i++ {
+		a := &p.Allowances[i]
+		if b := s.allowanceBucket(sub, a); b != nil && b.Made.ByFee {
+			list = append(list, contract.Volume{Allowance: a, Left: b.Available() + b.H, Until: b.Expires})
+		}
+	}
+	return list
 }
 
 // sellerOf finds the terms of a bucket whose allowance the version in force lacks: those of the plan before, or

@@ -89,6 +89,36 @@ func TestPlanChangeGivesEachPlansShare(t *testing.T) {
 	}
 }
 
+// Each order is on the first of 30 days, and the old plan costs 1.00 a day.
+func TestUsedVolumeCutsARefund(t *testing.T) {
+	for _, c := range []struct {
+		name     string
+		used     uint64
+		to       string
+		refunded money.Amount
+	}{
+		{"an end after a day's volume", 3, "", 29 * eur},
+		{"an end after half of it", 50, "", 15 * eur},
+		{"an end after all of it", 100, "", 0},
+		{"down, within the new plan's share", 20, "cheap", 30 * eur},
+		{"down after all of it", 100, "cheap", 6 * eur}, // the new plan pays for a fifth
+		{"to an equal plan", 100, "equal", 30 * eur},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			cheap := including("cheap", "data", 20)
+			cheap.Recurring[0].Price = 10 * eur
+			r := newRegion(t, 100*eur, including("large", "data", 100), including("equal", "data", 100), cheap)
+			r.session(c.used * megabyte)
+			if c.to == "" {
+				r.executesAsQuoted(feed.ActionTerminate, "")
+			} else {
+				r.executesAsQuoted(feed.ActionChange, c.to)
+			}
+			r.want("refunded", r.sum(journal.KindCredit), c.refunded)
+		})
+	}
+}
+
 func TestUpgradeLiftsTheStop(t *testing.T) {
 	small := including("small", "data", 60)
 	small.Allowances[0].Blocking = true

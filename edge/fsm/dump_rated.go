@@ -122,9 +122,9 @@ func readLedger(r *canon.Reader) (l charging.Ledger) {
 
 // The first byte of what appendMade writes.
 const (
-	notMade     = 0
-	madeHere    = 1
-	madeChanged = 2 // a plan change has left its mark, which follows the rest
+	notMade      = 0
+	madeHere     = 1
+	madeIncluded = 2 // balance.Included follows the rest
 )
 
 // appendMade writes what is known of a bucket that was made here.
@@ -134,8 +134,8 @@ func appendMade(w *canon.Writer, m *balance.Made) {
 		return
 	}
 	form := byte(madeHere)
-	if m.Offering != "" || m.Overdrawn != 0 {
-		form = madeChanged
+	if m.Included != (balance.Included{}) {
+		form = madeIncluded
 	}
 	w.Byte(form)
 	for _, v := range [...]string{m.Allowance, m.Subscription, m.Pool} {
@@ -153,7 +153,8 @@ func appendMade(w *canon.Writer, m *balance.Made) {
 		w.String(c.Subscription)
 		w.Varint(c.Used)
 	}
-	if form == madeChanged {
+	if form == madeIncluded {
+		w.Bool(m.ByFee)
 		w.String(m.Offering)
 		w.Uvarint(uint64(m.Version))
 		w.Varint(m.Overdrawn)
@@ -175,8 +176,8 @@ func readMade(r *canon.Reader, t *texts) *balance.Made {
 	if form == madeHere {
 		return m
 	}
-	m.Offering, m.Version, m.Overdrawn = t.one(r.String()), r.Uint32(), r.Varint()
-	if form != madeChanged || m.Overdrawn < 0 || m.Offering == "" && m.Overdrawn == 0 {
+	m.ByFee, m.Offering, m.Version, m.Overdrawn = r.Bool(), t.one(r.String()), r.Uint32(), r.Varint()
+	if form != madeIncluded || m.Overdrawn < 0 || m.Included == (balance.Included{}) {
 		r.Fail("allowance %q has the unknown form %d: upgrade this node", m.Allowance, form)
 	}
 	return m

@@ -316,7 +316,7 @@ func (s *State) tryOrder(o *feed.Order) (refused, rest string) {
 			return fmt.Sprintf("the offering was changed %d times in %d days: order it again later", mostFormer, (s.seconds()-sub.rare.former[0].until)/86400+1), ""
 		}
 		ending := s.closeAddOns(sub, to.Offering)
-		held := s.includedOf(sub)
+		held := s.includedOf(sub, to)
 		if s.changeContract(sub, to); sub.Offering != o.Offering {
 			s.sellWith(sub, o.To)
 		}

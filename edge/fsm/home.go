@@ -176,7 +176,7 @@ func (s *State) serviceState(account string, ahead map[string]int64) []byte {
 		w.String(string(b.Unit))
 		w.Varint(int64(b.Priority))
 		w.Varint(b.Expires)
-		appendMade(w, b.Made)
+		appendMade(w, b.Made.Moving())
 		w.Varint(ahead[b.ID])
 	}
 	return w.B
@@ -367,7 +367,7 @@ func (s *State) adoptMade(from brought) {
 		b.Made, b.Priority, b.Expires = from.Made, from.Priority, from.Expires
 	}
 	if s.Level < command.LevelIncluded {
-		b.Made.Offering, b.Made.Version, b.Made.Overdrawn = "", 0, 0
+		b.Made.Included = balance.Included{}
 	}
 	s.fileBucket(b)
 	if from.ahead > 0 {

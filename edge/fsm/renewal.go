@@ -178,6 +178,7 @@ func (s *State) resume(sub *Subscription) {
 func (s *State) facts(sub *Subscription, p *contract.Plan) *contract.Facts {
 	f := &contract.Facts{BirthMonth: int(sub.birthday / 100), BirthDay: int(sub.birthday % 100), Left: s.leftOf(p.Offering)}
 	f.Discounts = s.discountsOf(sub)
+	f.Volume = s.volumeOf(sub, p)
 	if f.Left == nil && p.Since != 0 { // the version before may still charge, with its own promotions
 		if before := s.offeringVersion(p.ID, sub.Contract.Version); before != nil {
 			f.Left = s.leftOf(before.Offering)

@@ -122,7 +122,7 @@ func (t *Trial) life(e *Event, lang why.Language, out *[]Rated) {
 	case eventChange:
 		t.change(e, c, at, lang, out)
 	case eventCancel:
-		list, err := c.plan().Cancel(c.state, &c.facts, at)
+		list, err := c.plan().Cancel(c.state, c.withVolume(), at)
 		t.conclude(e, c, list, err, lang, out)
 	case eventPause:
 		list, err := c.plan().Suspend(c.state, &c.facts, at)
@@ -185,8 +185,8 @@ func (t *Trial) change(e *Event, c *contracted, at int64, lang why.Language, out
 	}
 	to := validAt(versions, at)
 	from := c.p
-	remainders, of := c.remainders(at)
-	list, err := contract.Change(c.plan(), to.contract(), c.state, &c.facts, at)
+	remainders, of := c.remainders(to, at)
+	list, err := contract.Change(c.plan(), to.contract(), c.state, c.withVolume(), at)
 	t.conclude(e, c, list, err, lang, out)
 	c.state.Promotion = e.Promotion
 	delete(t.people, [2]string{e.Subscription, e.Offering})

@@ -56,16 +56,27 @@ func (t *Trial) renewWithFees(p *person, at int64) {
 }
 
 // remainders describes the running periods of a subscription's allowances just before a plan change.
-func (c *contracted) remainders(at int64) (list []contract.Remainder, of []*renewal) {
+func (c *contracted) remainders(to *version, at int64) (list []contract.Remainder, of []*renewal) {
 	for i := range c.p.renewals {
 		r := &c.p.renewals[i]
 		if a := r.terms(); a.Renews() && r.bucket.Live(at) {
-			left := r.bucket.Value - r.overdrawn
-			list = append(list, c.p.v.contract().Remainder(c.state, a, r.base.Unix(), left, r.bucket.Expires, at))
+			left := contract.Volume{Allowance: a, Left: r.bucket.Value - r.overdrawn, Until: r.bucket.Expires}
+			list = append(list, c.p.v.contract().Remainder(c.state, to.contract(), left, r.base.Unix(), at))
 			of = append(of, r)
 		}
 	}
 	return list, of
+}
+
+// withVolume returns the facts with what is left of the allowances now.
+func (c *contracted) withVolume() *contract.Facts {
+	f := c.facts
+	for i := range c.p.renewals {
+		if r := &c.p.renewals[i]; r.seller == nil {
+			f.Volume = append(f.Volume, contract.Volume{Allowance: r.allowance, Left: r.bucket.Value, Until: r.bucket.Expires})
+		}
+	}
+	return &f
 }
 
 // terms is the allowance as the version has it that gave it.

@@ -26,7 +26,7 @@ func Change(from, to *Plan, s *State, f *Facts, at int64) ([]Charge, error) {
 		return nil, err
 	}
 	former := from.divide(s, start, at)
-	closing, err := from.close(s, f, at, byChange)
+	closing, err := from.close(s, f.changing(from, to), at, byChange)
 	if err != nil {
 		return nil, err
 	}

@@ -134,7 +134,10 @@ type Facts struct {
 	Others []*State
 	// Discounts are the service's personal ones.
 	Discounts []Discount
+	// Volume is what is left of the plan's allowances that follow a fee. It can cut a refund.
+	Volume []Volume
 
+	next *Plan // that the contract is changing to
 	took []rating.Reduction
 }
 

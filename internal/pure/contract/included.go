@@ -48,26 +48,35 @@ type Remainder struct {
 	Until     int64
 	Left      int64 // negative if more was used than an earlier change has left
 	Ahead     int64 // the share of the days from the change on
+	Settled   bool  // what was used beyond both plans' shares is taken from the refund, and so is not owed
 }
 
-// Remainder describes an allowance of which something is left until the end of its period.
-func (p *Plan) Remainder(s *State, a *tariff.Allowance, first, left, until, at int64) Remainder {
+// Remainder describes an allowance of which something is left until the end of its period, before a change to another plan.
+func (p *Plan) Remainder(s *State, to *Plan, v Volume, first, at int64) Remainder {
+	a := v.Allowance
 	from, end := p.periodOf(s, a, first, at)
-	return Remainder{Allowance: a, Until: until, Left: left, Ahead: p.shareOf(a, from, end, at, until)}
+	x := Remainder{Allowance: a, Until: v.Until, Left: v.Left, Ahead: p.shareOf(a, from, end, at, v.Until)}
+	if fee := p.PayerOf(a); fee != nil && p.Allowance(a.Name) == a && p.Measures(fee.Name, a) && p.Cheaper(to) {
+		part := s.part(fee.Name)
+		x.Settled = part != nil && part.Paid > 0 && refundable(fee)
+	}
+	return x
 }
 
 // shareOf is an allowance's amount for the days from at to until, where the whole amount is for begin to end.
 func (p *Plan) shareOf(a *tariff.Allowance, begin, end, at, until int64) int64 {
-	days := func(from, to int64) int64 {
-		first, _ := p.Rating.Local(from)
-		last, _ := p.Rating.Local(to)
-		return max(last-first, 1)
-	}
-	n, err := money.MulDiv(a.Amount, days(at, until), days(begin, end), money.Floor)
+	n, err := money.MulDiv(a.Amount, p.daysBetween(at, until), p.daysBetween(begin, end), money.Floor)
 	if err != nil {
 		return a.Amount
 	}
 	return n
+}
+
+// daysBetween counts the dates from that of one instant to the one before that of another, and at least one.
+func (p *Plan) daysBetween(from, to int64) int64 {
+	first, _ := p.Rating.Local(from)
+	last, _ := p.Rating.Local(to)
+	return max(last-first, 1)
 }
 
 // Predecessors returns for each of the plan's allowances the index of the remainder that it continues, or -1. That is
@@ -115,6 +124,8 @@ func (p *Plan) Share(s *State, a *tariff.Allowance, first int64, old *Remainder,
 		x.Left, x.Whole = x.Ahead, x.Ahead == a.Amount
 	case runsOn:
 		x.Left = old.Left + max(x.Ahead-old.Ahead, 0)
+	case old.Settled:
+		x.Left = max(old.Left+x.Ahead-old.Ahead, min(old.Left, 0))
 	default:
 		x.Left = old.Left + x.Ahead - old.Ahead
 	}

@@ -154,6 +154,9 @@ func (p *Plan) close(s *State, f *Facts, at int64, why closedBy) ([]Charge, erro
 			} else {
 				c, err = p.credit(r, x, at, cancel)
 			}
+			if err == nil && why != bySuspension {
+				c, err = p.cutRefund(f, l, c, cancel)
+			}
 			if err != nil {
 				return nil, fmt.Errorf("end %s: %w", r.Name, err)
 			}

@@ -1,7 +1,9 @@
 package tariff
 
-// Renews reports whether the allowance is one service's own, and is allocated in every period.
-func (a *Allowance) Renews() bool { return a.Every != nil && a.ValidFor == nil && a.Shared == nil }
+// Renews reports whether the allowance is one service's own, and every period adds its amount.
+func (a *Allowance) Renews() bool {
+	return a.Every != nil && a.ValidFor == nil && a.Shared == nil && (a.Rollover == nil || a.Rollover.Add)
+}
 
 // PayerOf returns the fee whose days an allowance has, or nil. That is a fee with the same period, if possible also
 // with the same anchor. Failing that, an allowance by anniversary counts from the anniversary of a longer fee. A
@@ -19,7 +21,7 @@ func (o *Offering) PayerOf(a *Allowance) *Recurring {
 			rank = 3
 		case r.Every == *a.Every:
 			rank = 2
-		case r.Anchor != Calendar && a.Anchor != Calendar && r.Every.nominalDays() >= a.Every.nominalDays():
+		case r.Anchor != Calendar && a.Anchor != Calendar && r.Every.NominalDays() >= a.Every.NominalDays():
 			rank = 1
 		}
 		if rank > best {
@@ -29,8 +31,8 @@ func (o *Offering) PayerOf(a *Allowance) *Recurring {
 	return payer
 }
 
-// nominalDays is the period's length with months of 30 days.
-func (p Period) nominalDays() int {
+// NominalDays is the period's length with months of 30 days.
+func (p Period) NominalDays() int {
 	switch p.Unit {
 	case Week:
 		return 7 * p.Count

@@ -24,8 +24,9 @@ type Line struct {
 
 	entries   []journal.Entry
 	history   contract.History
-	recovered contract.Position // by the ledger
-	present   contract.Position // with the fees that have fallen due since
+	volume    map[string]allocation // by allowance
+	recovered contract.Position     // by the ledger
+	present   contract.Position     // with the fees that have fallen due since
 }
 
 // recoverContract rebuilds the contract from its fees, as a region does in a new epoch.
@@ -85,6 +86,7 @@ func (l *Line) facts(services []addon.Service) func(*contract.Plan) *contract.Fa
 	month, day, _ := tariff.MonthDay(l.Birthday)
 	return func(p *contract.Plan) *contract.Facts {
 		f := &contract.Facts{BirthMonth: month, BirthDay: day, Discounts: l.Discounts, Holds: []string{p.ID, p.PriceOf}}
+		f.Volume = l.volumeOf(p)
 		f.Others = usedBy(l.account, p.Offering, l.ID)
 		if services == nil && crossSells(p.Offering) {
 			services = l.moments()[0].services
