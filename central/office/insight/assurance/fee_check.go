@@ -17,6 +17,7 @@ const (
 	causeRefund     = "refund"
 	causeRanOn      = "period-ran-on"
 	causeAddOn      = "add-on-without-plan"
+	causeAllowance  = "missing-allowance"
 )
 
 func causeText(ctx context.Context, cause string) string {
@@ -35,12 +36,14 @@ func causeText(ctx context.Context, cause string) string {
 		return web.T(ctx, "A paid period ran on at the old plan's price")
 	case causeAddOn:
 		return web.T(ctx, "An add-on was charged while its plan was stopped or had ended")
+	case causeAllowance:
+		return web.T(ctx, "Usage was charged although the fee included it")
 	}
 	return cause
 }
 
 // feeCheck compares an account's fees with the rules of docs/office/plan-changes.md. It finds what regions below
-// feature level 8 did otherwise, from the entries alone.
+// feature level 10 did otherwise, from the entries alone.
 type feeCheck struct {
 	versions
 	services []*history
@@ -55,6 +58,7 @@ func (c *feeCheck) findings() (out []finding) {
 	for _, h := range c.services {
 		c.laterPrices(h)
 		c.laterSetUps(h)
+		c.oldAllowances(h)
 		if h.late {
 			c.chargedTwice(h, nil)
 			continue

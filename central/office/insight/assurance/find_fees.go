@@ -17,6 +17,10 @@ import (
 // feeBatch is how many accounts' fees are held at a time.
 const feeBatch = 200
 
+// paysUsage is the condition that some usage of the subscription s had a price.
+const paysUsage = `EXISTS (SELECT 1 FROM daily_charges AS c
+	WHERE c.account = s.account AND c.subscription = s.id AND c.kind = 'usage' AND c.amount > 0)`
+
 func (s *scan) overchargedFees(ctx context.Context) ([]finding, error) { return s.wrongFees(ctx, 1) }
 
 func (s *scan) underchargedFees(ctx context.Context) ([]finding, error) { return s.wrongFees(ctx, -1) }
@@ -34,7 +38,7 @@ func (s *scan) wrongFees(ctx context.Context, sign money.Amount) (found []findin
 	return found, nil
 }
 
-// readWrongFees checks the accounts that a new version, a change of plan or an add-on concerns, once in a run.
+// readWrongFees checks the accounts that a new version, a change of plan, an add-on or an allowance concerns, once in a run.
 func (s *scan) readWrongFees(ctx context.Context) error {
 	if s.fees != nil {
 		return nil
@@ -47,8 +51,9 @@ func (s *scan) readWrongFees(ctx context.Context) error {
 		listed[e.Account] += e.Stray
 	}
 	accounts, err := query[struct{ Account string }](ctx, s, `SELECT account FROM published.subscriptions WHERE offering = ANY($1::TEXT[])
+		UNION SELECT s.account FROM published.subscriptions AS s WHERE s.offering = ANY($2::TEXT[]) AND `+paysUsage+`
 		UNION SELECT account FROM published.orders WHERE action = 'change_offering' AND status = 'executed' ORDER BY account`,
-		s.versions.atRisk())
+		s.versions.atRisk(), s.versions.including())
 	if err != nil {
 		return err
 	}
@@ -60,8 +65,14 @@ func (s *scan) readWrongFees(ctx context.Context) error {
 			return err
 		}
 		for _, account := range batch {
+			for _, h := range byAccount[account] {
+				if err := s.readUsage(ctx, h); err != nil {
+					return err
+				}
+			}
 			c := feeCheck{versions: s.versions, services: byAccount[account], now: s.now.Unix(), listed: listed[account]}
 			all = append(all, c.findings()...)
+			delete(byAccount, account) // with its usage records
 		}
 	}
 	s.fees = all
@@ -72,12 +83,14 @@ func (s *scan) readWrongFees(ctx context.Context) error {
 type history struct {
 	ID, Account, Customer, Home, Offering string
 	Currency                              money.Currency
-	Terminated                            bool
+	Terminated, PaysUsage                 bool
 
 	orders  []executed      // oldest first
 	entries []journal.Entry // its fees, one-time charges and refunds, and the starts of fees in arrears
 	late    bool            // it has late entries, so its ledger may lack a fee or a refund
 	review  *verify.FeeReview
+	given   []journal.Entry        // its allocations of allowances
+	usage   []*journal.UsageRecord // see readUsage
 }
 
 // executed is an order that a region has carried out.
@@ -92,7 +105,8 @@ func (o *executed) second() int64 { return time.UnixMicro(o.At).Unix() }
 
 // readHistories returns the subscriptions of some accounts, by account.
 func (s *scan) readHistories(ctx context.Context, accounts []string) (map[string][]*history, error) {
-	rows, err := query[history](ctx, s, `SELECT s.id, s.account, a.customer, s.home, s.offering, a.currency, s.terminated
+	rows, err := query[history](ctx, s, `SELECT s.id, s.account, a.customer, s.home, s.offering, a.currency, s.terminated,
+			`+paysUsage+` AS pays_usage
 		FROM published.subscriptions AS s JOIN published.accounts AS a ON a.id = s.account WHERE s.account = ANY($1::TEXT[]) ORDER BY s.id`, accounts)
 	if err != nil {
 		return nil, err
@@ -125,7 +139,7 @@ func (s *scan) readFees(ctx context.Context, byID map[string]*history, ids []str
 		Raw          []byte
 	}](ctx, s, `SELECT subscription, raw FROM (
 		SELECT subscription, region, epoch, seq, raw FROM ledger_entries
-			WHERE subscription = ANY($1::TEXT[]) AND kind IN (4, 14, 18, 19, 20) AND kind <> 14
+			WHERE subscription = ANY($1::TEXT[]) AND kind IN (4, 14, 18, 19, 20)
 		UNION ALL SELECT subscription, region, epoch, seq, raw FROM ledger_entries
 			WHERE subscription = ANY($1::TEXT[]) AND kind = 28) AS u
 		ORDER BY subscription, region, epoch, seq`, ids)
@@ -148,6 +162,10 @@ func (s *scan) readFees(ctx context.Context, byID map[string]*history, ids []str
 			return fmt.Errorf("read a fee of subscription %s: %w", row.Subscription, err)
 		}
 		h := byID[row.Subscription]
+		if e.Kind == journal.KindGiven {
+			h.given = append(h.given, e)
+			continue
+		}
 		h.entries = append(h.entries, e)
 		all[h.ID].Add(&e, s.versions.numbered(e.Offering, e.Version))
 	}

@@ -10,6 +10,7 @@ import (
 	"meridian/central/office/testkit"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
 )
 
 // feePlans returns the first and second versions of the plans. A second one takes effect on 1 March 2025.
@@ -20,6 +21,11 @@ func feePlans() (documents [2][]string) {
 	)
 	fee := func(name, price, terms string) string {
 		return fmt.Sprintf("{name: %s, price: %s, %s}", name, price, terms)
+	}
+	volume := func(gigabytes string) string {
+		return "[" + fee("fee", "31.00", byDays) + "], reservation: {quota: 1GB, ttl: 600s}, " +
+			"usage: [{name: data, unit: bytes, rates: [{price: 2.00 per GB}]}], " +
+			"allowances: [{name: included, unit: bytes, amount: " + gigabytes + "GB, every: month, anchor: calendar}]"
 	}
 	year := fee("fee", "365.00", "every: year")
 	for _, p := range [][]string{
@@ -33,6 +39,8 @@ func feePlans() (documents [2][]string) {
 		{"open-year", "[" + fee("fee", "365.00", "every: year, cancel: unused") + "]"},
 		{"monthly", "[" + fee("fee", "15.50", byDays) + "]"},
 		{"dear", "[" + fee("fee", "62.00", byDays) + "]"},
+		{"small", volume("31")},
+		{"large", volume("93")},
 		{"tv", "[" + fee("fee", "3.10", byDays) + "], requires: [monthly]"},
 	} {
 		for i, fees := range p[1:] {
@@ -110,6 +118,30 @@ func (l feeLedger) order(action, at, plan string) feeLedger {
 	return l
 }
 
+// upgrade writes a change from 31 GB to 93 GB on 11 January. The old allowance pays for 31 GB, and 50 GB are charged.
+func (l feeLedger) upgrade() {
+	const gigabyte = 1_000_000_000
+	l.fee("small@1/fee", "01-01", "02-01", "31").refund("small@1/fee", "01-11", "21").order("change_offering", "01-11", "large").
+		fee("large@1/fee", "01-11", "02-01", "21")
+	for day, x := range map[string]journal.PaidSlice{
+		"01-12": {Rule: "included", Kind: rating.KindCovered, Quantity: 31 * gigabyte},
+		"01-13": {Rule: "large@1/data", Kind: rating.KindUsage, Quantity: 50 * gigabyte, Amount: 100 * money.Micro},
+	} {
+		at := in2025(day).Unix()
+		part := journal.UsagePart{Component: "data", Start: at, Slices: []journal.PaidSlice{x}}
+		part.Uses = []rating.Use{{Quantity: x.Quantity, From: at, To: at}}
+		e := journal.Entry{Kind: journal.KindUsage, At: at * 1e6, Account: l.account, Subscription: l.id, Cut: 1}
+		e.Session = journal.SessionKey{NAS: "volume", ID: day, Start: at}
+		e.Usage = &journal.UsageRecord{Number: 1, From: at, To: at, OutOctets: uint64(x.Quantity), CumulativeOut: uint64(x.Quantity),
+			Service: "internet", TerminateCause: 1, Offering: "large", OfferingVersion: 1, Parts: []journal.UsagePart{part}}
+		l.w.entries = append(l.w.entries, e)
+		if x.Amount > 0 {
+			e.Kind, e.Usage, e.Bucket, e.Unit, e.Amount = journal.KindCharge, nil, l.account+"/cash", "EUR", int64(x.Amount)
+			l.w.entries = append(l.w.entries, e)
+		}
+	}
+}
+
 // chargeAtLevel7 writes the faults as a region of that level did, and returns their cases.
 func (w *assuranceWorld) chargeAtLevel7() []string {
 	const change = "change_offering"
@@ -134,6 +166,7 @@ func (w *assuranceWorld) chargeAtLevel7() []string {
 	broke := w.feeLedger("broke", "monthly").fee("monthly@1/fee", "02-01", "03-01", "15.50").fee("monthly@1/fee",
 		"03-21", "04-01", "5.50")
 	broke.addOn().fee("tv@1/fee", "03-01", "04-01", "3.10")
+	w.feeLedger("volume", "small").upgrade()
 	return []string{
 		"overcharged-fees added added charged-twice 6.20",
 		"overcharged-fees added added later-set-up 20.00",
@@ -142,7 +175,8 @@ func (w *assuranceWorld) chargeAtLevel7() []string {
 		"overcharged-fees gone gone-tv add-on-without-plan 4.10",   // 10 days and February
 		"overcharged-fees rename rename charged-twice 306.00",      // March to December
 		"overcharged-fees rise rise later-price 31.00",
-		"overcharged-fees trapped trapped period-ran-on 35.80", // 73.00 less a fifth of 186.00
+		"overcharged-fees trapped trapped period-ran-on 35.80",   // 73.00 less a fifth of 186.00
+		"overcharged-fees volume volume missing-allowance 84.00", // 10 + 63 GB were included, and 31 GB given
 		"undercharged-fees drop drop dropped-fee 31.00",
 		"undercharged-fees escape escape refund 354.00",
 		"undercharged-fees fall fall later-price 31.00",
