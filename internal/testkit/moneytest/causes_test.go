@@ -122,7 +122,7 @@ func exitCauseCases() []causeCase {
 			leave(c)
 		}, "-2.00"},
 		{"added tax is a rise", "bound", func(c *customer) {
-			c.want("the preview", c.massTotal(c.moveTo("net", "period_end")), "{30.00 4.70}")
+			c.want("the preview", c.massTotal(c.moveTo("net", "period_end")), "{35.70 4.70}") // 30.00 and its tax
 			leave(c)
 		}, "-2.00"},
 		{"a withdrawn rise waives nothing", "bound", func(c *customer) {

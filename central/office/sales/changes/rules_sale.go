@@ -79,9 +79,9 @@ func (s *service) buyer(ctx context.Context, tx store.Tx, c *candidate) (*accoun
 
 // checkInForce refuses a plan that has no version on the day of the change. A sales order also needs one today.
 func (s *service) checkInForce(ctx context.Context, tx store.Tx, c *candidate) error {
-	instants := []time.Time{cmp.Or(c.at, s.Now())}
-	if c.order != "" && !c.at.IsZero() {
-		instants = append(instants, s.Now())
+	instants := []time.Time{cmp.Or(c.at, s.CoreNow())} // a region judges a single command
+	if c.order != "" {
+		instants = slices.Compact([]time.Time{s.Now().Truncate(time.Second), cmp.Or(c.at, s.Now()).Truncate(time.Second)})
 	}
 	for _, at := range instants {
 		plan, err := timeline.OnSale(ctx, tx, c.Offering, at)
