@@ -12,8 +12,8 @@ import (
 	"meridian/internal/pure/tariff"
 )
 
-// readDrafts parses a catalog file and applies the installation's time zone. notes holds, by
-// offering, what the publisher should know about the installation's defaults.
+// readDrafts parses a catalog file, and adds the installation's time zone and the promotions that were sold.
+// notes holds, by offering, what the publisher should know about those additions.
 func (a *API) readDrafts(ctx context.Context, tx store.Tx, name string, body []byte) (drafts []tariff.Offering, notes map[string][]string, err error) {
 	if drafts, err = catalog.Parse(name, body); err != nil {
 		return nil, nil, err
@@ -25,10 +25,18 @@ func (a *API) readDrafts(ctx context.Context, tx store.Tx, name string, body []b
 	if err := a.checkRegions(ctx, tx, drafts); err != nil {
 		return nil, nil, err
 	}
+	drafts, kept, err := a.Catalog.KeepSoldTx(ctx, tx, drafts)
+	if err != nil {
+		return nil, nil, err
+	}
 	notes = map[string][]string{}
 	for i := range drafts {
 		o := &drafts[i]
 		notes[o.ID] = nil
+		for _, id := range kept[o.ID] {
+			notes[o.ID] = append(notes[o.ID],
+				fmt.Sprintf("the file lacks the promotion %q, so it is no longer offered; customers who have it keep it", o.Promotion(id).Name))
+		}
 		if zone := zoned[o.ID]; zone != "" {
 			notes[o.ID] = append(notes[o.ID],
 				fmt.Sprintf("zone is not set, so days and months are those of %s; add \"zone: %[1]s\" to the file to get the same results from meridian rate",

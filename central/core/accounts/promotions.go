@@ -250,7 +250,7 @@ func (c *chooser) consider(ctx context.Context, p *tariff.Promotion) (x Promotio
 	}
 	terms := c.plan.Promotion(p.ID)
 	switch {
-	case terms == nil || at < offer.From:
+	case terms == nil || !terms.SameDiscount(p) || at < offer.From:
 		return x, "this promo code is not valid yet", nil
 	case offer.Over(at) || terms.Until != 0 && at >= terms.Until:
 		return x, over, nil

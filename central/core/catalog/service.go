@@ -121,6 +121,10 @@ func (s *Service) CheckTx(ctx context.Context, tx store.Tx, drafts []tariff.Offe
 }
 
 func (s *Service) numberTx(ctx context.Context, tx store.Tx, drafts []tariff.Offering) ([]tariff.Offering, []Version, error) {
+	drafts, _, err := s.KeepSoldTx(ctx, tx, drafts)
+	if err != nil {
+		return nil, nil, err
+	}
 	var ids []string
 	for i := range drafts {
 		ids = append(ids, drafts[i].ID)

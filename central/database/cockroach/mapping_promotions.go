@@ -6,10 +6,14 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"meridian/central/core/accounts"
+	"meridian/central/core/catalog"
 	"meridian/internal/pure/money"
 )
 
-var _ accounts.PromotionStore = accountStore{}
+var (
+	_ accounts.PromotionStore = accountStore{}
+	_ catalog.SalesStore      = catalogStore{}
+)
 
 const (
 	promotionSaleColumns = `id, promotion, offering, account, subscription, command, currency, worth, at_us`
@@ -53,6 +57,14 @@ func (t accountStore) PromotionUse(ctx context.Context, promotion string, curren
 		return u, err
 	}, `SELECT count(*), coalesce(sum(worth), 0)::INT8, coalesce((SELECT at_us FROM promotion_ends WHERE promotion = $1), 0)
 		FROM promotion_sales AS p WHERE promotion = $1 AND currency = $2`+standingSale, promotion, string(currency))
+}
+
+func (t catalogStore) SoldPromotions(ctx context.Context, offering string, promotions []string) ([]catalog.SoldPromotion, error) {
+	return rows(ctx, t.tx, "sold promotions", pgx.RowToStructByPos[catalog.SoldPromotion],
+		`SELECT p.promotion, max(greatest(p.at_us, coalesce(s.created_at, 0))), bool_or(s.id IS NULL)
+		FROM promotion_sales AS p LEFT JOIN subscriptions AS s ON s.id = p.subscription
+		WHERE p.promotion = ANY($1::TEXT[]) AND p.offering = $2 AND NOT coalesce(s.terminated, FALSE)`+standingSale+`
+		GROUP BY p.promotion ORDER BY p.promotion`, promotions, offering)
 }
 
 func (t accountStore) EndPromotion(ctx context.Context, promotion string, at int64) error {

@@ -183,8 +183,8 @@ func (s *service) review(ctx context.Context, tx store.Tx, in *Content, out *Che
 		out.Summary.Version, out.Changes = newest.Version+1, changes(newest, o)
 		if slices.ContainsFunc(newest.Promotions, func(p tariff.Promotion) bool { return p.Offer != nil && o.Promotion(p.ID) == nil }) {
 			out.Warnings = append(out.Warnings, Problem{
-				Message: web.Mark("The plan has a promotion that this draft lacks, so customers who have it would " +
-					"lose it. To keep it, start a new version from the plan's page."),
+				Message: web.Mark("The plan has a promotion that this draft lacks, so it would no longer be offered. " +
+					"To keep it, start a new version from the plan's page."),
 			})
 		}
 	}
