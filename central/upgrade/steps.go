@@ -6,6 +6,7 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/database/cockroach"
 	"meridian/central/office"
+	"meridian/central/office/customers/care"
 	"meridian/central/office/customers/records"
 	"meridian/central/office/kit/feature"
 	"meridian/central/office/kit/jobs"
@@ -36,6 +37,7 @@ func Steps(o *office.Office) []Step {
 		{Name: "branches.logins", Until: upTo040, Run: enqueue(env, branches.KeepJob)},
 		{Name: "billing.due-dates", Until: upTo050, Run: whole(o.Billing.SendSavedDueDates)},
 		{Name: "sales.handovers", Until: upTo050, Run: o.Flows.AdoptHandovers},
+		{Name: "discounts.follow", Until: upTo050, Run: care.AdoptDiscounts(env)},
 		{Name: "accounts.numbers", Until: upTo040, Run: records.NumberOldAccounts},
 		{Name: "customers.names", Until: upTo040, Run: records.IndexOldNames},
 		{Name: "customers.sounds", Until: upTo040, Run: records.IndexOldSounds},

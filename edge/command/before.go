@@ -4,7 +4,7 @@ import "meridian/internal/pure/rating"
 
 // Before returns the old rules of charging and contracts that hold at a feature level.
 func Before(level uint64) rating.Before {
-	if level >= LevelKeptValue { // the last level that replaced such a rule
+	if level >= LevelSold { // the last level that replaced such a rule
 		return rating.Before{}
 	}
 	return rating.Before{
@@ -26,5 +26,7 @@ func Before(level uint64) rating.Before {
 		ForgetsPause:         level < LevelKeptValue,
 		ForgetsPromotions:    level < LevelKeptValue,
 		ForgetsWaitingFee:    level < LevelKeptValue,
+
+		PromotionsByLastAnchor: level < LevelSold,
 	}
 }

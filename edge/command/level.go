@@ -83,6 +83,7 @@ const (
 	LevelOneTime   = 10 // a new epoch keeps one-time allowances, and a refunded message returns its free units
 	LevelStandby   = 10 // an offline region carries out scheduled terminations and plan changes
 	LevelIncluded  = 10 // an allowance has its fee's days, and packs, used volume and counts outlast a plan change
+	LevelSold      = 10 // a personal discount follows its service, and a minimum is by days and dated in its period
 	LevelPunctual  = 10 // a usage limit follows due dates also while billing is manual
 )
 

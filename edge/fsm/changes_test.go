@@ -101,7 +101,7 @@ func TestWhoIsIdleFollowsTheOffering(t *testing.T) {
 			o.Allowances = []tariff.Allowance{{Name: "free", Unit: tariff.Seconds, Amount: 600, Every: &tariff.Period{Unit: tariff.Month, Count: 1}}}
 		}, "free 600", false},
 		{"a minimum", none, func(o *tariff.Offering) { o.Usage[0].Counted, o.Usage[0].MinPeriod = tariff.ByPeriod, 2*eur }, " 2.00", true},
-		{"no minimum any more", func(o *tariff.Offering) { o.Usage[0].Counted, o.Usage[0].MinPeriod = tariff.ByPeriod, 2*eur }, none, " 2.00", true},
+		{"no minimum any more", func(o *tariff.Offering) { o.Usage[0].Counted, o.Usage[0].MinPeriod = tariff.ByPeriod, 2*eur }, none, " 1.10", true},
 		{"a shorter cycle", fees(month), fees(week), "fee ", false},
 		{"a shorter cycle in arrears", fees(late(year)), fees(late(month)), "fee ", true},
 		{"no fee any more", fees(month), none, "fee ", false},

@@ -17,5 +17,8 @@ func (s *State) discountsOf(sub *Subscription) []contract.Discount {
 	if json.Unmarshal([]byte(value), &list) != nil {
 		return nil
 	}
+	if s.Level < command.LevelSold {
+		contract.BindToPlans(list)
+	}
 	return list
 }

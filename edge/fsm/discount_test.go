@@ -5,8 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"meridian/edge/command"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 	"meridian/internal/pure/tariff"
 )
 
@@ -38,4 +40,22 @@ func TestPersonalDiscountsReduceTheFeesThatBeginInTheirTime(t *testing.T) {
 	r.want("a free set-up, and no discount of the old plan", fees(),
 		"credit access 04-16T10:00 15.50, credit television 04-16T10:00 3.10, "+
 			"one_time set-up 04-16T10:00 0.00, recurring access 04-16T10:00 31.00")
+}
+
+// 70% of 31.00 is 21.70. The plan of 62.00 begins on 20 January.
+func TestADiscountFollowsFromLevel10(t *testing.T) {
+	for level, want := range map[uint64]string{command.LevelSold: "40.30", command.LevelSold - 1: "62.00"} {
+		home, large := threeFees("home", 31*eur), threeFees("large", 62*eur)
+		home.Recurring, home.Promotions = home.Recurring[:1], nil
+		large.Recurring, large.Promotions = large.Recurring[:1], nil
+		r := newRegion(t, 300*eur, home, large)
+		r.lowerLevel(level)
+		d := contract.Discount{Offering: "home", From: t0, Until: april, Percent: tariff.Hundred * 7 / 10}
+		r.setJSON(contract.DiscountSetting, "sub", []contract.Discount{d.Following(home)})
+		r.until("2027-01-20T09:00:00Z")
+		r.want("change", r.answer(feed.Order{Action: feed.ActionChange, Offering: "large"}), "executed")
+		r.entries = nil
+		r.until("2027-02-02T09:00:00Z")
+		r.want("February's fee", r.sum(journal.KindRecurring).String(), want)
+	}
 }

@@ -211,7 +211,7 @@ func TestMoveKeepsTheMinimum(t *testing.T) {
 	to.feed(feed.KindLease, "a/cash", &feed.Lease{Bucket: "a/cash", Account: "a", Unit: "EUR", Epoch: 2, Granted: 3 * eur})
 	to.feed(feed.KindHome, "sub", &feed.Home{Subscription: feed.Subscription{ID: "sub", Account: "a", Login: "u", Offering: "least"}, Epoch: 2, From: "west", Order: "go", State: r.last().State})
 	to.reach(february + 3600)
-	to.want("January", to.sum(journal.KindRecurring), 2*eur)
+	to.want("17 days of January", to.sum(journal.KindRecurring), money.Amount(1_100_000))
 }
 
 // What was sold at the home before is not sold again by the next, which does not know its

@@ -63,7 +63,7 @@ func (s *State) forgetFormer(sub *Subscription) {
 		return
 	}
 	// A report may be TombstoneLife old, and forgetAt keeps its session for as long, and a day.
-	late := 2*s.Policy.TombstoneLife + 86400
+	late := max(2*s.Policy.TombstoneLife+86400, s.minimumSpan(sub))
 	s.beforeSubscription(sub)
 	x := sub.rare
 	for len(x.former) > 0 && x.former[0].until+late <= s.seconds() {

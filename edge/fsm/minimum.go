@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"meridian/edge/command"
 	"meridian/internal/pure/invariant"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
@@ -98,10 +99,53 @@ func (s *State) leastOf(sub *Subscription, o *version, c *counted) journal.Least
 		v = o
 	}
 	l := journal.Least{Offering: v.ID, Version: v.Version, Usage: c.tally.Charged}
-	if i := v.plan.Component(c.component); i >= 0 && max(c.from, sub.seldom().arrived) >= s.Since {
-		l.Minimum = v.Usage[i].MinPeriod
+	if max(c.from, sub.seldom().arrived) < s.Since {
+		return l
 	}
+	if s.Level >= command.LevelSold {
+		l.Days, l.Of = v.plan.DaysSince(s.minimumSince(sub, c.component), c.from, c.until)
+	}
+	l.Minimum = v.Minimum(c.component, l.Days, l.Of)
 	return l
+}
+
+// minimumSince returns when a service began, or last left a plan that has no minimum for a component.
+func (s *State) minimumSince(sub *Subscription, component string) int64 {
+	since := sub.Contract.Activated
+	for _, x := range sub.seldom().former {
+		if v := s.heldAt(x.offering, x.held, x.until-1); v == nil || v.Minimum(component, 1, 1) == 0 {
+			since = max(since, x.until)
+		}
+	}
+	return since
+}
+
+// minimumSpan returns for how many seconds after a plan change a minimum may still depend on it.
+func (s *State) minimumSpan(sub *Subscription) (span int64) {
+	o := s.inForce(sub, s.seconds())
+	if s.Level < command.LevelSold || o == nil || !o.minimal {
+		return 0
+	}
+	for i := range o.Usage {
+		if o.Usage[i].MinPeriod > 0 {
+			from, until := o.periodOf(i, s.seconds())
+			span = max(span, 2*(until-from)+s.Policy.StaleAfter) // periods differ in length
+		}
+	}
+	return span
+}
+
+// minimumLag returns how long after its period's end a minimum is charged, if that can hold up the watermark.
+func (s *State) minimumLag() int64 {
+	if s.Level < command.LevelSold || s.Policy.StaleAfter <= eventAge {
+		return 0
+	}
+	for _, versions := range s.offerings {
+		if slices.ContainsFunc(versions, func(v *version) bool { return v.minimal }) {
+			return s.Policy.StaleAfter + s.Policy.RenewalSpread
+		}
+	}
+	return 0
 }
 
 // payLeast charges what an ended period lacks of its minimum. It was used up: what no money

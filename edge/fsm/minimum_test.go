@@ -50,8 +50,8 @@ func (r *region) reach(t int64) {
 	}
 }
 
-// By hand: of 0.70 used in January 1.30 are lacking, due when no report of January can come
-// any more, an hour after its end; nothing was used in February: 2.00, of which 1.00 is
+// By hand: 17 days of January cost at least 1.10, so with 0.70 used 0.40 are lacking, due when no report of January can come
+// any more, an hour after its end; nothing was used in February: 2.00, of which 1.90 is
 // left; 3 GB in March are more than the minimum.
 func TestAMonthCostsAtLeast(t *testing.T) {
 	if err := atLeast().Publishable(); err != nil {
@@ -64,10 +64,10 @@ func TestAMonthCostsAtLeast(t *testing.T) {
 	r.reloaded()
 	r.want("an hour is waited", r.least(), "")
 	r.reach(february + 3600)
-	r.want("January", r.least(), fmt.Sprintf("recurring %d 1.30 (minimum 2.00 of least@1; usage 0.70)", january))
+	r.want("January", r.least(), fmt.Sprintf("recurring %d 0.40 (minimum 1.10 of least@1; usage 0.70; 17 of 31 days)", january))
 	r.reloaded()
 	r.reach(march + 4000)
-	r.want("February", r.least(), fmt.Sprintf("recurring %d 1.30 (minimum 2.00 of least@1; usage 0.70), recurring %d 1.00 (minimum 2.00 of least@1; usage 0.00), owed %[2]d 1.00 (minimum 2.00 of least@1; usage 0.00)", january, february))
+	r.want("February", r.least(), fmt.Sprintf("recurring %d 0.40 (minimum 1.10 of least@1; usage 0.70; 17 of 31 days), recurring %d 1.90 (minimum 2.00 of least@1; usage 0.00; 28 of 28 days), owed %[2]d 0.10 (minimum 2.00 of least@1; usage 0.00; 28 of 28 days)", january, february))
 	r.grant(10*eur, 0, 0)
 	r.entries = nil
 	r.octets(command.Start, "t", march+5000, 0, 0)
@@ -93,33 +93,33 @@ func TestWhoOwesTheMinimumOfAMonth(t *testing.T) {
 			r.octets(command.Start, "s", february, 0, 0)
 			r.octets(command.Interim, "s", february, 60, 1000)
 			r.octets(command.Stop, "s", february, 120, 2000)
-		}, "recurring 1798761600 2.00 (minimum 2.00 of least@1; usage 0.00)"},
+		}, "recurring 1798761600 1.10 (minimum 1.10 of least@1; usage 0.00; 17 of 31 days)"},
 		{"a report that spans the month's end counts in January", func(r *region) {
 			r.reach(february - 100)
 			r.octets(command.Start, "s", february-100, 0, 0)
 			r.octets(command.Interim, "s", february-100, 50, 500_000_000)
 			r.reach(february + 100)
-			r.octets(command.Interim, "s", february-100, 200, 1_500_000_000)
+			r.octets(command.Interim, "s", february-100, 200, 600_000_000)
 			r.octets(command.Interim, "s", february-100, 300, 1_700_000_000)
-		}, "recurring 1798761600 0.50 (minimum 2.00 of least@1; usage 1.50)"},
+		}, "recurring 1798761600 0.50 (minimum 1.10 of least@1; usage 0.60; 17 of 31 days)"},
 		{"a version without it from February on: January has it", func(r *region) {
 			next := atLeast()
 			next.Version, next.ValidFrom, next.Usage[0].Counted, next.Usage[0].MinPeriod = 2, february, "", 0
 			r.feed(feed.KindOffering, "least@2", next)
 			r.reach(april)
-		}, "recurring 1798761600 2.00 (minimum 2.00 of least@1; usage 0.00)"},
+		}, "recurring 1798761600 1.10 (minimum 1.10 of least@1; usage 0.00; 17 of 31 days)"},
 		{"a dearer one from February on", func(r *region) {
 			next := atLeast()
 			next.Version, next.ValidFrom, next.Usage[0].MinPeriod = 2, february, 3*eur
 			r.feed(feed.KindOffering, "least@2", next)
 			r.reach(march + 3600)
-		}, "recurring 1798761600 2.00 (minimum 2.00 of least@1; usage 0.00), recurring 1801440000 3.00 (minimum 3.00 of least@2; usage 0.00)"},
+		}, "recurring 1798761600 1.10 (minimum 1.10 of least@1; usage 0.00; 17 of 31 days), recurring 1801440000 3.00 (minimum 3.00 of least@2; usage 0.00; 28 of 28 days)"},
 		{"barred at the end of January, served again in February", func(r *region) {
 			order(r, feed.Order{Action: feed.ActionBar})
 			r.reach(february + 86400)
 			order(r, feed.Order{Action: feed.ActionUnbar})
 			r.reach(march + 3600)
-		}, "recurring 1801440000 2.00 (minimum 2.00 of least@1; usage 0.00)"},
+		}, "recurring 1801440000 2.00 (minimum 2.00 of least@1; usage 0.00; 28 of 28 days)"},
 		{"terminated in January: the month is not over", func(r *region) {
 			order(r, feed.Order{Action: feed.ActionTerminate})
 			r.reach(march)
@@ -128,16 +128,16 @@ func TestWhoOwesTheMinimumOfAMonth(t *testing.T) {
 			r.reach(february + 60)
 			order(r, feed.Order{Action: feed.ActionTerminate})
 			r.reach(march)
-		}, "recurring 1798761600 2.00 (minimum 2.00 of least@1; usage 0.00)"},
+		}, "recurring 1798761600 1.10 (minimum 1.10 of least@1; usage 0.00; 17 of 31 days)"},
 		{"a region that was away for two months", func(r *region) {
 			r.now = march + 90_000
 			r.tick(0)
 			r.tick(60)
-		}, "recurring 1798761600 2.00 (minimum 2.00 of least@1; usage 0.00), recurring 1801440000 2.00 (minimum 2.00 of least@1; usage 0.00)"},
+		}, "recurring 1798761600 1.10 (minimum 1.10 of least@1; usage 0.00; 17 of 31 days), recurring 1801440000 2.00 (minimum 2.00 of least@1; usage 0.00; 28 of 28 days)"},
 		{"an epoch that began in January does not know all of it", func(r *region) {
 			r.s.Since = t0
 			r.reach(march + 3600)
-		}, "recurring 1801440000 2.00 (minimum 2.00 of least@1; usage 0.00)"},
+		}, "recurring 1801440000 2.00 (minimum 2.00 of least@1; usage 0.00; 28 of 28 days)"},
 	} {
 		r := newRegion(t, 100*eur, atLeast())
 		c.do(r)
@@ -148,7 +148,7 @@ func TestWhoOwesTheMinimumOfAMonth(t *testing.T) {
 	}
 }
 
-// By hand, from Friday, 15 January 2027, on: the week from the 11th costs 2.00 by the version
+// By hand, from Friday, 15 January 2027, on: three days of the week from the 11th cost 0.86 by the version
 // in force when it began; the month of the one from the 16th on begins where that week ends,
 // on the 18th. In the other zone February begins an hour before January has ended.
 func TestAMinimumWhosePeriodsChange(t *testing.T) {
@@ -158,10 +158,11 @@ func TestAMinimumWhosePeriodsChange(t *testing.T) {
 		every  *tariff.Period
 		change func(o *tariff.Offering)
 		want   []int64
+		cost   money.Amount
 	}{
 		{"weeks, then months", &tariff.Period{Unit: tariff.Week, Count: 1}, func(o *tariff.Offering) { o.Usage[0].Every = nil },
-			[]int64{january + 10*day, january + 17*day}},
-		{"another zone", nil, func(o *tariff.Offering) { o.Zone, o.TZData = "Europe/Berlin", zones.Latest }, []int64{january}},
+			[]int64{january + 10*day, january + 17*day}, 2_860_000},
+		{"another zone", nil, func(o *tariff.Offering) { o.Zone, o.TZData = "Europe/Berlin", zones.Latest }, []int64{january}, 1_100_000},
 	} {
 		first, next := atLeast(), atLeast()
 		first.Usage[0].Every, next.Usage[0].Every = c.every, c.every
@@ -178,8 +179,31 @@ func TestAMinimumWhosePeriodsChange(t *testing.T) {
 				got = append(got, from)
 			}
 		}
-		if !slices.Equal(got, c.want) || r.available() != 100*eur-money.Amount(2*len(got))*eur {
+		if !slices.Equal(got, c.want) || r.available() != 100*eur-c.cost {
 			t.Errorf("%s: charged the periods from %v, %s left, want %v", c.name, got, r.available(), c.want)
 		}
+	}
+}
+
+// The service begins on 15 January, and changes its plan on the 22nd.
+func TestAMinimumCountsTheDaysOfThePlansThatHaveIt(t *testing.T) {
+	for _, c := range []struct {
+		name string
+		old  money.Amount
+		want string
+	}{
+		{"from a plan without one", 0, "recurring 1798761600 0.65 (minimum 0.65 of next@1; usage 0.00; 10 of 31 days)"},
+		{"from an equal plan", 2 * eur, "recurring 1798761600 1.10 (minimum 1.10 of next@1; usage 0.00; 17 of 31 days)"},
+	} {
+		old, next := atLeast(), atLeast()
+		old.Usage[0].MinPeriod, next.ID = c.old, "next"
+		r := newRegion(t, 100*eur, old, next)
+		r.s.Policy.TombstoneLife = 3600 // so that only the minimum keeps the old plan in mind
+		r.reach(january + 21*86400)
+		r.want("the change", r.answer(feed.Order{Action: feed.ActionChange, Offering: "next"}), "executed")
+		r.reach(february - 86400)
+		r.reloaded()
+		r.reach(february + 3600)
+		r.want(c.name, r.least(), c.want)
 	}
 }

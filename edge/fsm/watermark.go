@@ -68,7 +68,7 @@ func (s *State) closePeriods() {
 	if !s.serving() || s.RenewalsHeld {
 		return
 	}
-	until := hourOf(s.seconds() - max(eventAge, s.Policy.RenewalSpread))
+	until := hourOf(s.seconds() - max(eventAge, s.Policy.RenewalSpread, s.minimumLag()))
 	if s.ClosedUntil == 0 { // what was before the region serves is not its to close, until it closes more
 		s.ClosedUntil = max(until, 1)
 		return

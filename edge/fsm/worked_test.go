@@ -155,7 +155,7 @@ func TestWorkedAtTheEdge(t *testing.T) {
 		{"at most 5.00 a session", each + `max_event: 5, rates: [{price: 1.00 per MB}]}]`, "", 100, "s 9, t 3", "92.00"},
 		{"at most 5.00 a month", month + `max_period: 5, rates: [{price: 1.00 per MB}]}]`, "", 100, "s 4, t 4", "95.00"},
 		{"at most 5.00 a day", month + `every: day, max_period: 5, rates: [{price: 1.00 per MB}]}]`, "", 100, "s 9, @01-16 09:00, t 9", "90.00"},
-		{"at least 5.00 a month", month + `min_period: 5, rates: [{price: 1.00 per MB}]}]`, "", 100, "s 2, @02-01 02:00", "95.00"},
+		{"at least 5.00 a month, for 17 of 31 days", month + `min_period: 5, rates: [{price: 1.00 per MB}]}]`, "", 100, "s 2, @02-01 02:00", "97.26"},
 		{"at least 5.00 a month, and not of one in which it is changed", month + `min_period: 5, rates: [{price: 1.00 per MB}]}]`, plain, 100, "s 2, to b, @02-01 02:00", "98.00"},
 		{"at least 9.00, whatever the tier", each + `min_event: 9, ` + vol + `}]`, "", 100, "s 8, s 16", "91.00"},
 		{"2 are free: 6 x 1.00, then 14 x 0.50", each + `free: {units: 2MB}, ` + vol + `}]`, "", 100, "s 8, s 16", "93.00"},

@@ -51,6 +51,8 @@ type contracted struct {
 	facts  contract.Facts
 	lapsed bool  // what fell due could not be paid
 	retry  int64 // of a lapsed one: when its money will be enough; 0 = never
+
+	minimumSince map[string]int64 // by component: see beginMinimums
 }
 
 // plan is the version in force, linked to the one before while the contract is still on that.
@@ -189,6 +191,7 @@ func (t *Trial) change(e *Event, c *contracted, at int64, lang why.Language, out
 	list, err := contract.Change(c.plan(), to.contract(), c.state, c.withVolume(), at)
 	t.conclude(e, c, list, err, lang, out)
 	c.state.Promotion = e.Promotion
+	c.beginMinimums(from.v, to, at)
 	delete(t.people, [2]string{e.Subscription, e.Offering})
 	c.p = t.person(e, to, at)
 	c.p.under = c

@@ -97,7 +97,7 @@ func TestLife(t *testing.T) {
 	const head = "event,offering,start,quantity,born,holds\n"
 	for _, c := range []struct{ name, events, balances, want string }{
 		{"set-up and part; a new price from April", "activate,basic,2026-03-11T10:00:00Z\nrenew,,2026-05-01T00:00:00Z\n", "",
-			"one-time set-up 5.00; fee fee 21.00, 21 of 31 days; minimum data 2.00; fee fee 40.00; fee fee 40.00"},
+			"one-time set-up 5.00; fee fee 21.00, 21 of 31 days; minimum data 1.35; fee fee 40.00; fee fee 40.00"},
 		{"change by the day", "activate,basic,2026-03-11T10:00:00Z\nchange,large,2026-03-22T08:00:00Z\n,,2026-03-23T00:00:00Z,1GB\ncancel,,2026-03-31T12:00:00Z\n", "",
 			"one-time set-up 5.00; fee fee 21.00, 21 of 31 days; credit fee -10.00, 10 of 21 days; fee access 20.00, 10 of 31 days; data 0.00"},
 		{"born on 12 March; a customer of television", "activate,basic,2026-03-12T10:00:00Z,,1990-03-12,tv\n", "",

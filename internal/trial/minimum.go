@@ -21,13 +21,21 @@ func (p *person) openMinimums(at time.Time) {
 	}
 }
 
-// least is what a period of a component that begins at a time costs at least.
-func (t *Trial) least(p *person, component string, at time.Time) money.Amount {
-	v := t.following(p.at(at.Unix()), at.Unix())
-	if i := v.plan.Component(component); i >= 0 {
-		return v.Usage[i].MinPeriod
+// least is what some days of a component's period cost at least, if the period begins at a time.
+func (t *Trial) least(p *person, component string, at time.Time, days, of int64) money.Amount {
+	return t.following(p.at(at.Unix()), at.Unix()).Minimum(component, days, of)
+}
+
+// beginMinimums notes the minimums that begin with a plan change, because the old plan lacks them.
+func (c *contracted) beginMinimums(from, to *version, at int64) {
+	if c.minimumSince == nil {
+		c.minimumSince = map[string]int64{}
 	}
-	return 0
+	for i := range to.Usage {
+		if name := to.Usage[i].Name; from.Minimum(name, 1, 1) == 0 {
+			c.minimumSince[name] = at
+		}
+	}
 }
 
 // byPeriod are the components that are counted by period, those of versions before among them:
@@ -58,7 +66,9 @@ func (t *Trial) minimums(e *Event, c *contracted, at int64, lang why.Language, o
 				break
 			}
 			begin, until := c.p.v.within(u.CountedEvery(), tariff.Calendar, c.p.began, k.until.Add(-time.Second))
-			least := t.least(c.p, u.Name, begin)
+			since := max(c.state.Activated, c.minimumSince[u.Name])
+			days, of := c.p.v.plan.DaysSince(since, begin.Unix(), until.Unix())
+			least := t.least(c.p, u.Name, begin, days, of)
 			if least == 0 && u.MinPeriod == 0 {
 				break // the next usage begins anew
 			}
@@ -71,7 +81,7 @@ func (t *Trial) minimums(e *Event, c *contracted, at int64, lang why.Language, o
 			}
 			_, next := c.p.v.within(u.CountedEvery(), tariff.Calendar, c.p.began, k.until)
 			c.p.periods[u.Name] = &counted{version: c.p.v.Version, plan: c.p.v.plan, until: next, session: charging.Session{Context: rating.Context{Component: c.p.v.plan.Component(u.Name)}}}
-			if t.least(c.p, u.Name, k.until) == 0 {
+			if t.least(c.p, u.Name, k.until, 1, 1) == 0 {
 				delete(c.p.periods, u.Name)
 			}
 			c.p.rearm(u.Name, true)

@@ -82,7 +82,7 @@ func TestAVersionAddsFees(t *testing.T) {
 		{"a first fee", "", "{name: fee, price: 3, every: month}", "", "", "fee 01-20 3.00, fee 02-20 3.00"},
 		{"a shorter cycle", year, month, "", "", "fee 01-10 0.27, fee 01-20 1.00"}, // 10 of 365 days
 		{"a minimum", "", "", "", least, "calls 02-01 2.00"},
-		{"no minimum", "", "", least, "", "calls 01-01 2.00"},
+		{"no minimum", "", "", least, "", "calls 01-01 1.42"}, // 22 of 31 days
 	} {
 		rows := try(t, sheet("", c.old, c.least)+"---\n"+sheet("valid_from: 2026-01-20T00:00:00Z\n", c.new, c.leastLater),
 			"event,subscription,start\nactivate,s,2026-01-10T00:00:00Z\nrenew,s,2026-03-15T00:00:00Z\n", "", why.Language(""))

@@ -12,7 +12,6 @@ import (
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/replay"
-	"meridian/internal/pure/tariff"
 )
 
 // Minimum is what a correction changes of a component's period that costs something at
@@ -29,6 +28,7 @@ type Minimum struct {
 type least struct {
 	ref, subscription, component string
 	from, until                  int64 // Unix seconds
+	days, of                     int64 // see journal.Least
 
 	asked   money.Amount // what it was to cost at least
 	right   money.Amount // and is, where the version that the run corrects was in force
@@ -46,14 +46,17 @@ func leastRef(e *journal.Entry, p *journal.UsagePart) string {
 	return fmt.Sprintf("%s/%s/%d", e.Subscription, p.Component, p.Period)
 }
 
-// leastBy is what a component's period costs at least by a version.
-func leastBy(o *tariff.Offering, component string) money.Amount {
-	for i := range o.Usage {
-		if o.Usage[i].Name == component {
-			return o.Usage[i].MinPeriod
-		}
+// countDays finds for how many of its days a period has a minimum, where no entry says so.
+func (l *least) countDays(x *run) {
+	k := x.contracts[l.subscription]
+	if k == nil {
+		return
 	}
-	return 0
+	_, since := k.offering(l.until - 1)
+	if since == k.CreatedAt/1_000_000 {
+		since = cmp.Or(k.FirstDay, since)
+	}
+	l.days, l.of = x.new.plan.DaysSince(since, l.from, l.until)
 }
 
 // minima finds the periods of an account that cost something at least.
@@ -101,7 +104,8 @@ func (s *Service) minima(ctx context.Context, tx store.Tx, x *run, entries []led
 			return err
 		}
 		if in != nil {
-			l.ask(x, in.Version, leastBy(in.Offering, l.component))
+			l.countDays(x)
+			l.ask(x, in.Version, in.Minimum(l.component, l.days, l.of))
 		}
 	}
 	return nil
@@ -151,7 +155,7 @@ func (x *run) bySession(list map[string]*least, e *journal.Entry) {
 // ask says what a period was to cost at least, by which version.
 func (l *least) ask(x *run, version uint32, asked money.Amount) {
 	if l.asked, l.right, l.mine = asked, asked, version == x.Version; l.mine {
-		l.right = leastBy(x.new.Offering, l.component)
+		l.right = x.new.Minimum(l.component, l.days, l.of)
 	}
 }
 
@@ -169,6 +173,7 @@ func (x *run) lacked(rec *ledger.Record) {
 	}
 	l := x.least(e.Ref, e.Subscription, component, from)
 	l.usage, l.charged, l.until = said.Usage, true, from+e.Quantity
+	l.days, l.of = said.Days, said.Of
 	l.ask(x, said.Version, said.Minimum)
 	l.fee.Place, l.fee.Entry = rec.Place(), e
 	if e.Kind == journal.KindOwed {

@@ -315,7 +315,7 @@ func (s *Service) idle(ctx context.Context, tx store.Tx, x *run, made, fresh []C
 		k := x.contracts[id]
 		for i := range x.new.Usage {
 			u := &x.new.Usage[i]
-			if u.MinPeriod == 0 || leastBy(x.old.Offering, u.Name) > 0 {
+			if u.MinPeriod == 0 || x.old.Minimum(u.Name, 1, 1) > 0 {
 				continue
 			}
 			for at := max(k.CreatedAt/1_000_000, x.From/1_000_000, x.old.ValidFrom); ; {
@@ -361,6 +361,7 @@ func (x *run) unused(k *contract, component string, from, until int64) *least {
 		return nil
 	}
 	l := &least{ref: ref, subscription: k.ID, component: component, from: from, until: until, idle: true}
+	l.countDays(x)
 	l.ask(x, x.Version, 0)
 	l.fee.Place, l.fee.Entry = ledger.Place{Region: ref}, nothing(k.Account, k.ID, ref, x.Offering, x.Version, until)
 	return l

@@ -57,6 +57,7 @@ func testReratingLeast(t *testing.T, open Opener) {
 // January. Nobody used anything in November and December. Who was served until a month's end owes it:
 // one who was barred for a while, and not who was barred or had left by then. What somebody had before he
 // changed his offering is not known where nothing was charged; he owes it for the month in which he came.
+// The last 10 days of November cost 0.27, and the last 19 of December 0.49.
 func testReratingIdle(t *testing.T, open Opener) {
 	w := NewWorld(t, open)
 	o := Offering("least")
@@ -93,14 +94,14 @@ func testReratingIdle(t *testing.T, open Opener) {
 	for _, l := range got.Lines {
 		owed[l.Account] = l.Owed
 	}
-	if want := map[string]money.Amount{"a-stays": 1_600_000, "a-barred": 800_000, "a-back": 1_600_000, "a-left": 800_000, "a-came": 800_000}; !reflect.DeepEqual(owed, want) || len(got.Skipped) != 1 {
+	if want := map[string]money.Amount{"a-stays": 1_070_000, "a-barred": 270_000, "a-back": 1_070_000, "a-left": 270_000, "a-came": 490_000}; !reflect.DeepEqual(owed, want) || len(got.Skipped) != 1 {
 		t.Errorf("owed %v, want %v: %+v", owed, want, got)
 	}
 	if got := w.page(request, "run-2"); got.Before != 7 || got.Records != 0 || got.Owed != 0 {
 		t.Errorf("again: %+v", got)
 	}
 	const november = december/1_000_000 - 30*86400
-	if a, err := w.Explain.Of(w.Ctx, fmt.Sprintf("correction/s-stays/usage/%d/0/0/2", november), why.English); err != nil || !a.Explained || a.Recomputed != "0.80" {
+	if a, err := w.Explain.Of(w.Ctx, fmt.Sprintf("correction/s-stays/usage/%d/0/0/2", november), why.English); err != nil || !a.Explained || a.Recomputed != "0.27" {
 		t.Errorf("why: %v, %+v", err, a)
 	}
 	w.holds("V1", "V7")
@@ -117,7 +118,7 @@ func (w *World) has(name, offering string) {
 	}))
 }
 
-// By hand. A megabyte costs 0.02 by version 1, and November should have cost 0.80 at least. Who used
+// By hand. A megabyte costs 0.02 by version 1, and 10 days of November should have cost 0.80 at least. Who used
 // 25 MB on its 22nd owes 0.30 for it, who used 50 MB nothing, who used nothing 0.80: also where the run,
 // or the part of the ledger that is read at once, in which November ends has no usage of it.
 func testReratingIdleParts(t *testing.T, open Opener) {
@@ -154,7 +155,7 @@ func testReratingIdleParts(t *testing.T, open Opener) {
 	}
 	w.Ingest(e, e.All())
 	w.clock.Store(start + 20*day)
-	o.Usage[0].MinPeriod, o.ValidFrom = 800_000, start/1e6+41*86400
+	o.Usage[0].MinPeriod, o.ValidFrom = 2_400_000, start/1e6+41*86400
 	w.version(o)
 	want := map[string]money.Amount{"a-idle": 800_000, "a-some": 300_000}
 	const end = start + 20*day

@@ -104,6 +104,7 @@ type Charge struct {
 
 	Counted  money.Amount // of the price after promotions, what State.Carry pays; Amount is the rest
 	Withheld money.Amount // of a credit, the value of its days that is not refunded, because State.Carry had paid it
+	Tapered  money.Amount // what a personal discount that is bound to the plan has taken off
 	Arrears  bool         // a fee for days that have been used
 
 	// Offering and Version are set if the charge is not by the version in force.

@@ -17,8 +17,8 @@ const (
 	DiscountName    = "Personal discount"
 )
 
-// Discount is what staff have taken off the fees of one service. It applies after the promotions, to each fee of its
-// offering that begins at or after From and before Until.
+// Discount is what staff have taken off the fees of one service. It applies after the promotions, to each fee that
+// begins at or after From and before Until. One that does not follow the service applies only to its offering.
 type Discount struct {
 	Offering string         `json:"offering"`
 	From     int64          `json:"from"`
@@ -27,11 +27,43 @@ type Discount struct {
 	Amount   money.Amount   `json:"amount_micro,omitempty"` // off a whole period of the offering's highest fee
 	SetUp    bool           `json:"set_up,omitempty"`       // it reduces the one-time charges instead
 
+	// These are set if it follows the service: see Following.
+	Yearly money.Amount `json:"yearly_micro,omitempty"` // what it took off a year's list prices when it was given
+	Months int64        `json:"months,omitempty"`       // the longest period of those fees
+
 	Imported bool `json:"imported,omitempty"` // it has also reduced the days that another billing system charged
 }
 
+// Following returns the discount as one that follows the service to every plan and version. It is never worth more a
+// month than it is on o, which is the version that it is given on.
+func (d Discount) Following(o *tariff.Offering) Discount {
+	if len(o.Recurring) == 0 {
+		return d
+	}
+	d.Yearly, d.Months = money.Amount(d.Percent.Of(int64(Yearly(o)))), LongestMonths(o)
+	if d.Amount > 0 {
+		p := Plan{Offering: o}
+		fee := p.recurring(p.highestFee())
+		d.Yearly = yearly(&tariff.Recurring{Price: min(d.Amount, fee.Price), Every: fee.Every})
+	}
+	return d
+}
+
+// Follows reports whether the discount goes with the service to its next plan.
+func (d Discount) Follows() bool { return d.Yearly > 0 }
+
+// AppliesTo reports whether the discount reduces the charges of an offering.
+func (d Discount) AppliesTo(offering string) bool { return d.Follows() || d.Offering == offering }
+
+// BindToPlans makes discounts what they are below feature level 10, where each applies only to its own offering.
+func BindToPlans(list []Discount) {
+	for i := range list {
+		list[i].Yearly, list[i].Months = 0, 0
+	}
+}
+
 // name states the terms in a ledger entry, from which the charge is explained later.
-func (d *Discount) name() string {
+func (d Discount) name() string {
 	if d.Percent > 0 {
 		return DiscountName + " " + d.Percent.Text()
 	}
@@ -54,33 +86,106 @@ func DiscountRule(r rating.Reduction) *tariff.Promotion {
 
 // discounted reports whether the service has had a personal discount on an offering.
 func (f *Facts) discounted(offering string) bool {
-	return f != nil && slices.ContainsFunc(f.Discounts, func(d Discount) bool { return d.Offering == offering })
+	return f != nil && slices.ContainsFunc(f.Discounts, func(d Discount) bool { return d.AppliesTo(offering) })
 }
 
 func (p *Plan) highestFee() string {
 	return slices.MaxFunc(p.Recurring, func(a, b tariff.Recurring) int { return cmp.Compare(yearly(&a), yearly(&b)) }).Name
 }
 
-// discount takes a personal discount off what the promotions have left of a fee.
+// discount takes personal discounts off what the promotions have left of a charge: first the newest one that follows
+// the service, and then one that is bound to the plan, such as a taper.
 func (p *Plan) discount(f *Facts, c *Charge) error {
-	if f == nil || c.Kind != Fee && c.Kind != OneTime || c.Amount <= 0 {
+	if f == nil || c.Kind != Fee && c.Kind != OneTime {
 		return nil
 	}
-	i := slices.IndexFunc(f.Discounts, func(d Discount) bool {
-		return d.Offering == p.ID && d.SetUp == (c.Kind == OneTime) && d.From <= c.From && c.From < d.Until
-	})
-	if i < 0 || f.Discounts[i].Amount > 0 && c.Component != p.highestFee() {
+	covers := func(d Discount) bool {
+		return d.AppliesTo(p.ID) && d.SetUp == (c.Kind == OneTime) && d.From <= c.From && c.From < d.Until
+	}
+	for _, d := range slices.Backward(f.Discounts) {
+		if d.Follows() && covers(d) {
+			if err := p.takeOff(d, c); err != nil {
+				return err
+			}
+			break
+		}
+	}
+	bound := slices.IndexFunc(f.Discounts, func(d Discount) bool { return !d.Follows() && covers(d) })
+	if bound < 0 {
 		return nil
 	}
-	d := &f.Discounts[i]
-	rule, err := plain(&tariff.Promotion{ID: DiscountID, Name: d.name(), Percent: d.Percent, Amount: d.Amount}, 0, c.Days, c.Of)
+	before := c.Amount
+	err := p.takeOff(f.Discounts[bound], c)
+	c.Tapered = before - c.Amount
+	return err
+}
+
+// takeOff reduces a charge by one discount. A percentage that exceeds its ceiling gives way to that amount.
+func (p *Plan) takeOff(d Discount, c *Charge) error {
+	if c.Amount <= 0 || d.Amount > 0 && c.Component != p.highestFee() {
+		return nil
+	}
+	most, limited, err := p.ceiling(d, c)
 	if err != nil {
 		return err
 	}
-	facts := rating.Facts{At: c.Due, Component: c.Component, Unit: p.unit(), Rounding: p.rounding()}
-	off, left, err := rating.Reduce([]tariff.Promotion{rule}, &facts, c.Amount)
+	off, left, err := p.reduce(Discount{Amount: most}, c)
+	if err != nil {
+		return err
+	}
+	if !limited || d.Percent > 0 {
+		asGiven, rest, err := p.reduce(d, c)
+		if err != nil {
+			return err
+		}
+		if !limited || rest >= left {
+			off, left = asGiven, rest
+		}
+	}
 	c.Off, c.Amount = append(c.Off, off...), left
-	return err
+	return nil
+}
+
+func (p *Plan) reduce(d Discount, c *Charge) (off []rating.Reduction, left money.Amount, _ error) {
+	rule, err := plain(&tariff.Promotion{ID: DiscountID, Name: d.name(), Percent: d.Percent, Amount: d.Amount}, 0, c.Days, c.Of)
+	if err != nil {
+		return nil, 0, err
+	}
+	facts := rating.Facts{At: c.Due, Component: c.Component, Unit: p.unit(), Rounding: p.rounding()}
+	return rating.Reduce([]tariff.Promotion{rule}, &facts, c.Amount)
+}
+
+// ceiling returns the most that a discount may take off a whole period of a charge's fee, if it is limited there.
+// The fees share the ceiling of a percentage by their prices. A fee for more months than the discount was given on gets
+// only those that are left of it.
+func (p *Plan) ceiling(d Discount, c *Charge) (_ money.Amount, limited bool, _ error) {
+	if !d.Follows() {
+		return 0, false, nil
+	}
+	fee, all := p.recurring(c.Component), int64(Yearly(p.Offering))
+	price, whole := int64(fee.Price), all
+	if d.Amount > 0 {
+		whole = int64(yearly(fee))
+	}
+	most, err := money.MulDiv(int64(d.Yearly), price, max(whole, 1), money.HalfUp)
+	if err != nil {
+		return 0, false, err
+	}
+	limited = d.Amount > 0 || d.Percent.Of(all) > int64(d.Yearly)
+
+	const longestMonth = 31 * secondsPerDay
+	left := max((d.Until-c.From+longestMonth-1)/longestMonth, d.Months, 1) * c.Of
+	if charged := monthsOf(fee) * c.Days; left < charged {
+		if !limited {
+			most = d.Percent.Of(price)
+		}
+		if most, err = money.MulDiv(most, left, charged, money.HalfUp); err != nil {
+			return 0, false, err
+		}
+		limited = true
+	}
+	unit := p.unit()
+	return (money.Amount(most) + unit/2) / unit * unit, limited, nil
 }
 
 // Saving returns what a discount will take off, and off how many fees, if the service runs from now on.
@@ -97,12 +202,14 @@ func (x Position) Saving(d Discount) (sum money.Amount, fees int, _ error) {
 	return sum, fees, err
 }
 
-// PersonalDiscount returns what one has taken off the charge.
-func (c *Charge) PersonalDiscount() money.Amount {
-	if n := len(c.Off); n > 0 && c.Off[n-1].Promotion == DiscountID {
-		return c.Off[n-1].Amount
+// PersonalDiscount returns what personal discounts have taken off the charge.
+func (c *Charge) PersonalDiscount() (sum money.Amount) {
+	for _, r := range c.Off {
+		if r.Promotion == DiscountID {
+			sum += r.Amount
+		}
 	}
-	return 0
+	return sum
 }
 
 // Taper returns the discounts that spread a rise of the monthly bill over some months: all of it is taken off in the

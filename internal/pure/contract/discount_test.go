@@ -46,3 +46,32 @@ func TestALedgerEntryStatesItsDiscount(t *testing.T) {
 		}
 	}
 }
+
+// Each discount is given on a fee of 62.00 a month, and lasts for January to March.
+func TestADiscountFollowsAndKeepsItsWorth(t *testing.T) {
+	fees := func(list ...tariff.Recurring) *Plan { return plan(t, tariff.Offering{Recurring: list}) }
+	router := with(fee("24.00"), func(r *tariff.Recurring) { r.Name = "router" })
+	year := with(fee("744.00"), func(r *tariff.Recurring) { r.Every.Unit = tariff.Year })
+	most, ten := Discount{Percent: 700_000}, Discount{Amount: 10_000_000}
+	for _, c := range []struct {
+		name     string
+		plan     *Plan
+		discount Discount
+		want     string
+	}{
+		{"an equal plan", fees(fee("62.00")), most, "130.20 off 3"},
+		{"a cheaper plan", fees(fee("30.00")), most, "63.00 off 3"},
+		{"a dearer plan", fees(fee("124.00")), most, "130.20 off 3"},
+		{"two fees share the limit", fees(fee("100.00"), router), most, "130.20 off 6"},
+		{"a year gets three months", fees(year), most, "130.20 off 1"},
+		{"an amount", fees(fee("124.00"), router), ten, "30.00 off 3"},
+		{"an amount off a year", fees(year), ten, "30.00 off 1"},
+	} {
+		d := c.discount.Following(fees(fee("62.00")).Offering)
+		d.Offering, d.From, d.Until = "other", instant(t, "2027-01-01T00:00Z"), instant(t, "2027-04-01T00:00Z")
+		sum, n, err := Position{Plan: c.plan, State: &State{}, Now: d.From}.Saving(d)
+		if got := fmt.Sprint(sum, " off ", n); err != nil || got != c.want {
+			t.Errorf("%s: %s, %v; want %s", c.name, got, err, c.want)
+		}
+	}
+}

@@ -26,6 +26,7 @@ func (p *Plan) ImportedValue(f *Facts, fee *tariff.Recurring, days, of int64) (m
 	for _, d := range f.Discounts {
 		if d.Imported {
 			c := Charge{Kind: Fee, Component: fee.Name, From: d.From, Days: days, Of: of, Amount: price}
+			d.Yearly = 0 // those days were charged on its own plan
 			err := p.discount(&Facts{Discounts: []Discount{d}}, &c)
 			return c.Amount, err
 		}

@@ -49,10 +49,15 @@ func periodsPerYear(r *tariff.Recurring) int64 {
 func LongestMonths(o *tariff.Offering) int64 {
 	months := int64(1)
 	for i := range o.Recurring {
-		periods := periodsPerYear(&o.Recurring[i])
-		months = max(months, (monthsPerYear*money.Micro+periods/2)/periods)
+		months = max(months, monthsOf(&o.Recurring[i]))
 	}
 	return months
+}
+
+// monthsOf rounds a fee's period to whole months.
+func monthsOf(r *tariff.Recurring) int64 {
+	periods := periodsPerYear(r)
+	return (monthsPerYear*money.Micro + periods/2) / periods
 }
 
 // Monthly returns what each fee costs in an average month after its discounts. It goes by the fee's first whole period

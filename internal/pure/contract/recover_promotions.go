@@ -28,9 +28,10 @@ func (p *Plan) recall(s *State, discounts []Discounted) {
 			if l.former != nil || first[x.ID] == 0 {
 				continue
 			}
-			w := p.span(l.fee, &Part{Anchor: l.Anchor, Next: first[x.ID]})
+			then := Part{Component: l.Component, Anchor: p.anchorAt(l, first[x.ID]), Next: first[x.ID]}
+			w := p.span(l.fee, &then)
 			c := Charge{Kind: Fee, Component: l.Component, From: first[x.ID], midPeriod: w.from != w.begin}
-			if ends, calendar := p.ends(s, x, &c); calendar {
+			if ends, calendar := p.ends(&State{Parts: []Part{then}, Uses: s.Uses}, x, &c); calendar {
 				u := s.useOf(x.ID, l.Component)
 				u.Periods, u.Ends = 1, ends
 			}
@@ -47,6 +48,19 @@ func (p *Plan) recall(s *State, discounts []Discounted) {
 			}
 		}
 	}
+}
+
+// anchorAt returns the anchor that a fee had when one of its periods began. A late renewal has moved the anchor of a
+// fee without proration since, unless that start still lies on an anniversary.
+func (p *Plan) anchorAt(l term, start int64) int64 {
+	if p.Before.PromotionsByLastAnchor || l.fee.Anchor == tariff.Calendar || prorates(l.fee) {
+		return l.Anchor
+	}
+	w := p.span(l.fee, &Part{Anchor: l.Anchor, Next: start})
+	if p.clock(l.fee, l.Anchor).instant(w.begin) == start {
+		return l.Anchor
+	}
+	return start
 }
 
 // recallEarlierPlans is recall for the promotions that began on a plan which the service has left. That plan's periods

@@ -3,7 +3,7 @@ package journal
 import "testing"
 
 func TestALeastReadsWhatItWrites(t *testing.T) {
-	for _, l := range []Least{{"basic", 3, 2_000_000, 700_000}, {"home 100 of @town; usage 1", 1, 1, 0}, {"a", 4_294_967_295, 1 << 52, 1 << 52}} {
+	for _, l := range []Least{{"part", 1, 1_940_000, 0, 3, 31}, {"basic", 3, 2_000_000, 700_000, 0, 0}, {"home 100 of @town; usage 1", 1, 1, 0, 0, 0}, {"a", 4_294_967_295, 1 << 52, 1 << 52, 0, 0}} {
 		if got, ok := ReadLeast(l.String()); !ok || got != l {
 			t.Errorf("%q is read as %+v, %t", l, got, ok)
 		}

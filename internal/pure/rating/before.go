@@ -45,4 +45,9 @@ type Before struct {
 	ForgetsPromotions bool
 	// ForgetsWaitingFee recovers a contract without the fee that waits for its hour after a paid period.
 	ForgetsWaitingFee bool
+
+	// Below level 10.
+
+	// PromotionsByLastAnchor recovers the end of a promotion by the anniversary to which a late renewal has moved its fee.
+	PromotionsByLastAnchor bool
 }

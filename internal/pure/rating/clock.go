@@ -13,6 +13,14 @@ func (p *Plan) Local(t int64) (day, second int64) {
 	return day, second
 }
 
+// DaysSince returns how many days of a calendar period lie on or after the day of an instant, and how many it has.
+func (p *Plan) DaysSince(since, from, until int64) (days, of int64) {
+	first, _ := p.Local(from)
+	last, _ := p.Local(until - 1)
+	start, _ := p.Local(max(since, from))
+	return max(last-start+1, 0), last - first + 1
+}
+
 // Instant is when the offering's zone shows a second of a day: the first of two
 // when the clocks are put back, and as long after the change as it would have been
 // when they are put forward.

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // least is what a period lacked of what it costs at least: entries of one reference, one
@@ -32,7 +33,7 @@ func (w *walk) minimum(e *journal.Entry) {
 			}
 		}
 		if p := w.a.prices[offeringKey{l.Offering, l.Version}]; p != nil {
-			if u := p.component(component); u == nil || u.MinPeriod != l.Minimum {
+			if u := p.component(component); u == nil || !isShare(&l, u.MinPeriod, p) {
 				v.fail("%s: %s version %d has no minimum of %s for component %q", w.here(), l.Offering, l.Version, l.Minimum, component)
 			}
 		}
@@ -43,6 +44,16 @@ func (w *walk) minimum(e *journal.Entry) {
 		}
 	}
 	w.least.paid = w.least.paid.plus(e.Amount)
+}
+
+// isShare reports whether a stated minimum is its days' share of the whole one, within a minor unit.
+func isShare(l *journal.Least, whole money.Amount, p *price) bool {
+	if l.Days == l.Of {
+		return l.Minimum == whole
+	}
+	exact, err := money.MulDiv(int64(whole), l.Days, l.Of, money.Floor)
+	gap := l.Minimum - money.Amount(exact)
+	return err == nil && max(gap, -gap) < p.offering.Currency.MinorUnit()
 }
 
 // closeLeast compares what was charged of a minimum with what was lacking, once an entry of

@@ -16,7 +16,7 @@ func (x *explain) least(c *charged, s *Charge) {
 		}
 		x.priced(v)
 		s.From, s.To = day(v, c.from), day(v, c.from+x.q.Entry.Quantity)
-		if i := v.Plan.Component(c.component); i < 0 || v.Usage[i].MinPeriod != l.Minimum {
+		if v.Minimum(c.component, l.Days, l.Of) != l.Minimum {
 			x.unexplained("%s version %d has no minimum of %s for %s", v.ID, v.Version, l.Minimum, c.component)
 		}
 		return

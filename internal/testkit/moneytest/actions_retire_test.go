@@ -134,7 +134,6 @@ func retirePlan(t *turn) string {
 	}
 	s.waiting = &waitingChange{order: outlook.Scheduled[0].Order, plan: p, at: at - 15, imposed: true,
 		terms: slices.Clone(s.terms)}
-	s.personal = slices.DeleteFunc(s.personal, func(d personalDiscount) bool { return d.plan == p && d.until > t.now })
 	if row.New > row.Old {
 		s.waiveAfter(at.day())
 	}

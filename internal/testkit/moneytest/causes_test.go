@@ -116,11 +116,11 @@ func exitCauseCases() []causeCase {
 			c.moveTo("high", "period_end")
 			leave(c)
 		}, "-4.00"},
-		{"a lost discount is a rise", "bound", func(c *customer) {
+		{"a discount follows, so the bill is equal", "bound", func(c *customer) {
 			c.do("/v1/subscriptions/"+c.id+"/discounts", object{"percent": "50", "until": "2028-12-01", "reason": "a friend"}, nil)
-			c.want("the preview", c.massTotal(c.moveTo("plain", "period_end")), "{31.00 15.50}")
+			c.want("the preview", c.massTotal(c.moveTo("plain", "period_end")), "{15.50 0.00}")
 			leave(c)
-		}, "-2.00"},
+		}, "-122.00"},
 		{"added tax is a rise", "bound", func(c *customer) {
 			c.want("the preview", c.massTotal(c.moveTo("net", "period_end")), "{35.70 4.70}") // 30.00 and its tax
 			leave(c)

@@ -8,20 +8,61 @@ import (
 	"time"
 )
 
-// personalDiscount reduces the fees of one plan that begin within a time.
+// personalDiscount reduces the fees that begin within a time, on any plan.
 type personalDiscount struct {
-	plan        *plan
+	givenOn     []*recurring
 	percent     int64
 	from, until instant
 }
 
-func (s *service) lessPersonal(f *runningFee, price amount) amount {
+func yearlyOf(fees []*recurring) (sum amount) {
+	for _, f := range fees {
+		sum += f.yearly()
+	}
+	return sum
+}
+
+// lessPersonal returns the price of some days of a fee's period after the personal discount. That is never worth more
+// a month than when it was given, and a fee for more months than it was given on gets only those that are left.
+func (s *service) lessPersonal(f *runningFee, price amount, days, of int64) amount {
+	money := f.plan.currency
 	for _, d := range s.personal {
-		if d.plan == f.plan && d.from <= f.next && f.next < d.until {
-			return price - f.plan.currency.share(price, d.percent, 100, true)
+		if f.next < d.from || f.next >= d.until || price == 0 {
+			continue
 		}
+		then, now := yearlyOf(d.givenOn)/money.coin, yearlyOf(s.versionOf(f))/money.coin
+		top, bottom := f.price/money.coin*amount(d.percent)*min(then, now), 100*now
+		months := int64((d.until - f.next + 31*oneDay - 1) / (31 * oneDay))
+		for _, old := range d.givenOn {
+			months = max(months, int64(old.months))
+		}
+		limited := now > then
+		if charged := int64(f.months) * days; months*of < charged {
+			top, bottom, limited = top*amount(months*of), bottom*amount(charged), true
+		}
+		off := money.share(price, d.percent, 100, true)
+		if limited {
+			most := (2*top + bottom) / (2 * bottom) * money.coin
+			off = min(off, money.share(most, days, of, true))
+		}
+		return price - off
 	}
 	return price
+}
+
+// versionOf returns the fees of the version that charges a fee.
+func (s *service) versionOf(f *runningFee) []*recurring {
+	for _, d := range []day{s.owner.today, s.owner.today - 1} {
+		if fees := s.feesOn(d); slices.Contains(fees, f.recurring) {
+			return fees
+		}
+	}
+	for _, v := range f.plan.versions {
+		if slices.Contains(v.fees, f.recurring) {
+			return v.fees
+		}
+	}
+	return []*recurring{f.recurring}
 }
 
 type massChange struct {
@@ -69,18 +110,13 @@ func massDiscount(t *turn) string {
 		return ""
 	}
 	for i := range s.personal {
-		if d := &s.personal[i]; d.plan == s.plan && d.until > t.now {
+		if d := &s.personal[i]; d.until > t.now {
 			t.finishMass(t.mass(object{"action": "end_discount"}, "subscriptions", s.id))
 			d.until = t.now
 			return "end the personal discount"
 		}
 	}
 	percent, last := 1+t.dice.Int64N(60), t.today+day(20+t.dice.IntN(90))
-	if s.waiting != nil && s.waiting.imposed { // a discount beyond a retirement would cancel it
-		if last = min(last, s.waiting.at.day()); last <= t.today+1 {
-			return ""
-		}
-	}
 	request := object{"action": "discount", "percent": fmt.Sprint(percent), "when": (t.today + 1).String(),
 		"until": last.String()}
 	m := t.mass(request, "subscriptions", s.id)
@@ -88,7 +124,7 @@ func massDiscount(t *turn) string {
 		return "try a discount that no fee would get"
 	}
 	t.finishMass(m)
-	s.personal = append(s.personal, personalDiscount{s.plan, percent, (t.today + 1).start(), (last + 1).start()})
+	s.personal = append(s.personal, personalDiscount{s.feesOn(t.today + 1), percent, (t.today + 1).start(), (last + 1).start()})
 	return fmt.Sprintf("give %d%% off until %s", percent, last)
 }
 

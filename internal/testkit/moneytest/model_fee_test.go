@@ -89,10 +89,12 @@ func (f *recurring) perYear() amount {
 func (s *service) chargeFee(f *runningFee, until instant) *charge {
 	first, next := f.period(f.next)
 	price, begin := f.price, f.dayStart(f.next)
+	days, of := int64(1), int64(1)
 	if f.proration != none || f.byDays || until < next {
-		price = f.plan.currency.share(price, f.days(begin, until), f.days(first, next), true)
+		days, of = f.days(begin, until), f.days(first, next)
+		price = f.plan.currency.share(price, days, of, true)
 	}
-	c := s.newFee(f, f.recurring, s.lessPersonal(f, s.discounted(f, price)), begin, until)
+	c := s.newFee(f, f.recurring, s.lessPersonal(f, s.discounted(f, price), days, of), begin, until)
 	s.lastFees[f.plan.id()+f.name].price = price
 	if f.arrears { // its line ends when it is charged
 		c.accrued, c.from, c.until = true, f.next.day(), (min(until, s.owner.now)-1).day()+1

@@ -110,25 +110,25 @@ func TestARetirementKeepsToEachContract(t *testing.T) {
 		Cancels string `json:"cancels_move_at"`
 	}
 	c.post("/v1/subscriptions/after/discounts", discount, &given)
-	c.want("the discount's worth, and whether it cancels the move", []any{given.Worth, given.Cancels != ""}, "[15.50 true]")
+	c.want("the discount's worth, and whether it cancels the move", []any{given.Worth, given.Cancels != ""}, "[15.50 false]")
 	s.post("/v1/orders", object{"subscription": "stuck-tv", "action": "change_offering", "offering": "tv",
 		"not_before": "2027-12-31T23:50:00+01:00", "if_version": 999}) // the region refuses it after the plan's move is due
 	people["buys"].addTV("box")
 	s.wantMail("bound", "37.20 EUR instead of 47.60 EUR", "download speed falls to 100", "without a fee")
 	s.wantMail("fast", "73.78 EUR instead of 36.89 EUR", "discount of 36.89 EUR")
-	s.wantMail("half", "37.20 EUR instead of 18.45 EUR", "personal discount ends")
+	s.wantMail("half", "21.70 EUR instead of 18.45 EUR")
 	s.wantMail("viewer-tv", "33.48 EUR instead of 33.48 EUR", "no longer pause or end")
 	s.wantMail("late", "in advance")
 	s.wantMail("mid", "first renews on 1 Feb 2028")
 	c.want("notices of a lower speed", len(s.listedMail("speed falls")), "2")
 
 	s.advance(object{"to": "2028-02-02"})
-	for _, id := range []string{"buys", "stuck", "after"} {
+	for _, id := range []string{"buys", "stuck"} {
 		s.wantMail(id, "keeps the plan")
 	}
 	for id, want := range map[string]string{
 		"viewer": "home", "viewer-tv": "tv", "waits": "home", "waits-tv": "tv", "buys": "fibre", "buys-tv": "box",
-		"paused": "home", "year": "year", "stuck": "fibre", "stuck-tv": "box", "before": "fibre", "after": "fibre",
+		"paused": "home", "year": "year", "stuck": "fibre", "stuck-tv": "box", "before": "fibre", "after": "home",
 	} {
 		var sub struct {
 			Offering   string
@@ -140,8 +140,8 @@ func TestARetirementKeepsToEachContract(t *testing.T) {
 	for id, want := range map[string]string{ // five days of December with tax, then January and February
 		"viewer": "-152.40", // 5.95 + 36.89 + 37.20, and 5.40 + 2 * 33.48
 		"late":   "-80.04",
-		"half":   "-61.60", // 5.95 + 18.45 + 37.20, as announced
-		"after":  "-61.29", // 5.95 + 18.45 + 36.89
+		"half":   "-46.10", // 5.95 + 18.45 + 21.70, as announced
+		"after":  "-64.54", // 5.95 + 21.39 with its taper of 0.31, + 37.20
 		"paused": "0.00",   // the first day of a pause is free
 	} {
 		c.want("the balance of "+id, c.balance(id), want)
@@ -178,7 +178,7 @@ func (c *customer) wantBoughtForecast(forecast string) {
 		}
 	}
 	c.get(forecasts+"/"+forecast, &report)
-	// home brings 31.26 without tax. The higher rise moves fast (31.00), free (31.26) and half (15.76).
-	c.want("the relaxed rules", report.Relaxed, "[{[slower] 1 0.26 1 0.00} {[dearer] 3 78.02  0.00} "+
+	// home brings 31.26 without tax. The higher rise moves fast (31.00), free (5.21) and half (2.74).
+	c.want("the relaxed rules", report.Relaxed, "[{[slower] 1 0.26 1 0.00} {[dearer] 3 38.95  0.00} "+
 		"{[slower minimum_term] 1 -8.74 0 120.00} {[dearer minimum_term] 1 22.00 55 120.00}]")
 }

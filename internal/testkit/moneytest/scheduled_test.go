@@ -132,7 +132,7 @@ func scheduledDiscountCases() []scheduledCase {
 		c.do("/v1/subscriptions/"+c.id+"/pauses", object{"from": "2028-01-27", "until": "2028-02-27"}, nil)
 	}
 	return []scheduledCase{
-		{"a discount ends with a move", "gross", halved(moves, "[0.00 0 59.50 true]"), "-119.00", "-129.00"},
+		{"a discount follows a move", "gross", halved(moves, "[5.00 1 59.50 false]"), "-119.00", "-124.00"},
 		{"a discount for one day", "gross", halved(leavesOn("2028-01-27"), "[1.92 1 59.50 true]"), "-119.00", "-120.92"},
 		{"a discount before a later end", "gross", halved(leavesOn("2028-02-26"), "[59.50 1  false]"), "-119.00", "-178.50"},
 		{"a discount within a pause", "gross", halved(pauses, "[0.00 0 59.50 false]"), "-119.00", "-119.00"},

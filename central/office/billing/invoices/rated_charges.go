@@ -23,8 +23,9 @@ func RatedCharges(t *trial.Trial, plan *tariff.Offering, zone *time.Location, r 
 	} else if r.Event == "one-time" {
 		c.Kind = projection.OneTime
 	}
-	if r.Event == "minimum" { // a region waits for the period's last usage, so the charge misses that day's invoice
-		c.FirstAt = c.FirstAt.Add(time.Second)
+	if r.Event == "minimum" { // it belongs to the last second of its period
+		last := c.PeriodEnd.Add(-time.Second).In(zone)
+		c.FirstAt, c.LastAt, c.Day = last, last, Day(last)
 	}
 	return SplitCharge(plan, c)
 }

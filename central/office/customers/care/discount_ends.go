@@ -14,7 +14,8 @@ import (
 )
 
 // DiscountEnds returns, by subscription and promotion, the end of the last period that a running discount reduces if fees
-// are paid on time. One with no end in sight has the zero time. The keys of personal are the subscriptions.
+// are paid on time. One has the zero time if no end is in sight, or if its end depends on the day on which an unpaid
+// service is renewed. The keys of personal are the subscriptions.
 func DiscountEnds(
 	ctx context.Context, tx store.Tx, env *feature.Env, personal map[string]bool,
 ) (map[[2]string]time.Time, error) {
@@ -32,7 +33,19 @@ func DiscountEnds(
 		if err != nil {
 			return nil, err
 		}
-		for _, x := range append(line.Discounted(), ahead.Promotions...) {
+		position, err := line.Position()
+		if err != nil {
+			return nil, err
+		}
+		byAnniversary := func(r tariff.Recurring) bool { return r.Anchor != tariff.Calendar }
+		shifts := position.Unpaid && slices.ContainsFunc(line.Held().Recurring, byAnniversary)
+		for _, x := range line.Discounted() {
+			out[[2]string{id, x.ID}] = unix(x.Until)
+		}
+		for _, x := range ahead.Promotions {
+			if shifts {
+				x.Until = 0
+			}
 			out[[2]string{id, x.ID}] = unix(x.Until)
 		}
 	}

@@ -19,6 +19,7 @@ import (
 	"meridian/central/office/kit/events"
 	"meridian/central/office/kit/feature"
 	"meridian/central/office/kit/readtx"
+	"meridian/central/office/kit/regionlevel"
 	"meridian/central/office/platform/giveaway"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
@@ -48,7 +49,9 @@ type discounted struct {
 	plan *tariff.Offering
 	list []storedDiscount
 	now  int64
-	held bool // its live discount has not begun, and is a disabled user's
+	// bound is set if its region is held at a feature level at which a discount applies only to its own plan.
+	bound bool
+	held  bool // its live discount has not begun, and is a disabled user's
 }
 
 func (s *service) readDiscounted(ctx context.Context, tx store.Tx, id string) (x discounted, err error) {
@@ -62,14 +65,25 @@ func (s *service) readDiscounted(ctx context.Context, tx store.Tx, id string) (x
 	if x.list, err = readDiscounts(ctx, tx, x.sub.Home, id); err != nil {
 		return x, err
 	}
+	if slices.ContainsFunc(x.list, func(d storedDiscount) bool { return d.Follows() && d.Offering != x.sub.Offering }) {
+		if x.bound, err = s.bindsDiscounts(ctx, tx, x.sub.Home); err != nil {
+			return x, err
+		}
+	}
 	if slices.ContainsFunc(x.list, func(d storedDiscount) bool { return x.live(d) && d.From > x.now }) {
 		x.held, err = giveaway.IsHeld(ctx, tx, id, s.Now())
 	}
 	return x, err
 }
 
+func (s *service) bindsDiscounts(ctx context.Context, tx store.Tx, region string) (bool, error) {
+	reached, err := regionlevel.Reached(ctx, tx, s.Env, region, regionlevel.Sold)
+	return !reached, err
+}
+
 func (x *discounted) live(d storedDiscount) bool {
-	return d.Offering == x.sub.Offering && d.Until > x.now && !d.SetUp && !x.sub.Terminated
+	applies := d.Offering == x.sub.Offering || d.Follows() && !x.bound
+	return applies && d.Until > x.now && !d.SetUp && !x.sub.Terminated
 }
 
 // end ends the live discount in the list. One that tapers has several steps.
@@ -89,6 +103,10 @@ func (x *discounted) view(d storedDiscount) discounts.ServiceDiscount {
 		zone, _ := zones.Load(zones.Latest, x.plan.Zone) // the catalog has checked it
 		day := func(at int64) string { return unix(at).In(zone).Format(time.DateOnly) }
 		out.Held = &discounts.HeldDiscount{From: day(d.From), Until: day(d.Until - 1)}
+	}
+	if d.Follows() {
+		unit := x.plan.Currency.MinorUnit()
+		out.MonthlyLimit = ((d.Yearly/12 + unit/2) / unit * unit).String()
 	}
 	if d.Percent > 0 {
 		out.Percent = strings.TrimSuffix(d.Percent.Text(), "%")
@@ -130,8 +148,20 @@ func (s *service) draftDiscount(
 	if err != nil {
 		return x, err
 	}
-	line.Discounts = x.contracts()
-	saving, err := line.EstimateDiscount(terms)
+	if x.bound, err = s.bindsDiscounts(ctx, tx, x.sub.Home); err != nil {
+		return x, err
+	}
+	then, err := line.Staying().At(terms.From)
+	if err != nil {
+		return x, err
+	}
+	terms = terms.Following(then.Plan.At(terms.From).Offering)
+	all := append(x.contracts(), terms)
+	if x.bound {
+		contract.BindToPlans(all)
+	}
+	line.Discounts = all[:len(x.list)]
+	saving, err := line.EstimateDiscount(all[len(x.list)])
 	if err != nil {
 		return x, err
 	}
@@ -219,7 +249,7 @@ func (s *service) endDiscount(
 	return x.view(*d), err
 }
 
-// endLive ends a service's discount. After a change of plan or a termination, only the record of a later start is left.
+// endLive ends a service's discount. After a termination, only the record of a later start is left.
 func (s *service) endLive(ctx context.Context, tx store.Tx, x *discounted) error {
 	if err := giveaway.Withdraw(ctx, tx, x.sub.ID, s.Now()); err != nil {
 		return err

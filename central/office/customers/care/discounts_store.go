@@ -89,7 +89,7 @@ func NewComingDiscounts(env *feature.Env) ComingDiscounts {
 	return ComingDiscounts{s}
 }
 
-// Set replaces a service's discounts on an offering. It applies no amount limit.
+// Set replaces the discounts of a service that are bound to an offering. It applies no amount limit.
 func (c ComingDiscounts) Set(
 	ctx context.Context, tx store.Tx, subscription, offering, reason string, steps []contract.Discount,
 ) error {
@@ -98,7 +98,9 @@ func (c ComingDiscounts) Set(
 	if err != nil {
 		return err
 	}
-	list := slices.DeleteFunc(x.list, func(d storedDiscount) bool { return d.Offering == offering && d.Until > x.now })
+	list := slices.DeleteFunc(x.list, func(d storedDiscount) bool {
+		return d.Offering == offering && !d.Follows() && d.Until > x.now
+	})
 	if len(list) == len(x.list) && len(steps) == 0 {
 		return nil
 	}

@@ -37,7 +37,7 @@ type DiscountRequest struct {
 
 // ServiceDiscount is a discount on one service.
 type ServiceDiscount struct {
-	Offering string    `doc:"It applies only while the service has this plan." json:"offering"`
+	Offering string    `doc:"The plan on which it was given." json:"offering"`
 	Percent  string    `json:"percent,omitempty"`
 	Amount   string    `json:"amount,omitempty" needs:"money:read"`
 	Currency string    `json:"currency"`
@@ -49,6 +49,8 @@ type ServiceDiscount struct {
 	By       string    `json:"by"`
 	Fees     int       `doc:"Of a new one: how many fees it will reduce." json:"fees,omitempty"`
 	Worth    string    `doc:"Of a new one: what it will take off in all." json:"worth,omitempty" needs:"money:read"`
+
+	MonthlyLimit string `doc:"The most that it takes off in a month, on any plan." json:"monthly_limit,omitempty" needs:"money:read"`
 
 	// Of a new discount that meets something scheduled.
 	AtMost  string    `doc:"Its worth without the scheduled changes. Limits count this." json:"at_most,omitempty" needs:"money:read"`

@@ -27,8 +27,15 @@ func MonthlyOff(plan *tariff.Offering, d *contract.Discount) money.Amount {
 	if d.SetUp || len(plan.Recurring) == 0 {
 		return 0
 	}
+	limit := MonthlyFee(plan)
+	if d.Follows() {
+		limit = contract.PerMonth(d.Yearly, tariff.Period{Unit: tariff.Year, Count: 1})
+	}
 	if d.Percent > 0 {
-		return money.Amount(d.Percent.Of(int64(MonthlyFee(plan))))
+		return min(money.Amount(d.Percent.Of(int64(MonthlyFee(plan)))), limit)
+	}
+	if d.Follows() {
+		return min(MonthlyFee(plan), limit)
 	}
 	highest := slices.MaxFunc(plan.Recurring, func(a, b tariff.Recurring) int { return cmp.Compare(a.Price, b.Price) })
 	return contract.PerMonth(min(d.Amount, highest.Price), highest.Every)

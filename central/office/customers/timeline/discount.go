@@ -1,11 +1,32 @@
 package timeline
 
 import (
+	"context"
 	"slices"
 
+	"meridian/central/office/kit/regionlevel"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
 )
+
+// bindDiscounts keeps each discount on its own plan in the regions that are held at an older feature level.
+func (l *loader) bindDiscounts(ctx context.Context) (err error) {
+	follows := map[string]bool{} // by region
+	for _, s := range l.wanted {
+		if !slices.ContainsFunc(s.Discounts, contract.Discount.Follows) {
+			continue
+		}
+		if _, known := follows[s.Home]; !known {
+			if follows[s.Home], err = regionlevel.Reached(ctx, l.tx, l.env, s.Home, regionlevel.Sold); err != nil {
+				return err
+			}
+		}
+		if !follows[s.Home] {
+			contract.BindToPlans(s.Discounts)
+		}
+	}
+	return nil
+}
 
 // Saving is what one more personal discount will take off a service's fees.
 type Saving struct {
@@ -32,12 +53,16 @@ func (l *Line) EstimateDiscount(d contract.Discount) (s Saving, _ error) {
 	}
 
 	outlasts := func(at int64) bool { return at+int64(endMargin.Seconds()) < d.Until }
-	cancelled := func(o Order) bool { return o.sparesDiscounts && outlasts(o.At) }
+	cancelled := func(o Order) bool { return o.sparesDiscounts && !d.Follows() && outlasts(o.At) }
 	if i := slices.IndexFunc(l.orders, cancelled); i >= 0 {
 		s.Cancels = l.orders[i].At
 	}
 	plain := l.Without(cancelled)
-	if end := plain.Tenures()[0].Until; end != 0 && outlasts(end) {
+	tenures := plain.Tenures()
+	if d.Follows() {
+		tenures = tenures[len(tenures)-1:]
+	}
+	if end := tenures[0].Until; end != 0 && outlasts(end) {
 		s.EndsAt = end
 	}
 	discounted := *plain
@@ -54,7 +79,7 @@ func (l *Line) EstimateDiscount(d contract.Discount) (s Saving, _ error) {
 	}
 	s.Sum, s.Fees = totalOf(before)-totalOf(after), 0
 	for i := range after {
-		if fee := &after[i]; !fee.Resumed && fee.Plan.ID == d.Offering && fee.PersonalDiscount() > 0 && fee.From >= d.From {
+		if fee := &after[i]; !fee.Resumed && d.AppliesTo(fee.Plan.ID) && fee.PersonalDiscount() > 0 && fee.From >= d.From {
 			s.Fees++
 		}
 	}

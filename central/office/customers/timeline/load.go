@@ -70,7 +70,7 @@ func (l *loader) readSchedules(ctx context.Context, subs []accounts.Subscription
 	if l.wanted = l.add(subs); len(l.wanted) == 0 {
 		return nil
 	}
-	steps := []func(context.Context) error{l.readAccounts, l.readStates, l.readPauses, l.readOrders, l.readPlans}
+	steps := []func(context.Context) error{l.readAccounts, l.readStates, l.bindDiscounts, l.readPauses, l.readOrders, l.readPlans}
 	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			return err

@@ -31,13 +31,17 @@ func (s *scan) nearlyFree(ctx context.Context) (out []finding, _ error) {
 	for i := range services {
 		f, seconds := services[i].finding, int64(0)
 		for _, d := range services[i].Discounts {
+			live := d.AppliesTo(services[i].Offering) && d.Until > s.now.Unix()
 			p := s.plan(d.Offering)
+			if live {
+				p = s.plan(services[i].Offering)
+			}
 			off := rounded(discounts.MonthlyOff(&p.Offering, &d.Discount), p.Currency)
 			if off == 0 || off < scale(p.fee, nearlyFreePercent, 100) {
 				continue
 			}
 			seconds += max(d.Until-max(d.From, yearAgo), 0)
-			if d.Offering == services[i].Offering && d.Until > s.now.Unix() {
+			if live {
 				f.Employee, f.Since, f.Amount = d.By, new(time.Unix(d.From, 0).UTC()), off
 				f.Key = fmt.Sprint(d.From) // accepting one discount must not hide the next
 			}

@@ -18,6 +18,9 @@ import (
 // which the centre does not import. Levels up to fleet.MinLevel need no check, because the link holds a lower region's feed.
 const Punctual = 10
 
+// Sold is the level from which a personal discount follows its service to another plan.
+const Sold = 10
+
 // wait bounds a question to a region.
 const wait = 2 * time.Second
 

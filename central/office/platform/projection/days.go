@@ -11,9 +11,13 @@ import (
 	"meridian/internal/pure/journal"
 )
 
-// due returns the Unix second at which a fee fell due, or at which any other entry was made.
+// due returns the Unix second at which a fee fell due, or at which any other entry was made. A minimum belongs to
+// the last second of its period, like the usage that it makes up for.
 func (t *terms) due(e *journal.Entry) int64 {
 	start, err := journal.PeriodOf(e.Ref)
+	if least, ok := journal.ReadLeast(e.Detail); ok && least.Of > 0 && err == nil {
+		return start + e.Quantity - 1
+	}
 	advance, recurring := t.advance[e.Component()]
 	isFee := e.Kind == journal.KindRecurring || e.Kind == journal.KindOwed && !e.OwedOnce()
 	switch {

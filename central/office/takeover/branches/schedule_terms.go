@@ -39,7 +39,7 @@ func (l *loader) scheduleDiscount(u *unit, sub *oldSubscription, paidUntil int64
 			"give only discount_percent, or map the plan to an offering with one fee")
 	case d.Percent > 0 || d.Amount > 0:
 		d.From = min(d.From, d.Until-1)
-		sub.Steps.Discounts = []contract.Discount{d}
+		sub.Steps.Discounts = []contract.Discount{d.Following(o)}
 	}
 }
 

@@ -176,7 +176,7 @@ func priceFor(fee *tariff.Recurring, p *timeline.Period) money.Amount {
 func (s *service) discountOf(p *timeline.Period) (Bar, Names) {
 	from := p.From.Unix()
 	i := slices.IndexFunc(s.Discounts, func(d discount) bool {
-		return d.Offering == p.Plan.ID && !d.SetUp && d.From <= from && from <= d.Until
+		return d.AppliesTo(p.Plan.ID) && !d.SetUp && d.From <= from && from <= d.Until
 	})
 	if i < 0 {
 		return Discounts, Names{}

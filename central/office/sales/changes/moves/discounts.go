@@ -42,26 +42,32 @@ func (p *Planner) giveDiscounts(ctx context.Context, tx store.Tx, x *Subject, m 
 	return p.Discounts.Replace(ctx, tx, &x.Subscription, m.Reason, old, m.Given)
 }
 
-// LostDiscounts lists the personal discounts that the move ends early. The list is never nil.
-func (a *Arrival) LostDiscounts() []contract.Discount {
-	lost := []contract.Discount{}
+// Discounts lists the personal discounts that last beyond the move. The list is never nil.
+func (a *Arrival) Discounts() []contract.Discount {
+	lasting := []contract.Discount{}
 	for _, d := range a.line.Discounts {
-		if d.Offering == a.held().ID && !d.SetUp && d.Until > a.at.Unix() {
-			lost = append(lost, d)
+		if d.AppliesTo(a.held().ID) && !d.SetUp && d.Until > a.at.Unix() {
+			lasting = append(lasting, d)
 		}
 	}
-	return lost
+	return lasting
+}
+
+// EndsDiscount reports whether one of them is bound to the old plan.
+func (a *Arrival) EndsDiscount() bool {
+	return slices.ContainsFunc(a.Discounts(), func(d contract.Discount) bool { return !d.Follows() })
 }
 
 // checkDiscounts refuses a move that would end a discount which its forecast did not know. Until the notice is sent,
-// it also refuses one whose discount has ended, because the notice would state a wrong bill.
+// it also refuses one whose discounts have changed, because the notice would state a wrong bill.
 func (a *Arrival) checkDiscounts(m *Move) error {
 	if m.Loses == nil {
 		return nil
 	}
-	lost := a.LostDiscounts()
-	unknown := func(d contract.Discount) bool { return !slices.Contains(m.Loses, d) }
-	if slices.ContainsFunc(lost, unknown) || m.AnnouncedAt.IsZero() && len(lost) != len(m.Loses) {
+	lasting, known := a.Discounts(), slices.Clone(m.Loses)
+	contract.BindToPlans(known)
+	endsUnknown := func(d contract.Discount) bool { return !d.Follows() && !slices.Contains(known, d) }
+	if slices.ContainsFunc(lasting, endsUnknown) || m.AnnouncedAt.IsZero() && len(lasting) != len(known) {
 		return refuse("the personal discount has changed since the forecast")
 	}
 	return nil

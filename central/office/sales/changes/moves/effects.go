@@ -60,7 +60,7 @@ func (a *Arrival) Effects() (e Effects) {
 	if SpeedFalls(from.Profile.UpBps, to.Profile.UpBps) {
 		e.Up = to.Profile.UpBps
 	}
-	e.Discount = len(a.LostDiscounts()) > 0
+	e.Discount = a.EndsDiscount()
 	for _, d := range addon.Ending(a.account, addon.Replace(a.account, a.line.ID, to)) {
 		i := slices.IndexFunc(a.account, func(s addon.Service) bool { return s.ID == d.ID })
 		e.AddOns = append(e.AddOns, a.account[i].Offering.Name)

@@ -46,7 +46,7 @@ type Move struct {
 	AddOnsStay bool `json:"add_ons_stay,omitempty"` // it ended no add-on when it was placed
 	Waits      bool `json:"waits,omitempty"`        // it has been postponed until the region answers the order of an add-on
 
-	// Loses has the discounts on the old plan that the notice takes into account. It is nil if they are not recorded.
+	// Loses has the personal discounts that the notice takes into account. It is nil if they are not recorded.
 	Loses []contract.Discount `json:"loses,omitzero"`
 
 	// Along has the new plans of the add-ons that will move first, by subscription. Only a preview may rely on it.

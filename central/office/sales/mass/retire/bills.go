@@ -116,12 +116,12 @@ func (e *engine) planMove(ctx context.Context, x *subject, next bill, promotion 
 	return err
 }
 
-// invoicedDiscount returns what personal discounts take off some fees, with tax like the bills.
+// invoicedDiscount returns what the taper takes off some fees, with tax like the bills.
 func (x *subject) invoicedDiscount(ctx context.Context, o *tariff.Offering, fees []contract.Charge) (money.Amount, error) {
 	var off []contract.Charge
 	for i := range fees {
-		if fee := &fees[i]; fee.Kind == contract.Fee && fee.PersonalDiscount() > 0 {
-			off = append(off, contract.Charge{Component: fee.Component, Amount: fee.PersonalDiscount()})
+		if fee := &fees[i]; fee.Kind == contract.Fee && fee.Tapered > 0 {
+			off = append(off, contract.Charge{Component: fee.Component, Amount: fee.Tapered})
 		}
 	}
 	total, _, err := moves.Invoice(ctx, x.billing, x.Region, moves.Rows(o, off, x.Move.At), sample.NextMonth(x.Move.At))

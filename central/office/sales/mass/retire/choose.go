@@ -55,8 +55,8 @@ func (e *engine) choose(ctx context.Context, tx store.Tx, x *subject) error {
 func (e *engine) try(ctx context.Context, tx store.Tx, x subject, c candidate) (subject, error) {
 	x.takes(c.target, c.bill)
 	x.Move.InTerm = x.Move.InTerm || c.breaks.includes(keepTerm)
-	x.Move.Loses = x.arrivals[c.target].LostDiscounts()
-	x.Move.Slower, x.Move.FairUse, x.Move.DiscountEnds = c.slower, c.fairUse, len(x.Move.Loses) > 0
+	x.Move.Loses = x.arrivals[c.target].Discounts()
+	x.Move.Slower, x.Move.FairUse, x.Move.DiscountEnds = c.slower, c.fairUse, x.arrivals[c.target].EndsDiscount()
 	sale := accounts.Sale{Offering: e.newest(x.Target), Account: x.Account, Subscription: x.Subscription, Home: x.Region}
 	sold, err := e.Core.Accounts.PromotionTx(ctx, tx, sale)
 	if err != nil {

@@ -216,8 +216,14 @@ func (x *subject) holds() (ids []string) {
 // since is the start of the service's tenure, in Unix seconds.
 func (x *subject) since() int64 { return cmp.Or(x.sub.Since, x.sub.CreatedAt/1e6) }
 
-// facts are what promotions ask about the service on a new plan.
-func (x *subject) facts(personal []contract.Discount) func(*contract.Plan) *contract.Facts {
+// facts are what promotions ask about the service on a new plan, where it has some discounts besides those that follow it.
+func (x *subject) facts(given []contract.Discount) func(*contract.Plan) *contract.Facts {
+	personal := slices.Clone(given)
+	for _, d := range x.line.Discounts {
+		if d.Follows() {
+			personal = append(personal, d)
+		}
+	}
 	month, day, _ := tariff.MonthDay(x.sub.Birthday)
 	return func(*contract.Plan) *contract.Facts {
 		return &contract.Facts{BirthMonth: month, BirthDay: day, Holds: x.holds(), Discounts: personal}

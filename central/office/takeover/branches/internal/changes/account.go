@@ -231,7 +231,7 @@ func (a *account) statusOf(l *line) Value {
 
 func (a *account) discountOf(l *line) Value {
 	for _, d := range l.Discounts {
-		if d.Offering == l.Offering && d.Until > a.now.Unix() && !d.SetUp {
+		if d.AppliesTo(l.Offering) && d.Until > a.now.Unix() && !d.SetUp {
 			return Value{Text: DiscountText(d.Percent, d.Amount), Until: a.day(d.Until)}
 		}
 	}
