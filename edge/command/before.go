@@ -28,5 +28,7 @@ func Before(level uint64) rating.Before {
 		ForgetsWaitingFee:    level < LevelKeptValue,
 
 		PromotionsByLastAnchor: level < LevelSold,
+		RefundsPauseAhead:      level < LevelPaidPause,
+		DaysByHour:             level < LevelPaidPause,
 	}
 }

@@ -84,6 +84,7 @@ const (
 	LevelStandby   = 10 // an offline region carries out scheduled terminations and plan changes
 	LevelIncluded  = 10 // an allowance has its fee's days, and packs, used volume and counts outlast a plan change
 	LevelSold      = 10 // a personal discount follows its service, and a minimum is by days and dated in its period
+	LevelPaidPause = 10 // a pause leaves its period paid, and changes, pauses and ends count calendar days
 	LevelPunctual  = 10 // a usage limit follows due dates also while billing is manual
 )
 

@@ -128,7 +128,7 @@ func (s *State) renewalDue(sub *Subscription) bool {
 	if sub.stopped() || sub.feesStopped() {
 		return false
 	}
-	due, ok := s.inForce(sub, s.seconds()).contract().Due(&sub.Contract)
+	due, ok := s.fees(s.inForce(sub, s.seconds())).Due(&sub.Contract)
 	return ok && due <= s.seconds() && due != sub.Contract.Bought
 }
 

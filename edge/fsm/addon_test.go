@@ -149,6 +149,7 @@ func TestAddOnGoesOnWithASecondPlan(t *testing.T) {
 	r.passToDay("2027-07-25")
 	r.feed(feed.KindOrder, "end", &feed.Order{ID: "end", Subscription: "second", Action: feed.ActionTerminate})
 	r.want("with the paused plan alone", r.blockedOf("extra"), feed.BlockedPaused)
+	r.passToDay("2027-08-01")
 	r.want("charged for 9 and 5 days", r.netOf("extra"), 14*eur)
 }
 

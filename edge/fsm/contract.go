@@ -5,6 +5,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/internal/pure/contract"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 )
 
@@ -179,11 +180,12 @@ func (s *State) conclude(sub *Subscription, p *contract.Plan, list []contract.Ch
 	for i := range list {
 		c, unit := &list[i], journal.Unit(p.Currency)
 		e := journal.Entry{Account: sub.Account, Subscription: sub.ID, Ref: chargeRef(sub.ID, c)}
-		switch c.Kind {
-		case contract.Carried:
-			e.Kind, e.Detail = journal.KindBegun, journal.CarriedDetail(c.Amount)
+		e.Quantity = feed.PausedSeconds(c)
+		switch note, isNote := feed.NoteOf(c); {
+		case isNote:
+			e.Kind, e.Detail = journal.KindBegun, note
 			s.emit(e)
-		case contract.Credit:
+		case c.Kind == contract.Credit:
 			by := s.chargedBy(p, c)
 			e.Offering, e.Version = by.ID, by.Version
 			e.Kind, e.Unit, e.Amount, e.Detail = journal.KindCredit, unit, int64(c.Amount), chargeDetail(c)

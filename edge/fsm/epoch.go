@@ -269,7 +269,7 @@ func (s *State) paidBefore(o *version, charged []contract.Charged) (rest int64) 
 		}
 		for _, versions := range s.offerings {
 			for _, v := range versions {
-				rest = max(rest, v.contract().PaidTo(c))
+				rest = max(rest, s.fees(v).PaidTo(c))
 			}
 		}
 	}
@@ -281,7 +281,7 @@ func (s *State) paidBefore(o *version, charged []contract.Charged) (rest int64) 
 func (s *State) endOf(c contract.Charged) (until int64) {
 	for _, versions := range s.offerings {
 		for _, v := range versions {
-			until = max(until, v.contract().EndOf(c))
+			until = max(until, s.fees(v).EndOf(c))
 		}
 	}
 	return until

@@ -131,6 +131,7 @@ func TestAnOrderChargesAnUnpaidEarlierStart(t *testing.T) {
 			t.Run(name+"/"+string(order.Action), func(t *testing.T) {
 				r, row := enteredLate(t, command.LevelFirstDay, o)
 				timely := regionAt(t, row.FirstDay, feed.Lease{Granted: 5000 * eur}, o)
+				timely.s.Level = r.s.Level
 				for _, x := range []*region{r, timely} {
 					x.feed(feed.KindOffering, "other@1", monthlyPlan("other", 90*eur))
 					x.passTo(dayOf2027(4, 11))

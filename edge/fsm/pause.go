@@ -6,6 +6,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/internal/pure/canon"
+	"meridian/internal/pure/contract"
 	"meridian/internal/pure/contract/addon"
 	"meridian/internal/pure/feed"
 )
@@ -80,7 +81,7 @@ func (s *State) tryPause(sub *Subscription, o *feed.Order) (refused string) {
 	return ""
 }
 
-// suspendContract charges the days used in arrears and refunds the days paid in advance.
+// suspendContract charges the days used in arrears and pauses the days paid in advance.
 func (s *State) suspendContract(sub *Subscription, now int64) {
 	o := s.inForce(sub, now)
 	if o == nil {
@@ -98,13 +99,50 @@ func (s *State) suspendContract(sub *Subscription, now int64) {
 		s.Anomalies++
 		return
 	}
+	s.concludePause(sub, p, charges)
+	s.awaitPausedDays(sub)
+}
+
+// refundPaused gives back the paused days that are due: all of them once the last pause has ended.
+func (s *State) refundPaused(sub *Subscription) {
+	due, ok := sub.Contract.PausedDaysDue()
+	now, ended := s.seconds(), len(sub.pauses()) == 0
+	if !ok || s.Level < command.LevelPaidPause || now == 0 {
+		return
+	}
+	if o := s.inForce(sub, now); o != nil && (ended || due <= now) {
+		s.beforeSubscription(sub)
+		p := s.fees(o)
+		s.follow(sub, &sub.Contract, p)
+		charges, err := p.RefundPaused(&sub.Contract, s.facts(sub, p), now, ended)
+		if err != nil {
+			s.Anomalies++
+			return
+		}
+		sub.Version++
+		s.concludePause(sub, p, charges)
+	}
+	s.awaitPausedDays(sub)
+}
+
+// awaitPausedDays sets the timer for the refund of a period that ends during the pause.
+func (s *State) awaitPausedDays(sub *Subscription) {
+	if due, ok := sub.Contract.PausedDaysDue(); ok && due > s.seconds() {
+		s.wakeRenewal(sub, due)
+	} else if ok && s.inForce(sub, s.seconds()) != nil {
+		s.wakeRenewal(sub, s.seconds()+1)
+	}
+}
+
+// concludePause executes the charges and refunds of a pause.
+func (s *State) concludePause(sub *Subscription, p *contract.Plan, charges []contract.Charge) {
 	s.conclude(sub, p, charges)
 	for _, b := range s.bucketsOf(sub.Account) { // a refund repays debt first
 		s.settle(b)
 	}
 	for _, other := range s.subscriptionsOf(sub.Account) {
 		if other != sub && other.Lapsed {
-			s.wakeRenewal(other, now+1)
+			s.wakeRenewal(other, s.seconds()+1)
 		}
 	}
 }
@@ -130,6 +168,7 @@ func (s *State) endPause(sub *Subscription, o *feed.Order) (refused string) {
 		s.withdraw(sub, feed.PauseEnd(p.Order))
 	}
 	sub.keeps().pauses = left
+	s.refundPaused(sub)
 	s.resume(sub)
 	return ""
 }
@@ -152,6 +191,7 @@ func (s *State) restorePauses(sub *Subscription, pauses []feed.Pause) {
 	}
 	sub.keeps().pauses = slices.Clone(pauses)
 	sub.Contract.Interrupt(pauses[0].Since)
+	s.awaitPausedDays(sub)
 }
 
 func appendPauses(w *canon.Writer, pauses []feed.Pause) {

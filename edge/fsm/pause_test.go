@@ -132,6 +132,46 @@ func TestPauseIsCancelledOrEndedEarly(t *testing.T) {
 	r.want("ended twice", r.resultOf("again"), "refused: the subscription has no such pause")
 }
 
+// The fee is 31.00 for July, and the pause begins on the 11th.
+func TestPauseLeavesItsPeriodPaid(t *testing.T) {
+	day := func(date string) int64 { return instant(t, "UTC", "2027-"+date) }
+	for _, c := range []struct {
+		name, until   string
+		level         uint64
+		during, after money.Amount
+	}{
+		{"within the period", "07-21", command.Level, 31 * eur, 21 * eur},
+		{"beyond it", "08-21", command.Level, 31 * eur, 21 * eur},
+		{"begun below level 10", "07-21", command.LevelKeptValue, 10 * eur, 21 * eur},
+	} {
+		for _, lost := range []bool{false, true} {
+			o := withFee("UTC", monthly("fee", 31*eur))
+			r := regionAt(t, day("07-01"), feed.Lease{Granted: 31 * eur}, o)
+			r.s.Level = c.level
+			r.pause("trip", day("07-11"), 0)
+			r.passTo(day("07-15"))
+			r.want(c.name+": during the pause", r.net(), c.during)
+			r.ok(&command.SetLevel{Level: command.Level})
+			r.reloaded()
+			before := money.Amount(0)
+			if lost {
+				row := &feed.Service{Offering: o.ID, Charged: feed.FeesOf(r.entries), History: feed.HistoryOf(r.entries)}
+				row.Pauses, before = r.standingNow().Pauses, r.net()
+				r.anew(row, o)
+				r.entries = nil
+			}
+			if c.until > "08" {
+				r.passTo(day("08-01") - 1)
+				r.want(c.name+": at the end of July", before+r.net(), 10*eur)
+			}
+			r.passTo(day(c.until))
+			r.order("back", feed.Order{Action: feed.ActionResume, To: "trip", Epoch: r.s.Epoch})
+			r.want(c.name+": service", r.blocked(), "")
+			r.want(c.name+": after the pause", before+r.net(), c.after)
+		}
+	}
+}
+
 // A pause must not be a way to the refund that the plan denies on termination.
 func TestTerminationDuringAPause(t *testing.T) {
 	for cancel, want := range map[tariff.CancelCredit]money.Amount{tariff.NoCredit: 26 * eur, tariff.PartCredit: 5 * eur} {

@@ -19,6 +19,7 @@ const maxBill = 64
 // are cut off, and new credit tries again.
 func (s *State) renewFees(sub *Subscription) {
 	now := s.seconds()
+	s.refundPaused(sub)
 	if sub.Terminated || sub.stopped() || now == 0 {
 		return
 	}

@@ -131,6 +131,8 @@ func (t *Trial) life(e *Event, lang why.Language, out *[]Rated) {
 		c.lapsed, c.retry = false, 0 // no money restarts it before the pause ends
 		t.conclude(e, c, list, err, lang, out)
 	case eventResume:
+		list, err := c.plan().RefundPaused(c.state, &c.facts, at, true)
+		t.conclude(e, c, list, err, lang, out)
 		c.lapsed = c.lapsed || c.state.Paused != 0
 	case eventTopUp, eventReferral, eventWelcome:
 		t.bonus(e, c, at, lang, out)
@@ -230,6 +232,7 @@ func (t *Trial) catchUp(e *Event, at int64, lang why.Language, out *[]Rated) {
 // as a region does. A subscription that cannot pay lapses until it can.
 func (t *Trial) fallDue(e *Event, c *contracted, at int64, lang why.Language, out *[]Rated) {
 	t.minimums(e, c, at, lang, out)
+	t.refundPaused(e, c, at, lang, out)
 	if c.lapsed && !c.retriesBy(at) {
 		t.renew(c.p, time.Unix(at, 0).In(c.p.v.zone))
 		t.recover(e, c, at, lang, out)
@@ -324,7 +327,7 @@ func (t *Trial) charge(e *Event, c *contracted, list []contract.Charge, lang why
 		switch x.Kind {
 		case contract.OneTime:
 			kind, word = ratedOneTime, why.OneTime
-		case contract.Carried:
+		case contract.Carried, contract.PauseBegins, contract.PauseEnds:
 			continue
 		case contract.Credit:
 			kind, amount, word = ratedCredit, -x.Amount, why.Credit

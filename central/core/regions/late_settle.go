@@ -72,6 +72,7 @@ func (x *lateRules) learn(e *journal.Entry) {
 	s := stretch{start, start + e.Quantity}
 	switch {
 	case !ok || e.Kind == journal.KindGiven || e.Kind == journal.KindBegun || !mine && !newer:
+	case e.ReturnsPausedDays(): // its period goes on
 	case e.Kind == journal.KindCredit:
 		for i := range x.others[component] {
 			if o := &x.others[component][i]; newer && o.from <= start && start < o.to {

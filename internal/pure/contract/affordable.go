@@ -29,8 +29,7 @@ func (p *Plan) Affordable(s *State, f *Facts, have money.Amount, after int64) (a
 // proratedClocks returns the clocks of the fees in advance whose price depends on the day of resuming.
 func (p *Plan) proratedClocks(s *State) (clocks []clock) {
 	for _, l := range p.terms(s) {
-		daily := l.fee.Every == tariff.Period{Unit: tariff.Day, Count: 1}
-		if l.fee.Due != tariff.Arrears && !daily && prorates(l.rule(l.fee)) {
+		if l.fee.Due != tariff.Arrears && !daily(l.fee) && prorates(l.rule(l.fee)) {
 			clocks = append(clocks, p.clock(l.fee, l.Anchor))
 		}
 	}
@@ -41,7 +40,11 @@ func (p *Plan) proratedClocks(s *State) (clocks []clock) {
 func nextDay(clocks []clock, at int64) int64 {
 	next := at + 2*secondsPerDay
 	for _, c := range clocks {
-		if begins := c.instant(c.day(at) + 1); begins > at {
+		begins := c.instant(c.day(at) + 1)
+		if c.dates {
+			begins = c.p.Instant(c.day(at)+1, 0)
+		}
+		if begins > at {
 			next = min(next, begins)
 		}
 	}

@@ -25,6 +25,10 @@ func Change(from, to *Plan, s *State, f *Facts, at int64) ([]Charge, error) {
 	if err != nil {
 		return nil, err
 	}
+	paused, err := from.closePaused(s, at, start)
+	if err != nil {
+		return nil, err
+	}
 	former := from.divide(s, start, at)
 	closing, err := from.close(s, f.changing(from, to), at, byChange)
 	if err != nil {
@@ -42,7 +46,7 @@ func Change(from, to *Plan, s *State, f *Facts, at int64) ([]Charge, error) {
 		start = max(start, at+1) // the new fee may have this one's name, and then needs another key
 		forfeited = append(forfeited, carried(c, at, c.Amount+c.Counted))
 	}
-	s.addCarried(slices.Concat(imported, whole, forfeited))
+	s.addCarried(slices.Concat(paused, imported, whole, forfeited))
 	s.Parts = make([]Part, len(to.Recurring))
 	for i := range to.Recurring {
 		r := &to.Recurring[i]
@@ -53,7 +57,7 @@ func Change(from, to *Plan, s *State, f *Facts, at int64) ([]Charge, error) {
 		}
 	}
 	s.Bought, s.Once, s.Version, s.Former = now, 0, to.Version, former
-	return slices.Concat(earlier, closing, imported, whole, forfeited), nil
+	return slices.Concat(earlier, paused, closing, imported, whole, forfeited), nil
 }
 
 // endMargin is how many seconds before the end of a period a change counts as made at that end. The centre schedules a

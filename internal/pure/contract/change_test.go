@@ -81,11 +81,12 @@ func (s *subscriber) book(charges []contract.Charge, err error) {
 		if e.Offering, e.Version = c.Offering, c.Version; c.Offering == "" {
 			e.Offering, e.Version = s.plan.ID, s.plan.Version
 		}
-		switch c.Kind {
-		case contract.Carried:
-			e.Kind, e.Detail = journal.KindBegun, journal.CarriedDetail(c.Amount)
+		e.Quantity = feed.PausedSeconds(&c)
+		switch note, isNote := feed.NoteOf(&c); {
+		case isNote:
+			e.Kind, e.Detail = journal.KindBegun, note
 			e.Offering, e.Version = "", 0
-		case contract.Credit:
+		case c.Kind == contract.Credit:
 			e.Kind, e.Amount, s.total = journal.KindCredit, int64(c.Amount), s.total-c.Amount
 		default:
 			e.Amount, e.Quantity, s.total = int64(c.Amount), c.To-c.From, s.total+c.Amount
@@ -103,6 +104,9 @@ func (s *subscriber) book(charges []contract.Charge, err error) {
 
 func (s *subscriber) renew(now int64) {
 	s.now = now
+	if due, ok := s.state.PausedDaysDue(); ok && due <= now {
+		s.book(s.plan.RefundPaused(&s.state, nil, max(due, s.paused), false))
+	}
 	for range 1000 {
 		c, due, err := s.plan.Next(&s.state, nil, now)
 		if !due {
@@ -146,6 +150,7 @@ func (s *subscriber) do(at int64, action, fees string) {
 		s.book(s.plan.Suspend(&s.state, nil, at))
 		s.paused = at
 	case "resume":
+		s.book(s.plan.RefundPaused(&s.state, nil, at, true))
 		s.plan.Resume(&s.state, at)
 		s.paused = 0
 	case "leave":
@@ -234,7 +239,7 @@ func TestPlanChanges(t *testing.T) {
 			[]string{"01-01 join fee 365.00 year", "01-11 change fee 62.00" + monthly, "01-11T10 leave"}},
 		{"nor is one with proration", "365.00",
 			[]string{"01-01 join fee 365.00 year calendar days", "01-11 change fee 31.00" + monthly, "02-11 leave"}},
-		{"nor by a pause, of which only the paused day is free", "364.00",
+		{"nor by a pause, of which only the two paused days are free", "363.00",
 			[]string{"01-01 join fee 365.00 year", "01-11 pause", "01-12 change fee 10.00" + monthly, "01-13 leave"}},
 		{"the carried amount pays until July: 10.00, 42.00 and six months", "424.00",
 			[]string{"01-01 join fee 365.00 year", "01-11 change fee 62.00" + monthly, "07-01 wait"}},
@@ -290,6 +295,20 @@ func TestPlanChanges(t *testing.T) {
 			[]string{"01-01 join rent 365.00 year", "01-11 change fee 62.00" + monthly, "01-15 pause", "01-25 resume"}},
 		{"a carried amount does not pay the old plan's fee in arrears", "375.00",
 			[]string{"01-01 join fee 365.00 year; rent 31.00" + arrears, "01-11 change fee 93.00" + monthly}},
+		{"a pause leaves its period paid", "31.00", []string{"01-01 join fee 31.00" + monthly, "01-11 pause", "01-30 wait"}},
+		{"its days come back with the period's end", "10.00",
+			[]string{"01-01 join fee 31.00" + whole, "01-11 pause", "01-20 wait", "02-01 wait"}},
+		{"two pauses of 5 and 3 days, and the last 6 days unused", "17.00",
+			[]string{"01-01 join fee 31.00" + monthly, "01-05 pause", "01-10 resume", "01-15 pause", "01-18 resume",
+				"01-25T10 leave"}},
+		{"an end in a pause returns all days from the pause", "10.00",
+			[]string{"01-01 join fee 31.00" + monthly, "01-11 pause", "01-20T10 leave"}},
+		{"a period that runs on stays paused: 10 and 11 days at 2.00", "42.00",
+			[]string{"01-01 join fee 62.00" + whole, "01-11 pause", "01-15 change fee 20.00" + monthly, "01-21 resume",
+				"01-31 wait"}},
+		{"an upgrade in a pause: 10 days at 1.00, 11 at 2.00, and February", "94.00",
+			[]string{"01-01 join fee 31.00" + whole, "01-11 pause", "01-15 change fee 62.00" + monthly, "01-21 resume",
+				"02-01 wait"}},
 		{"a full refund ends with the period", "31.00",
 			[]string{"01-01 join fee 31.00 month calendar full", "01-31T10 leave"}},
 		{"a split period is one of a promotion's three: 14.00, 3.50 + 3.50 + 7.00, 14.00 and 28.00", "70.00",
@@ -321,6 +340,36 @@ func TestPlanChanges(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestNoFeeDependsOnTheHour(t *testing.T) {
+	for _, c := range []struct{ fee, steps, want string }{
+		{"month", "01-11 change fee 62.00 month", "72.00"},      // 10 days at 1.00, and a new month
+		{"month", "01-11 change fee 62.00 month days", "52.00"}, // and 21 days at 2.00
+		{"month days arrears", "01-11 change fee 62.00 month days", "52.00"},
+		{"month days unused", "01-11 leave", "11.00"},
+		{"month days arrears", "01-11 leave", "11.00"},
+		{"month", "01-11 pause, 01-21 resume", "21.00"},
+		{"month", "01-11 pause, 02-01 resume, 02-02 wait", "41.00"},
+		{"month", "01-11 pause, 02-15 resume", "25.50"},
+		{"month arrears", "01-11 pause, 01-21 resume, 02-02 wait", "21.00"},
+	} {
+		for hours := range 27 { // each of the sale and the first two steps is at 08:00, 12:00 or 14:00
+			hour := func() string {
+				defer func() { hours /= 3 }()
+				return []string{"T08", "T12", "T14"}[hours%3]
+			}
+			s := &subscriber{t: t}
+			s.do(berlin(t, "01-01"+hour()), "join", "fee 31.00 "+c.fee)
+			for step := range strings.SplitSeq(c.steps, ", ") {
+				words := append(strings.SplitN(step, " ", 3), "")
+				s.do(berlin(t, words[0]+hour()), words[1], words[2])
+			}
+			if s.total.String() != c.want {
+				t.Errorf("%s; %s: charged %s, want %s; ledger %v", c.fee, c.steps, s.total, c.want, s.entries)
+			}
+		}
 	}
 }
 

@@ -67,7 +67,7 @@ func (s *State) appendBase(w *canon.Writer) {
 		if interrupted {
 			w.Bool(x.Interrupted.ByDays)
 			w.Varint(int64(x.Interrupted.Refunded))
-			w.Varint(x.Interrupted.Until)
+			w.Varint(x.Interrupted.instant())
 		}
 	}
 	w.Uvarint(uint64(len(s.Uses)))
@@ -128,7 +128,8 @@ func readBase(r *canon.Reader, f byte, text func(string) string) State {
 		}
 		x.Paid = money.Amount(paid)
 		if f == paused {
-			x.Interrupted = Interruption{ByDays: r.Bool(), Refunded: money.Amount(r.Varint()), Until: r.Varint()}
+			x.Interrupted = Interruption{ByDays: r.Bool(), Refunded: money.Amount(r.Varint())}
+			x.Interrupted.setInstant(r.Varint())
 		}
 		s.Parts = append(s.Parts, x)
 	}

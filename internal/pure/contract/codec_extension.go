@@ -66,7 +66,7 @@ func (x *Former) append(w *canon.Writer) {
 	for _, v := range [...]int{fee.Every.Count, fee.Day, fee.Month} {
 		w.Varint(int64(v))
 	}
-	for _, v := range [...]int64{x.Anchor, x.Next, x.From, x.To, x.Interrupted.Until} {
+	for _, v := range [...]int64{x.Anchor, x.Next, x.From, x.To, x.Interrupted.instant()} {
 		w.Varint(v)
 	}
 	for _, v := range [...]money.Amount{fee.Price, x.Paid, x.Counted, x.Interrupted.Refunded} {
@@ -84,9 +84,10 @@ func readFormer(r *canon.Reader, text func(string) string) (x Former) {
 	for _, v := range [...]*int{&fee.Every.Count, &fee.Day, &fee.Month} {
 		*v = int(r.Varint())
 	}
-	for _, v := range [...]*int64{&x.Anchor, &x.Next, &x.From, &x.To, &x.Interrupted.Until} {
+	for _, v := range [...]*int64{&x.Anchor, &x.Next, &x.From, &x.To} {
 		*v = r.Varint()
 	}
+	x.Interrupted.setInstant(r.Varint())
 	for _, v := range [...]*money.Amount{&fee.Price, &x.Paid, &x.Counted, &x.Interrupted.Refunded} {
 		*v = money.Amount(r.Varint())
 	}

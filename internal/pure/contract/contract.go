@@ -87,6 +87,9 @@ const (
 	Fee          // of a recurring component
 	Credit       // given back of a fee that was paid in advance
 	Carried      // the value of a fee's unused days, which goes to State.Carry; no money moves
+
+	PauseBegins // notes from when the paid days of a fee are paused
+	PauseEnds   // notes from when they run again; Price is the value of the days that are left
 )
 
 // Charge is one thing that is due.
@@ -101,6 +104,7 @@ type Charge struct {
 	Off       []rating.Reduction
 	Dry       []string // promotions, as "name (id)", that would have been there: nothing is left of their budget or times
 	Resumed   bool     // for days that a suspension had refunded, at the rate of the refund
+	Paused    bool     // of a credit or a carried amount: it is for the paused days From to To, and the period goes on
 
 	Counted  money.Amount // of the price after promotions, what State.Carry pays; Amount is the rest
 	Withheld money.Amount // of a credit, the value of its days that is not refunded, because State.Carry had paid it
@@ -123,6 +127,9 @@ const NotGiven = " not given: nothing is left of it here"
 
 // Part tells whether the charge is for less than a period.
 func (c *Charge) Part() bool { return c.Days != c.Of }
+
+// MarksPause reports whether the charge only notes the start or the end of paused days.
+func (c *Charge) MarksPause() bool { return c.Kind == PauseBegins || c.Kind == PauseEnds }
 
 // Facts are what promotions ask about a customer.
 type Facts struct {
@@ -233,36 +240,54 @@ func (p *Plan) recurring(name string) *tariff.Recurring {
 	return nil
 }
 
-// clock counts a component's days: they begin at midnight in the offering's zone,
-// or, by anniversary, at the time of day of the anchor.
+// clock counts a component's days. Its periods begin at midnight in the offering's zone or, by anniversary, at the
+// time of day of the anchor.
 type clock struct {
 	p      zone
 	second int64
 	start  int64 // day number of the anchor
+	dates  bool  // an instant belongs to the day that has its date, also before that time of day
 }
 
 func (p *Plan) clock(r *tariff.Recurring, anchor int64) clock {
-	return newClock(p.Rating, r.Anchor, anchor)
+	c := newClock(p.Rating, r.Anchor, anchor)
+	c.dates = c.second != 0 && !p.Before.DaysByHour && !daily(r)
+	return c
 }
+
+func daily(r *tariff.Recurring) bool { return r.Every == tariff.Period{Unit: tariff.Day, Count: 1} }
 
 func newClock(z zone, kind tariff.Anchor, anchor int64) clock {
 	day, second := z.Local(anchor)
 	if kind == tariff.Calendar {
 		second = 0
 	}
-	return clock{z, second, day}
+	return clock{p: z, second: second, start: day}
 }
 
 // day is the number of the day that an instant lies in.
 func (c clock) day(t int64) int64 {
-	day, second := c.p.Local(t)
+	date, second := c.p.Local(t)
+	day := date
 	if second < c.second {
 		day--
 	}
 	if c.instant(day+1) <= t { // the hour that comes twice
 		day++
 	}
+	if c.dates && c.instant(day) != t {
+		return max(day, date)
+	}
 	return day
+}
+
+// used is the day number after the last day that a service has used if it ends at t.
+func (c clock) used(t int64) int64 {
+	if !c.dates {
+		return c.begun(t)
+	}
+	date, _ := c.p.Local(t - 1)
+	return date + 1
 }
 
 // begun is the day number after the last day that has begun before t.

@@ -20,6 +20,7 @@ func TestDaysAreThoseThatAFeeCharges(t *testing.T) {
 		for _, anchor := range []tariff.Anchor{tariff.Calendar, tariff.Anniversary} {
 			r := with(fee("31.00"), func(r *tariff.Recurring) { r.Anchor, r.Due = anchor, tariff.Arrears })
 			p := plan(t, tariff.Offering{Zone: name, TZData: zones.Latest, Recurring: []tariff.Recurring{r}})
+			p.Before.DaysByHour = true // Days cannot tell the hour of an action from that of an anniversary
 			rapid.Check(t, func(t *rapid.T) {
 				s, start := &State{}, 1_798_000_000+rapid.Int64Range(0, 365*24).Draw(t, "start")*3600
 				p.Activate(s, start)

@@ -123,6 +123,9 @@ func (w *walker) next(limit int64) int64 {
 			}
 		}
 	}
+	if due, ok := x.State.PausedDaysDue(); ok && x.paused() && due > x.Now {
+		next = min(next, due)
+	}
 	if (!x.Unpaid || x.retries()) && !x.stopped() {
 		w.sync()
 		if due, ok := w.due(); ok {
@@ -166,6 +169,10 @@ func (w *walker) stepTo(at int64) {
 	if x.paused() && !paused && x.State.Ended == 0 {
 		w.suspend()
 	}
+	if _, ok := x.State.PausedDaysDue(); ok && (paused || x.paused()) {
+		w.sync()
+		w.note(x.Plan.RefundPaused(x.State, x.facts(x.Plan), x.Now, !x.paused()))
+	}
 	for len(x.Events) > 0 && x.Events[0].At <= at && x.State.Ended == 0 {
 		w.execute(x.Events[0])
 		x.Events = x.Events[1:]
@@ -199,7 +206,9 @@ func (w *walker) sync() {
 
 func (w *walker) note(charges []Charge, err error) {
 	for i := range charges {
-		w.steps = append(w.steps, Step{Charge: charges[i], At: w.x.Now, Plan: w.x.Plan.Offering})
+		if !charges[i].MarksPause() {
+			w.steps = append(w.steps, Step{Charge: charges[i], At: w.x.Now, Plan: w.x.Plan.Offering})
+		}
 	}
 	if w.err == nil {
 		w.err = err
@@ -274,14 +283,4 @@ func (x Position) Running() (Position, []Step, error) {
 		w.renew()
 	}
 	return w.x, w.steps, w.err
-}
-
-// Suspended returns the position after a pause has started now, and its charges less refunds.
-func (x Position) Suspended() (_ Position, sum money.Amount, _ error) {
-	w := walker{x: x}
-	w.suspend()
-	for i := range w.steps {
-		sum += w.steps[i].Net()
-	}
-	return w.x, sum, w.err
 }

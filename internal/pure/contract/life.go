@@ -85,6 +85,7 @@ func (s *State) Pause(at int64) {
 // Resume goes on with a paused contract: the time between is not owed. What fell due
 // for the time before the pause has to be taken first.
 func (p *Plan) Resume(s *State, at int64) {
+	p.dropEndedRefunds(s, at)
 	for i := range p.Recurring {
 		r := &p.Recurring[i]
 		x := s.part(r.Name)
@@ -111,6 +112,10 @@ func (p *Plan) Cancel(s *State, f *Facts, at int64) ([]Charge, error) {
 	if err != nil {
 		return nil, err
 	}
+	paused, err := p.closePaused(s, at, 0)
+	if err != nil {
+		return nil, err
+	}
 	closing, err := p.close(s, f, at, byCancel)
 	if err != nil {
 		return nil, err
@@ -120,7 +125,7 @@ func (p *Plan) Cancel(s *State, f *Facts, at int64) ([]Charge, error) {
 		return nil, err
 	}
 	s.Ended, s.Parts, s.Former, s.Carry = at, nil, nil, 0
-	return slices.Concat(out, closing, forfeited), nil
+	return slices.Concat(out, paused, closing, forfeited), nil
 }
 
 // maxOwed bounds the periods in arrears that an end or a change charges; what is
@@ -145,6 +150,10 @@ func (p *Plan) close(s *State, f *Facts, at int64, why closedBy) ([]Charge, erro
 	}
 	for _, l := range p.terms(s) {
 		r, x := l.rule(l.fee), l.Part
+		if why == bySuspension && r.Due != tariff.Arrears && !p.Before.RefundsPauseAhead {
+			out = append(out, p.pauseDays(s, l, at)...)
+			continue
+		}
 		toEnd := !p.Before.ArrearsByUsedDays && !prorates(l.fee) && why != bySuspension && s.Paused == 0
 		for range maxOwed {
 			var c Charge
@@ -187,6 +196,9 @@ func (p *Plan) arrears(
 	w := p.span(r, x)
 	if at < w.until {
 		w = p.cut(r, x, w, at, cancel)
+		if cancel && s.Paused == 0 {
+			w.to = max(min(p.clock(r, x.Anchor).used(at), w.next), w.from)
+		}
 	}
 	if toEnd {
 		w.to = w.next
@@ -201,7 +213,7 @@ func (p *Plan) arrears(
 	}
 	// The day of a change is not charged here, so no invoice may print it.
 	if !cancel && !toEnd && prorates(r) && !p.Before.ArrearsEndAtChange {
-		c.To = p.clock(r, x.Anchor).instant(w.to)
+		c.To = min(p.clock(r, x.Anchor).instant(w.to), at)
 	}
 	x.Next = w.until
 	err = p.promote(s, f, &c)
@@ -217,7 +229,10 @@ func (p *Plan) credit(r *tariff.Recurring, x *Part, at int64, cancel bool) (c Ch
 	k := p.clock(r, x.Anchor)
 	from, to, day := k.day(x.From), k.begun(x.To), k.day(at)
 	if cancel {
-		day = k.begun(at)
+		day = k.used(at)
+	}
+	if at == x.From && at == k.instant(from) { // the period has only just begun
+		day = from
 	}
 	day = max(min(day, to), from)
 	var w span

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"meridian/internal/pure/money"
+	"meridian/internal/pure/rating"
 	"meridian/internal/pure/tariff"
 )
 
@@ -38,6 +39,16 @@ func (p *Plan) At(at int64) *Plan {
 		p = p.Coming
 	}
 	return p
+}
+
+// Under returns the plan and its coming versions with some old rules.
+func (p *Plan) Under(before rating.Before) *Plan {
+	if p == nil {
+		return nil
+	}
+	out := *p
+	out.Before, out.Coming = before, p.Coming.Under(before)
+	return &out
 }
 
 // periodsPerYear is in millionths.

@@ -42,7 +42,14 @@ type FeeDays struct {
 
 // DaysOf returns the days of a fee's period that contains an instant. Anniversaries are counted from anchor.
 func (p *Plan) DaysOf(fee *tariff.Recurring, anchor, at int64) FeeDays {
-	return FeeDays{byDays(fee), p.clock(fee, anchor), p.span(fee, &Part{Anchor: anchor, Next: at})}
+	return FeeDays{byDays(fee), newClock(p.Rating, fee.Anchor, anchor), p.span(fee, &Part{Anchor: anchor, Next: at})}
+}
+
+// OnDate returns the start of the day that an action at an instant counts for. It has the action's date, and so may
+// begin after the action. A daily fee keeps its hours.
+func (d FeeDays) OnDate(at int64) int64 {
+	d.clock.dates = !daily(d.fee)
+	return d.Floor(at)
 }
 
 // Floor returns the start of the day that contains an instant.

@@ -187,7 +187,7 @@ func linesOf(charges []Charge) (lines []QuoteLine) {
 func (q *Quote) close(charges []Charge) {
 	for i := range charges {
 		c := &charges[i]
-		if c.Kind == Carried {
+		if c.Kind == Carried || c.MarksPause() {
 			continue
 		}
 		q.Closing = append(q.Closing, lineOf(c))

@@ -26,6 +26,9 @@ type PaidPeriod struct {
 	Counted   money.Amount `json:"counted_micro,omitempty"` // see Part
 	Cut       int64        `json:"cut,omitempty"`           // from when its days were refunded or carried over; 0 = never
 	Back      money.Amount `json:"back_micro,omitempty"`    // the value of those days
+
+	// After a pause within the period, From, Paid and Counted are those of the days that were left.
+	Paused int64 `json:"paused,omitempty"` // from when its days are paused and not given back yet; 0 = they are not
 }
 
 // Discounted is what a promotion has taken off the charges of a component.
@@ -48,7 +51,7 @@ type Recovery struct {
 }
 
 // Recover is Restore from feature level 8 on. It also brings back the periods that run on with their own terms, the
-// amount that was carried over, a suspension's refund, and how far each promotion has run.
+// amount that was carried over, what a pause has settled, and how far each promotion has run.
 func (p *Plan) Recover(from *Recovery) State {
 	own, former := p.running(from)
 	covered, rest := int64(0), int64(0)
@@ -71,6 +74,7 @@ func (p *Plan) Recover(from *Recovery) State {
 		switch x := s.part(r.Name); {
 		case k >= 0 && x != nil:
 			x.Paid, x.Counted, x.Interrupted = own[k].Paid, own[k].Counted, own[k].interruption()
+			x.From = max(x.From, own[k].From)
 			x.reprice((&Plan{Offering: from.Find(p.ID, own[k].Version)}).recurring(r.Name), r)
 		case rest == 0 && p.beginAtOwnHour(&s, r, from, max(ended, p.renewedWithout(r, own, from))):
 		case r.Due != tariff.Arrears && max(covered, rest) > 0:
@@ -124,7 +128,7 @@ func (p *Plan) running(from *Recovery) (own []PaidPeriod, former []Former) {
 	for _, x := range from.History.Periods {
 		o := from.Find(x.Offering, x.Version)
 		suspended := from.Paused != 0 && x.Cut >= from.Paused && x.Cut > x.From
-		if o == nil || x.Until <= from.Now || x.Cut != 0 && !suspended {
+		if o == nil || x.Until <= from.Now && x.Paused == 0 || x.Cut != 0 && !suspended {
 			continue
 		}
 		was := (&Plan{Offering: o}).recurring(x.Component)
@@ -147,7 +151,7 @@ func (p *Plan) running(from *Recovery) (own []PaidPeriod, former []Former) {
 
 func (x *PaidPeriod) interruption() Interruption {
 	if x.Cut == 0 {
-		return Interruption{}
+		return Interruption{ByDays: x.Paused != 0, Since: x.Paused}
 	}
 	return Interruption{ByDays: true, Refunded: x.Back, Until: x.Until}
 }

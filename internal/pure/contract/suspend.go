@@ -1,6 +1,7 @@
 package contract
 
 import (
+	"cmp"
 	"slices"
 
 	"meridian/internal/pure/money"
@@ -13,15 +14,24 @@ const AfterPause = "after a pause"
 
 // Interruption is what a suspension leaves of a component's period, until the rest of the period is charged.
 type Interruption struct {
-	ByDays   bool         // the rest is prorated, also where the component does not prorate
+	ByDays bool  // the rest is prorated, also where the component does not prorate
+	Since  int64 // from when paid days are paused and not given back yet; 0 = none are
+
+	// These are of a pause that began below feature level 10.
 	Refunded money.Amount // of a fee in advance, for the days from Part.To to Until
 	Until    int64
 }
 
+// instant is Until, or else Since as a negative number. No part has both, so they share their place in the encoding.
+func (x *Interruption) instant() int64 { return cmp.Or(x.Until, -x.Since) }
+
+func (x *Interruption) setInstant(v int64) { x.Until, x.Since = max(v, 0), max(-v, 0) }
+
 // Suspend pauses a contract so that only its active days are charged. It returns the fees in arrears for the days
-// before, and the refunds of the days that were paid in advance. After Resume the rest of the period is charged at the
-// rate of that refund, so a discount is kept and is not used twice. The day of the suspension is free, and the day of
-// Resume is charged.
+// before, and notes that the days paid in advance are paused: see RefundPaused. The day of the suspension is free, and
+// the day of Resume is charged.
+//
+// Below feature level 10 it refunds the rest of the paid periods, which Resume charges again at the same rate.
 func (p *Plan) Suspend(s *State, f *Facts, at int64) ([]Charge, error) {
 	earlier, err := p.Finish(s, f)
 	if err != nil {
@@ -95,6 +105,16 @@ func (x *Part) refunded(at int64) bool {
 	return x.Interrupted.Refunded != 0 && at < x.Interrupted.Until
 }
 
+// dropEndedRefunds forgets the refunds of periods that end later on the date of an instant. That day is the next period's.
+func (p *Plan) dropEndedRefunds(s *State, at int64) {
+	for _, l := range p.terms(s) {
+		days := p.clock(l.fee, l.Anchor)
+		if days.dates && l.refunded(at) && days.day(at) >= days.begun(l.Interrupted.Until) {
+			l.Interrupted.Refunded, l.Interrupted.Until = 0, 0
+		}
+	}
+}
+
 // rest is the charge for the part of a refunded stretch that begins at an instant. It is not ok if the stretch is over.
 func (p *Plan) rest(r *tariff.Recurring, x *Part, from int64) (c Charge, ok bool, err error) {
 	if !x.refunded(from) {
@@ -116,6 +136,7 @@ func (p *Plan) rest(r *tariff.Recurring, x *Part, from int64) (c Charge, ok bool
 // forfeit returns the charges of a contract that ends while it is suspended, for the refunded days after the end.
 // Without them a pause would get a refund of a fee that cancelling does not refund.
 func (p *Plan) forfeit(s *State, at int64) (charges []Charge, err error) {
+	p.dropEndedRefunds(s, at)
 	terms := p.terms(s)
 	position := func(l term) int {
 		return slices.IndexFunc(s.Parts, func(x Part) bool { return x.Component == l.Component })

@@ -15,7 +15,7 @@ func FeesOf(entries []journal.Entry) (fees Fees) {
 	for i := range entries {
 		e := &entries[i]
 		switch component, start, ok := feeOf(e); {
-		case !ok:
+		case !ok, e.BeginsPause(), e.EndsPause(), e.ReturnsPausedDays():
 		case e.Kind == journal.KindCredit:
 			fees.Credit(component, start, money.Amount(e.Amount))
 		case e.Kind == journal.KindBegun:
@@ -64,6 +64,12 @@ func HistoryOf(entries []journal.Entry) (h contract.History) {
 			return x.Offering == e.Offering && x.Component == component
 		})
 		switch key := e.Offering + "/" + e.Ref; {
+		case e.BeginsPause(), e.EndsPause():
+			if k = newest(h.Periods, component); k >= 0 {
+				notePause(&h.Periods[k], e, start)
+			}
+		case e.ReturnsPausedDays():
+			h.Carry += e.Carried()
 		case e.Carried() > 0:
 			h.Carry += e.Carried()
 			if k = newest(h.Periods, component); k >= 0 {
@@ -96,9 +102,41 @@ func newest(periods []contract.PaidPeriod, component string) int {
 	return k
 }
 
+// notePause notes the start or the end of a period's paused days.
+func notePause(x *contract.PaidPeriod, e *journal.Entry, at int64) {
+	if e.BeginsPause() {
+		x.Paused = at
+		return
+	}
+	x.Paused, x.From = 0, at
+	x.Paid, x.Counted = e.StaysPaid()
+}
+
+// NoteOf returns the detail of the KindBegun entry for a charge that moves no money. It is not ok for any other charge.
+func NoteOf(c *contract.Charge) (detail string, ok bool) {
+	switch c.Kind {
+	case contract.Carried:
+		return journal.CarriedDetail(c.Amount), true
+	case contract.PauseBegins:
+		return journal.PausedDetail, true
+	case contract.PauseEnds:
+		return journal.ResumedDetail(c.Price, c.Counted), true
+	default:
+		return "", false
+	}
+}
+
+// PausedSeconds returns the Quantity of the entry for a refund or a carried amount.
+func PausedSeconds(c *contract.Charge) int64 {
+	if !c.Paused {
+		return 0
+	}
+	return c.To - c.From
+}
+
 // cut notes that a period's days from an instant on were refunded or carried over.
 func cut(x *contract.PaidPeriod, at int64, refunded, carried money.Amount) {
-	x.Cut, x.Back = at, x.Back+refunded+carried
+	x.Cut, x.Back, x.Paused = at, x.Back+refunded+carried, 0
 	x.Paid = max(x.Paid-refunded-carried, 0)
 	x.Counted = min(x.Counted, x.Paid)
 }

@@ -33,6 +33,37 @@ type Period struct {
 	Resumed   bool // it charges the rest of a period after a pause
 	Continues int  // the period whose rest this one charges after a pause, or NoPeriod
 	Cut       Cut
+	Gaps      []Gap
+}
+
+// Gap is a pause that has left its period paid. Its Cut has the start, and what was given back.
+type Gap struct {
+	Cut
+	Until int64        // 0 while the pause runs
+	Rest  money.Amount // the value of the period's days from Until on
+}
+
+// cash is the period's own money that has not been given back.
+func (p *Period) cash() money.Amount {
+	left := p.Paid - p.Cut.Refunded - p.Cut.Carried
+	for i := range p.Gaps {
+		left -= p.Gaps[i].Refunded
+	}
+	return max(left, 0)
+}
+
+// reduced returns the cut or the gap to which a refund or a carried amount belongs.
+func (p *Period) reduced(e *journal.Entry, at int64) *Cut {
+	n := len(p.Gaps)
+	if e.ReturnsPausedDays() && n > 0 {
+		p.Gaps[n-1].Until = at + e.Quantity
+		return &p.Gaps[n-1].Cut
+	}
+	if n > 0 && p.Gaps[n-1].Until == 0 { // the period ends where the pause began
+		p.Gaps = p.Gaps[:n-1]
+	}
+	p.Cut.date(e, at)
+	return &p.Cut
 }
 
 // Source is carried value, with the period for which the money was charged. That is NoPeriod for days that another
@@ -58,6 +89,8 @@ func PeriodsOf(entries []journal.Entry) (periods []Period, elsewhere Cut) {
 		component, start, ok := feeOf(e)
 		switch {
 		case !ok:
+		case e.BeginsPause(), e.EndsPause():
+			f.pause(e, component, start)
 		case e.Carried() > 0:
 			f.carry(e, component, start)
 		case e.Kind == journal.KindCredit:
@@ -112,6 +145,21 @@ func (f *periodFold) charge(e *journal.Entry, component string, start int64) {
 	f.periods = append(f.periods, p)
 }
 
+func (f *periodFold) pause(e *journal.Entry, component string, at int64) {
+	i := f.covering("", component, at)
+	if i == NoPeriod {
+		return
+	}
+	p := &f.periods[i]
+	if e.BeginsPause() {
+		p.Gaps = append(p.Gaps, Gap{Cut: Cut{At: at}})
+	} else if n := len(p.Gaps); n > 0 {
+		gap := &p.Gaps[n-1]
+		gap.Until, gap.BookedAt = at, e.At/microsPerSecond
+		gap.Rest, _ = e.StaysPaid()
+	}
+}
+
 func (f *periodFold) refund(e *journal.Entry, component string, at int64) {
 	i := f.covering(e.Offering, component, at)
 	if i == NoPeriod { // below feature level 8, a period that runs on is refunded in the new plan's name
@@ -120,8 +168,7 @@ func (f *periodFold) refund(e *journal.Entry, component string, at int64) {
 	if i == NoPeriod {
 		return
 	}
-	c := &f.periods[i].Cut
-	c.date(e, at)
+	c := f.periods[i].reduced(e, at)
 	c.Days, _ = daysOf(e)
 	c.Refunded += money.Amount(e.Amount)
 }
@@ -136,9 +183,8 @@ func (f *periodFold) carry(e *journal.Entry, component string, at int64) {
 		return
 	}
 	p := &f.periods[i]
-	own := min(amount, max(p.Paid-p.Cut.Refunded-p.Cut.Carried, 0))
-	p.Cut.date(e, at)
-	p.Cut.Carried += amount
+	own := min(amount, p.cash())
+	p.reduced(e, at).Carried += amount
 	var passed []Source
 	passed, p.Sources = take(p.Sources, amount-own)
 	f.carried = append(f.carried, passed...)

@@ -48,7 +48,7 @@ const (
 	KindRefund                     // raises T: usage that was charged became cheaper (volume tiers); of a cut, like a charge
 	KindNotice                     // a threshold was crossed: Ref is its name, Quantity the value, Detail what it watches
 	KindOneTime                    // raises S: a one-time charge, Ref as of a fee
-	KindCredit                     // raises T: given back of a fee, Ref as of the fee's unused part
+	KindCredit                     // raises T: given back of a fee, Ref as of the fee's unused part; see ReturnsPausedDays
 	KindOwed                       // a fee for service that was used, which no bucket could pay: Ref as of a fee
 	KindReversed                   // overrun that is not owed any more: usage became cheaper (volume tiers); of a cut, Ref and Detail as of the overrun
 	KindClosed                     // a terminated subscription is closed and forgotten by its home: no entry of it follows but quarantined usage

@@ -50,4 +50,8 @@ type Before struct {
 
 	// PromotionsByLastAnchor recovers the end of a promotion by the anniversary to which a late renewal has moved its fee.
 	PromotionsByLastAnchor bool
+	// RefundsPauseAhead refunds the rest of a paid period when a pause starts, and charges it again after the pause.
+	RefundsPauseAhead bool
+	// DaysByHour begins the days of a fee by anniversary at the hour of its sale.
+	DaysByHour bool
 }

@@ -26,12 +26,19 @@ type Fee struct {
 	Paid, Counted     money.Amount // by money, and by an amount that was carried over
 	Refunded, Carried money.Amount
 
+	pauses [][2]int64 // from and until; a running one lasts until To
+
 	place  entryPlace
 	strict bool // it and all of its subscription's later entries so far are of levelPaidDays
 }
 
 // Value is the fee's price after discounts.
 func (f *Fee) Value() money.Amount { return f.Paid + f.Counted }
+
+// PausedAt reports whether an instant lies in a pause that has left the fee paid.
+func (f *Fee) PausedAt(at int64) bool {
+	return slices.ContainsFunc(f.pauses, func(p [2]int64) bool { return p[0] <= at && at < p[1] })
+}
 
 // entryPlace names an entry.
 type entryPlace struct {
@@ -53,6 +60,9 @@ const (
 	feeIncludes // its fee was paid
 	feeUsed     // the same, and from is the start of the newest usage in that period
 	feeGranted
+
+	feePaused
+	feeResumed
 )
 
 // feeEvent is what an entry, or the entries of one charge, did to a subscription's fees.
@@ -90,16 +100,20 @@ func changesFees(e *journal.Entry) bool {
 
 func (h *FeeHistory) add(e *journal.Entry, version *tariff.Offering, strict bool) {
 	from, err := journal.PeriodOf(e.Ref)
-	if err != nil || !changesFees(e) {
+	if err != nil || !changesFees(e) && !e.BeginsPause() && !e.EndsPause() {
 		return
 	}
 	named := journal.Entry{Kind: journal.KindRecurring, Subscription: e.Subscription, Ref: e.Ref}
 	x := feeEvent{strict: strict, offering: version, component: named.Component(), at: e.At, from: from,
 		seconds: e.Quantity, amount: money.Amount(e.Amount), place: entryPlace{e.Region, e.Epoch, e.Seq}}
-	switch e.Kind {
-	case journal.KindCredit:
+	switch {
+	case e.BeginsPause():
+		x.kind = feePaused
+	case e.EndsPause():
+		x.kind = feeResumed
+	case e.Kind == journal.KindCredit:
 		x.kind = feeRefunded
-	case journal.KindBegun:
+	case e.Kind == journal.KindBegun:
 		x.kind, x.amount = feeCarried, e.Carried()
 	default:
 		terms := recurringOf(version, x.component)
@@ -179,6 +193,8 @@ func (h *FeeHistory) Review() *FeeReview {
 			r.refund(x)
 		case feeCarried:
 			r.carry(x)
+		case feePaused, feeResumed:
+			r.pause(x)
 		case feeLate:
 			r.findOverlaps()
 			r.open, r.credit = nil, r.credit+x.amount
@@ -212,14 +228,30 @@ func (r *FeeReview) reduced(x *feeEvent) *Fee {
 	return nil
 }
 
+// endsFee reports whether a refund or a carried amount is for all later days, and not only for paused ones.
+func (x *feeEvent) endsFee() bool { return x.seconds == 0 }
+
+func (r *FeeReview) pause(x *feeEvent) {
+	switch f := r.reduced(x); {
+	case f == nil:
+	case x.kind == feePaused:
+		f.pauses = append(f.pauses, [2]int64{x.from, f.To})
+	case len(f.pauses) > 0:
+		f.pauses[len(f.pauses)-1][1] = x.from
+	}
+}
+
 // refund leaves a refund without a fee to the check of each component's sums.
 func (r *FeeReview) refund(x *feeEvent) {
 	f := r.reduced(x)
 	if f == nil {
 		return
 	}
-	r.Refunds = append(r.Refunds, Reduction{Fee: f, By: x.offering, From: x.from, Amount: x.amount})
-	f.Until, f.Refunded = min(f.Until, x.from), f.Refunded+x.amount
+	f.Refunded += x.amount
+	if x.endsFee() {
+		f.Until = min(f.Until, x.from)
+		r.Refunds = append(r.Refunds, Reduction{Fee: f, By: x.offering, From: x.from, Amount: x.amount})
+	}
 	if f.strict && x.offering != nil && x.offering.ID != f.Offering.ID {
 		r.fault(true, "%s refunds a fee of %s, but %s charged it by %s", x.place, x.offering.ID, f.place, f.Offering.ID)
 	}
@@ -230,7 +262,10 @@ func (r *FeeReview) refund(x *feeEvent) {
 func (r *FeeReview) carry(x *feeEvent) {
 	r.credit += x.amount
 	if f := r.reduced(x); f != nil {
-		f.Until, f.Carried = min(f.Until, x.from), f.Carried+x.amount
+		f.Carried += x.amount
+		if x.endsFee() {
+			f.Until = min(f.Until, x.from)
+		}
 		r.checkReductions(x, f)
 	}
 }

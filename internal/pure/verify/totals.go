@@ -191,7 +191,7 @@ func (w *walk) recurring(e *journal.Entry) {
 		if twice := !later(start, last.back); twice || last.net.negative() {
 			w.doubtRefund(of, last.net, twice, fmt.Sprintf("%s refunds %d %s of subscription %s from %s: it refunds twice, or more than was charged", w.here(), e.Amount, e.Unit, of, start))
 		}
-		last.back, last.undone = start, start == last.start
+		last.back, last.undone = start, start == last.start && !e.ReturnsPausedDays()
 		w.periods[of] = last
 		return
 	}
@@ -212,7 +212,7 @@ func (w *walk) recurring(e *journal.Entry) {
 // carried notes that the whole of a component's newest period was carried over.
 func (w *walk) carried(e *journal.Entry) {
 	cut := strings.LastIndexByte(e.Ref, '/')
-	if cut < 0 || e.Carried() == 0 {
+	if cut < 0 || e.Carried() == 0 || e.ReturnsPausedDays() {
 		return
 	}
 	if last := w.periods[e.Ref[:cut]]; last.start == e.Ref[cut+1:] {

@@ -342,11 +342,18 @@ func (x *explain) paidAhead(c *charged) (paid, counted money.Amount, start int64
 		if e.Subscription != x.q.Entry.Subscription {
 			continue
 		}
-		o, err := readCharge(e)
+		named := *e
+		if e.EndsPause() {
+			named.Detail = ""
+		}
+		o, err := readCharge(&named)
 		if err != nil || o.component != c.component || o.from > c.from {
 			continue
 		}
 		switch {
+		case e.EndsPause() && known && o.from >= start:
+			paid, counted = e.StaysPaid()
+		case e.ReturnsPausedDays(): // the entry that ends the pause has what is left
 		case e.Kind == journal.KindCredit && known && e != x.q.Entry:
 			paid -= money.Amount(e.Amount)
 		case e.Kind != journal.KindRecurring && e.Kind != journal.KindOwed:

@@ -127,13 +127,24 @@ func (t *turn) overcharges(s *service, f *runningFee, last day) map[*charge]amou
 		if c.service != s.id || c.kind != fee || c.plan != s.plan || c.end <= (last+1).start() {
 			continue
 		}
-		unused := f.worth(c, (last + 1).start())
+		then, refunded := *c, amount(0) // the fee as it was on the last day, and what was refunded since
+		then.rest = nil
 		for _, r := range t.history {
-			if r.reduces == c {
-				unused = max(unused+r.exact, 0)
+			switch {
+			case r.reduces != c:
+			case r.paused && r.end <= last.start():
+				then.rest = r.rest
+			default:
+				refunded -= r.exact
 			}
 		}
-		credits[c] = unused - t.compensatedFrom(c, last+1)
+		from := (last + 1).start()
+		for _, r := range t.history {
+			if r.reduces == c && r.paused && r.end > last.start() {
+				from = min(from, r.begin)
+			}
+		}
+		credits[c] = max(f.worth(&then, from)-refunded, 0) - t.compensatedFrom(c, last+1)
 		total += credits[c]
 	}
 	for _, c := range slices.Backward(t.history) {
@@ -143,16 +154,16 @@ func (t *turn) overcharges(s *service, f *runningFee, last day) map[*charge]amou
 	return credits
 }
 
-// forfeitsValue reports whether an end would charge a pause's refund again, or lose value that was carried over.
+// forfeitsValue reports whether an end would lose paused days that are paid, or value that was carried over.
 func (s *service) forfeitsValue() bool {
 	return s.carried > 0 || slices.ContainsFunc(s.fees, func(f *runningFee) bool {
-		if r := f.refund; r != nil {
-			return r.terms.cancel == none && r.value > 0 && r.end > s.owner.now
+		if f.pausedSince != 0 {
+			return f.paid.terms.cancel == none || f.worth(f.paid, f.pausedSince) > f.paid.unused().cash
 		}
-		if f.paid == nil || f.paid.terms.cancel != unused || f.paid.exact == 0 || f.paid.end <= s.owner.now {
+		if f.paid == nil || f.paid.terms.cancel != unused || f.paid.unused().cash == 0 || f.paid.end <= s.owner.now {
 			return false
 		}
-		return f.worth(f.paid, f.dayStart(s.owner.now)+oneDay) > f.paid.exact
+		return f.worth(f.paid, f.dayStart(s.owner.now)+oneDay) > f.paid.unused().cash
 	})
 }
 

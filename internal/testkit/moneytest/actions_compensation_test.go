@@ -8,11 +8,11 @@ import (
 
 // compensateOutage credits some whole days of the paid period, in which the account took no step.
 func compensateOutage(t *turn) string {
-	if f := t.onlyFee(); f == nil || f.paid == nil || t.limit.tight || t.service.lapsed {
+	if f := t.onlyFee(); f == nil || f.paid == nil || t.limit.tight || t.service.lapsed || t.service.paused {
 		return ""
 	}
 	paid := t.service.fees[0].paid
-	first := max(t.recentDay(20), t.lastStep+1, paid.from+1)
+	first := max(t.recentDay(20), t.lastStep+1, paid.from+1, paid.unused().begin.day()+1)
 	if first >= t.today || paid.exact == 0 || t.chargedTwiceOn(paid) {
 		return ""
 	}

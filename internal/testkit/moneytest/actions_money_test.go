@@ -131,7 +131,7 @@ func creditInvoice(t *turn) string {
 		t.same("a refused note reaches value that was carried away", t.reachesCarried(t.spread(d, sum)), true)
 		return fmt.Sprintf("try to credit %s of %s in vain", sum, d)
 	}
-	t.creditNote(d, t.spread(d, sum))
+	t.creditByStaff(d, t.spread(d, sum))
 	return fmt.Sprintf("credit %s of %s", sum, d)
 }
 
@@ -150,7 +150,7 @@ func dispute(t *turn) string {
 		t.post("/v1/tickets/"+ticket.ID+"/dispute/withdraw", object{}, nil)
 		return fmt.Sprintf("dispute %s of line 1 of %s in vain", sum, d)
 	}
-	t.creditNote(d, parts)
+	t.creditByStaff(d, parts)
 	return fmt.Sprintf("dispute and credit %s of line 1 of %s", sum, d)
 }
 
@@ -181,7 +181,7 @@ func breachSLA(t *turn) string {
 					}
 				}
 				if len(parts) > 0 {
-					t.creditNote(d, parts)
+					t.creditByStaff(d, parts)
 				}
 			}
 		}

@@ -227,13 +227,11 @@ func pauseInJuly(e *example) {
 	e.post("/v1/subscriptions/"+c.id+"/pauses", object{"from": "2027-07-10", "until": "2027-07-20"}, nil)
 	e.on("2027-07-20")
 	charged, returned := c.feeLines(c.id)
-	refund := one(e, returned)
-	e.says("a fee of %s for July and a pause from the 10th until the 20th give a refund of %s and a charge of %s.",
-		charged[0], refund, one(e, charged[1:]))
+	e.says("a fee of %s for July and a pause from the 10th until the 20th give a refund of %s on the 20th.",
+		one(e, charged), one(e, returned))
 	charged, returned = c.feeLines(addOn)
-	refund = one(e, returned)
-	e.says("a plan is paused from 10 July until 20 July. Its add-on of %s a month is refunded %s, and then charged %s.",
-		charged[0], refund, one(e, charged[1:]))
+	e.says("a plan is paused from 10 July until 20 July. Its add-on of %s a month is refunded %s.",
+		one(e, charged), one(e, returned))
 }
 
 func yearIsCarriedOver(e *example) {

@@ -102,7 +102,7 @@ func (a *account) owed() (sum amount) {
 
 // payable is the free credit without gifts, as far as money came in.
 func (a *account) payable() amount {
-	return a.floor(max(min(a.balance-max(a.taxToAdd(), 0)-a.gifts-a.forfeit(), a.cash), 0))
+	return a.floor(max(min(a.balance-max(a.taxToAdd(), 0)-a.gifts, a.cash), 0))
 }
 
 // spend debits a charge. Gifts are spent before money.

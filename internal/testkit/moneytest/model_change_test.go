@@ -1,6 +1,9 @@
 package moneytest
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // This file states docs/office/plan-changes.md.
 
@@ -28,7 +31,7 @@ func (s *service) startFee(terms *recurring, at instant) {
 // kept returns the fees whose running period is paid, has cost something, and is not refundable.
 func (s *service) kept() []*runningFee {
 	return slices.DeleteFunc(slices.Clone(s.fees), func(f *runningFee) bool {
-		return f.paid == nil || f.paid.end <= s.owner.now || f.paid.value == 0 || f.paid.terms.cancel != none
+		return f.paid == nil || f.paid.end <= s.owner.now || f.paid.unused().value == 0 || f.paid.terms.cancel != none
 	})
 }
 
@@ -54,7 +57,7 @@ func (s *service) runsOnUntil(p *plan) instant {
 // canTake leaves out the plans of the other tax basis while a change may carry value over, because that is refused.
 func (s *service) canTake(p *plan) bool {
 	carries := len(s.kept()) > 0 || slices.ContainsFunc(s.fees, func(f *runningFee) bool {
-		return f.refund != nil && f.refund.terms.cancel == none || s.accrues(f) && f.proration == none
+		return s.accrues(f) && f.proration == none
 	})
 	return s.canTakeLater(p) && (p.net == s.plan.net || !carries)
 }
@@ -87,19 +90,16 @@ func (s *service) changeBy(provider bool, p *plan, deal *promotion) {
 	for _, f := range s.fees {
 		today := f.dayStart(at)
 		switch {
-		case f.refund != nil && f.refund.terms.cancel == none:
-			if c := s.chargeAgain(f); c != nil {
-				carried += s.carryAway(f, c, c.begin)
-			}
 		case slices.Contains(kept, f) && f.paid.end <= begins:
 			f.over, runOn = true, append(runOn, f)
 		case slices.Contains(kept, f):
+			s.refundPaused(f, today)
 			carried += s.carryAway(f, f.paid, today)
 		case s.accrues(f) && f.proration == none:
 			carried += s.carryAway(f, s.chargeFee(f, f.due()), today)
 		default:
 			s.chargeUsedDays(f, at)
-			s.refundFee(f, today)
+			s.refundFee(f, cmp.Or(f.pausedSince, today))
 		}
 	}
 	excess := s.endPeriod(s.owner.today)
@@ -124,10 +124,8 @@ func (s *service) adoptVersion() {
 	})
 	paidUntil, before := s.owner.now, map[string]bool{}
 	for _, f := range s.fees {
-		for _, c := range []*charge{f.paid, f.refund} {
-			if c != nil {
-				paidUntil = max(paidUntil, c.end)
-			}
+		if f.paid != nil {
+			paidUntil = max(paidUntil, f.paid.end)
 		}
 		if f.over {
 			continue

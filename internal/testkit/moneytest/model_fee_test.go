@@ -1,6 +1,9 @@
 package moneytest
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // runningFee is one recurring fee of a service.
 type runningFee struct {
@@ -11,7 +14,8 @@ type runningFee struct {
 	byDays bool    // its next charge counts days, also without proration
 	over   bool    // it has left the plan, and only its paid period runs on
 	paid   *charge // in advance
-	refund *charge // of a pause
+
+	pausedSince instant // the first of its paid days that a pause has not given back yet, or zero
 }
 
 // period returns the start of the period around an instant, and of the next one.
@@ -19,7 +23,7 @@ func (f *runningFee) period(at instant) (first, next instant) {
 	if f.daily() {
 		return f.dayStart(at), f.dayStart(at) + oneDay
 	}
-	origin := f.origin
+	at, origin := f.dayStart(at), f.origin
 	if f.firstDay > 0 {
 		origin = dayOf(time.Date(2027, time.January, f.firstDay, 0, 0, 0, 0, time.UTC)).start()
 	}
@@ -30,10 +34,14 @@ func (f *runningFee) period(at instant) (first, next instant) {
 	return origin.plusMonths(months), origin.plusMonths(months + f.months)
 }
 
-// dayStart is the start of the fee's day around an instant. By anniversary, days begin at the origin's time of day.
+// dayStart is the start of the fee's day that an instant counts for. By anniversary, that is the origin's time of day on
+// the instant's date. Only a daily fee keeps its hours.
 func (f *runningFee) dayStart(at instant) instant {
 	if f.firstDay > 0 {
 		return at.day().start()
+	}
+	if !f.daily() {
+		return at.day().start() + f.origin - f.origin.day().start()
 	}
 	return at - (at-f.origin)%oneDay
 }
@@ -59,10 +67,11 @@ func (f *runningFee) days(from, until instant) int64 {
 
 // worth is the value of a charge's days from an instant on.
 func (f *runningFee) worth(c *charge, from instant) amount {
-	if c.value == 0 {
+	left := c.unused()
+	if left.value == 0 {
 		return 0
 	}
-	return f.plan.currency.share(c.value, f.days(max(from, c.begin), c.end), f.days(c.begin, c.end), true)
+	return f.plan.currency.share(left.value, f.days(max(from, left.begin), c.end), f.days(left.begin, c.end), true)
 }
 
 // due is when the fee is charged next.
@@ -125,30 +134,50 @@ func (s *service) newFee(f *runningFee, terms *recurring, value amount, begin, e
 // refundFee refunds the paid days from an instant on, as far as money paid for them. The rest is carried over.
 func (s *service) refundFee(f *runningFee, from instant) *charge {
 	paid := f.paid
-	if f.paid = nil; paid == nil || paid.end <= from {
+	if f.paid, f.pausedSince = nil, 0; paid == nil || paid.end <= from {
 		return nil
 	}
 	value := f.worth(paid, from)
-	c := &charge{kind: refund, plan: f.plan, terms: paid.terms, part: paid.part, value: value, exact: -min(value, paid.exact),
-		begin: from, end: paid.end, from: s.owner.today, until: paid.until, reduces: paid, of: f}
+	c := &charge{kind: refund, plan: f.plan, terms: paid.terms, part: paid.part, value: value, exact: -min(value, paid.unused().cash),
+		begin: from, end: paid.end, from: s.owner.today, until: paid.until, reduces: paid}
 	if s.withheld += value + c.exact; c.exact != 0 {
 		s.write(c)
 	}
 	return c
 }
 
-// chargeAgain charges the days that a pause has refunded, from today on, for what was refunded.
-func (s *service) chargeAgain(f *runningFee) *charge {
-	r, today := f.refund, f.dayStart(s.owner.now)
-	if f.refund = nil; r == nil || r.end <= today {
-		return nil
+// refundPaused gives back the days of a pause before the start of a day. The later days stay paid.
+func (s *service) refundPaused(f *runningFee, until instant) {
+	paid, since := f.paid, f.pausedSince
+	if f.pausedSince = 0; since == 0 {
+		return
 	}
-	return s.newFee(f, r.terms, f.worth(r, today), today, r.end)
+	until = min(until, paid.end)
+	left := paid.unused()
+	all, paused := f.days(left.begin, paid.end), f.days(since, until)
+	value := f.plan.currency.share(left.value, paused, all, true)
+	c := &charge{kind: refund, plan: f.plan, terms: paid.terms, part: paid.part, value: value, exact: -min(value, left.cash),
+		begin: since, end: until, from: s.owner.today, until: paid.until, reduces: paid, paused: true}
+	if s.withheld += value + c.exact; c.exact != 0 {
+		s.write(c)
+	}
+	rest := f.plan.currency.share(left.value-value, f.days(until, paid.end), max(all-paused, 1), true)
+	paid.rest = &paidDays{begin: until, value: rest, cash: min(rest, left.cash+c.exact)}
+	c.rest = paid.rest
 }
+
+// paidDays are the days of a fee from an instant on, with their value and the part of it that money has paid.
+type paidDays struct {
+	begin       instant
+	value, cash amount
+}
+
+// unused returns a fee's days since its last pause, or else all of them.
+func (c *charge) unused() paidDays { return *cmp.Or(c.rest, &paidDays{c.begin, c.value, c.exact}) }
 
 // chargeUsedDays charges a fee in arrears for the days before that of an instant.
 func (s *service) chargeUsedDays(f *runningFee, at instant) *charge {
-	if today := f.dayStart(at); f.arrears && !f.over && !s.paused && f.next < today {
+	if today := f.dayStart(at); f.arrears && !f.over && !s.paused && f.dayStart(f.next) < today {
 		return s.chargeFee(f, today)
 	}
 	return nil

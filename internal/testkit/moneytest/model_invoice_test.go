@@ -50,8 +50,10 @@ type charge struct {
 	left   amount // with tax, after what has been given back
 
 	outages []*lostTime
-	of      *runningFee // of a refund
-	carried amount      // the part of exact that a change of plan has carried away
+	rest    *paidDays // of a fee and its refund, after a pause
+	paused  bool      // of a refund: it is for paused days
+	reduced amount    // what staff have credited of the line, at the ledger's prices
+	carried amount    // the part of exact that a change of plan has carried away
 
 	mostTax *amount // that a refund gives back, if a rounding line has taken some of this line's tax
 }
@@ -106,14 +108,31 @@ func (a *account) book(c *charge) {
 	if sum := a.refundable(c); sum > 0 {
 		a.creditNote(c.reduces.debt, map[*charge]amount{c.reduces: sum})
 		if note := a.refundNotes[c.reduces.debt]; note != nil && c.net() {
-			note.refunded[c.reduces.rate] -= c.exact
+			note.refunded[c.reduces.rate] += a.afterCredits(c)
 		}
 	}
 }
 
+// afterCredits is the amount of a refund. Paused days have the price that credit notes have left of their fee.
+func (a *account) afterCredits(c *charge) amount {
+	line, sum := c.reduces, -c.exact
+	if !c.paused || line.reduced == 0 {
+		return sum
+	}
+	return sum - a.share(sum, int64(min(line.reduced, line.exact)/a.coin), int64(line.exact/a.coin), false)
+}
+
+// creditByStaff issues a credit note for all the days of its lines.
+func (a *account) creditByStaff(d *debt, amounts map[*charge]amount) {
+	for line, sum := range amounts {
+		line.reduced += sum - a.taxIn(sum, line.rate)*amount(count(line.net()))
+	}
+	a.creditNote(d, amounts)
+}
+
 // refundable is what the refund of an invoiced fee gives back, with tax.
 func (a *account) refundable(c *charge) amount {
-	line, sum := c.reduces, -c.exact
+	line, sum := c.reduces, a.afterCredits(c)
 	if line.net() {
 		var before amount
 		if note := a.refundNotes[line.debt]; note != nil {

@@ -47,10 +47,7 @@ func (s *service) dueNow() amount {
 	for _, f := range s.fees {
 		today := f.dayStart(s.owner.now)
 		first, next := f.period(today)
-		switch {
-		case f.refund != nil && f.refund.end > today:
-			fees += f.worth(f.refund, today)
-		case !f.over && f.next <= s.owner.now:
+		if !f.over && f.next <= s.owner.now {
 			fees += s.owner.share(f.price, f.days(today, next), f.days(first, next), true)
 		}
 	}

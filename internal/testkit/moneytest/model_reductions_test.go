@@ -4,23 +4,6 @@ import "slices"
 
 // This file states how credits, refunds and carried days of one fee keep clear of each other.
 
-// forfeit is what leaving would charge again of the refunds that the centre has booked. It is not paid out.
-func (a *account) forfeit() (sum amount) {
-	for i, r := range a.history {
-		if r.kind != refund || r.terms.cancel != none || r.end <= a.now {
-			continue
-		}
-		running := slices.ContainsFunc(a.services, func(s *service) bool { return s.id == r.service })
-		resumed := slices.ContainsFunc(a.history[i:], func(c *charge) bool {
-			return c.kind == fee && c.service == r.service && c.part == r.part
-		})
-		if running && !resumed {
-			sum += max(r.of.worth(r, r.of.dayStart(a.now))-r.value-r.exact, 0)
-		}
-	}
-	return sum
-}
-
 // carryAway returns the value of a fee's days from an instant on. What credit notes have returned of it is owed again.
 func (s *service) carryAway(f *runningFee, paid *charge, from instant) amount {
 	value := f.worth(paid, from)

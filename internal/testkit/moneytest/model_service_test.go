@@ -128,6 +128,9 @@ func (s *service) writeOnce(kind chargeKind, component string, exact amount) amo
 	return exact
 }
 
+// lastMinutes is how long before the end of a period its paused days are given back.
+const lastMinutes = 30
+
 // nextEvent is the first instant at which a fee falls due, unless that is after another one.
 func (s *service) nextEvent(latest instant) instant {
 	if s.waiting != nil {
@@ -136,6 +139,9 @@ func (s *service) nextEvent(latest instant) instant {
 	for _, f := range s.fees {
 		if !s.paused && !s.lapsed && !f.over {
 			latest = min(latest, f.due())
+		}
+		if f.pausedSince != 0 {
+			latest = min(latest, f.paid.end-lastMinutes)
 		}
 	}
 	return latest
@@ -166,6 +172,7 @@ func (a *account) serve() {
 		case !stopped && s.paused:
 			s.resume()
 		}
+		s.refundEndingPeriods()
 		if s.renew(); a.now == a.today.firstOfMonth().start() {
 			a.written = append(a.written, s.endPeriod(a.today)...)
 		}
@@ -214,16 +221,32 @@ func (s *service) renew() {
 func (s *service) suspend() {
 	for _, f := range s.fees {
 		s.chargeUsedDays(f, s.owner.now)
-		f.refund = cmp.Or(s.refundFee(f, f.dayStart(s.owner.now)), f.refund)
+		if today := f.dayStart(s.owner.now); f.paid != nil && f.paid.end > today && f.paid.unused().value > 0 {
+			f.pausedSince = today
+		}
 	}
 	s.disturbed = s.unpaidSince != 0
 	if forDebt := s.pause != nil && s.pause.until == 0; forDebt && s.owner.prepaid && !s.disturbed {
 		s.unpaidSince = s.owner.now
 	}
-	s.paused, s.carried, s.withheld = true, s.carried+s.withheld, 0
+	s.paused = true
+}
+
+// refundEndingPeriods gives back the paused days of the periods that end during a pause.
+func (s *service) refundEndingPeriods() {
+	for _, f := range s.fees {
+		if f.pausedSince != 0 && s.owner.now >= f.paid.end-lastMinutes {
+			s.refundPaused(f, f.paid.end)
+		}
+	}
+	s.carried, s.withheld = s.carried+s.withheld, 0
 }
 
 func (s *service) resume() {
+	for _, f := range s.fees {
+		s.refundPaused(f, f.dayStart(s.owner.now))
+	}
+	s.carried, s.withheld = s.carried+s.withheld, 0
 	s.paused, s.lapsed = false, false
 	if !s.lapses() {
 		s.restartFees()
@@ -233,7 +256,7 @@ func (s *service) resume() {
 // restartFees charges the rest of each period by days.
 func (s *service) restartFees() {
 	for _, f := range s.fees {
-		if f.paid = cmp.Or(s.chargeAgain(f), f.paid); f.next <= s.owner.now {
+		if f.next <= s.owner.now {
 			f.next, f.byDays = s.owner.now, true
 		}
 	}
@@ -244,8 +267,10 @@ func (s *service) end() {
 	a := s.owner
 	for _, f := range s.fees {
 		switch tomorrow := f.dayStart(a.now) + oneDay; {
-		case f.refund != nil && f.refund.terms.cancel == none:
-			s.chargeAgain(f)
+		case f.pausedSince != 0 && f.paid.terms.cancel == none:
+			s.refundPaused(f, f.dayStart(a.now))
+		case f.pausedSince != 0:
+			s.refundFee(f, f.pausedSince)
 		case s.accrues(f) && f.proration == none:
 			s.chargeFee(f, f.due())
 		case s.accrues(f):

@@ -18,6 +18,20 @@ const sinceSQL = `coalesce((SELECT since_us FROM money_rules WHERE id = 1), 0)`
 type remainder struct {
 	net, tax money.Amount
 	recent   bool // a credit note of this release names the line
+
+	reducedNet, reducedTax money.Amount // by the credit notes for all of its days, which make each day cheaper
+}
+
+// reducedPart returns the part of a refund of some of a line's days that credit notes for all its days have given back.
+func (r remainder) reducedPart(l *Line, refund, unit money.Amount) money.Amount {
+	reduced, price := r.reducedNet+r.reducedTax, l.Net+l.Tax
+	if l.NetPrice {
+		reduced, price = r.reducedNet, l.Net
+	}
+	if reduced <= 0 || price <= 0 {
+		return 0
+	}
+	return min(scale(refund, int64(min(reduced, price)), int64(price), unit), refund)
 }
 
 func (r remainder) gross() money.Amount { return r.net + r.tax }
@@ -66,7 +80,11 @@ func readRemainders(ctx context.Context, tx store.Tx, docs []*Invoice, refunds [
 		Net, Tax money.Amount
 		At       time.Time
 		Since    int64
-	}](ctx, tx, "read credited lines", `SELECT i.corrects AS invoice, l.corrects AS line, l.net, l.tax, i.created_at AS at, `+sinceSQL+` AS since
+
+		Kind                 string
+		PeriodFrom, PeriodTo time.Time
+	}](ctx, tx, "read credited lines", `SELECT i.corrects AS invoice, l.corrects AS line, l.net, l.tax, i.created_at AS at, `+sinceSQL+` AS since,
+			l.kind, l.period_from, l.period_to
 		FROM invoice_shares AS s JOIN invoices AS i ON i.id = s.invoice AND i.account = s.account JOIN invoice_lines AS l ON l.invoice = i.id
 		WHERE s.account = ANY($1::TEXT[]) AND s.kind = 'credit_note' AND i.corrects = ANY($2::TEXT[]) AND i.state <> 'draft' AND l.corrects > 0`,
 		db.Column(docs, func(v *Invoice) string { return v.Account }), db.Column(docs, func(v *Invoice) string { return v.ID }))
@@ -74,6 +92,10 @@ func readRemainders(ctx context.Context, tx store.Tx, docs []*Invoice, refunds [
 		if left := out[c.Invoice]; c.Line <= len(left) {
 			r := &left[c.Line-1]
 			r.net, r.tax, r.recent = r.net+c.Net, r.tax+c.Tax, r.recent || c.At.UnixMicro() > c.Since
+			l := &byID[c.Invoice].Lines[c.Line-1]
+			if c.Kind == string(projection.Fee) && !c.PeriodFrom.After(l.From) && !c.PeriodTo.Before(l.To) {
+				r.reducedNet, r.reducedTax = r.reducedNet-c.Net, r.reducedTax-c.Tax
+			}
 		}
 	}
 	for _, v := range docs {

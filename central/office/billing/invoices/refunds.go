@@ -29,6 +29,15 @@ type Refund struct {
 	Earlier bool      // it was made under an earlier release, and goes on the next invoice as it is
 
 	Most money.Amount // the charge's amount
+
+	// Since is the start of a fee's refunded time. Resumed is later only if that time is a pause, and is its end.
+	Since, Resumed time.Time
+	FirstAt        time.Time // when the region made it
+}
+
+// OfPause reports whether the refund is for paused days. Several other refunds of one day span only the time between them.
+func (r *Refund) OfPause() bool {
+	return r.Kind == projection.FeeRefund && r.Resumed.After(r.Since) && r.Since.Before(r.FirstAt)
 }
 
 // IsDue reports whether the refund waits for its credit note. One that rounds to nothing goes on the next invoice.
@@ -58,11 +67,13 @@ func readRefunds(ctx context.Context, tx store.Tx, accounts []string, billed boo
 	const same = `f.account = r.account AND f.subscription = r.subscription AND f.offering = r.offering AND f.amount > 0`
 	rows, err := db.Rows[Refund](ctx, tx, "find the charges of refunds", `SELECT r.account, r.day, r.subscription, r.kind, r.offering, r.component,
 			r.currency, r.invoice, r.amount, o.invoice AS of, o.day AS of_day, o.until, o.most,
+			r.period_start AS since, r.period_end AS resumed, r.first_at,
 			(extract(epoch FROM r.last_at) * 1000000)::INT8 <= `+sinceSQL+` AS earlier
 		FROM daily_charges AS r JOIN LATERAL (
 			SELECT f.invoice, f.day, f.first_at, f.period_end AS until, f.amount AS most FROM daily_charges AS f
 			WHERE r.kind = 'fee_refund' AND `+same+` AND f.kind = 'fee' AND f.component = r.component
-				AND f.day <= r.day AND f.first_at <= r.last_at AND f.period_end > r.period_start
+				AND f.day <= r.day AND f.first_at <= r.last_at AND f.first_at < r.period_end + INTERVAL '1 second'
+				AND f.period_end > r.period_start
 			UNION ALL SELECT u.invoice, max(u.day), max(u.first_at), max(u.first_at), sum(k.refunded)::INT8 FROM (
 					SELECT coalesce(p.refunded, c.refunded - c.owed) AS refunded,
 						to_timestamp(coalesce(e.at_us::FLOAT8 * 0.000001, c.session_start::FLOAT8)) AS used_at
@@ -150,7 +161,11 @@ func (s *Service) planRefunds(ctx context.Context, tx store.Tx, accounts []strin
 // given back of those lines already is debited again.
 func (p *refundPlan) add(note, v *Invoice, left remainders, r *Refund, describe Describe) {
 	lines, unit := v.linesOf(&r.Charge, r.OfDay), v.Currency.MinorUnit()
-	rest, first, credited := -r.Amount, len(note.Lines), money.Amount(0)
+	var discount money.Amount // paused days are given back at their price after credit notes
+	if r.OfPause() && len(lines) > 0 {
+		discount = left[lines[0]].reducedPart(&v.Lines[lines[0]], -r.Amount, unit)
+	}
+	rest, first, credited := -r.Amount-discount, len(note.Lines), money.Amount(0)
 	credit := func(l Line, exact money.Amount) *Line {
 		l.Corrects = 0
 		l.Kind, l.Component, l.Quantity, l.Unit, l.Discount, l.Exact, l.Amount = string(r.Kind), r.Component, 0, UnitPiece, 0, -exact, -scale(exact, 1, 1, unit)
@@ -188,6 +203,7 @@ func (p *refundPlan) add(note, v *Invoice, left remainders, r *Refund, describe 
 	} else if len(note.Lines) == first {
 		excess += rest
 	}
+	excess += discount
 	if excess > 0 {
 		closePart(takenBack, excess)
 		p.excess = append(p.excess, payments.Adjustment{Key: "invoice/refund/" + note.ID + "/" + strconv.Itoa(len(p.excess)),

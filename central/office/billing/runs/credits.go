@@ -79,10 +79,22 @@ func (s *Service) refund(ctx context.Context, tx store.Tx, accounts []string) ([
 		unread = cmp.Or(unread, err)
 		l.Description = describe(s.inLanguage(ctx, language), lineKey{kind: r.Kind, component: r.Component}, found[r.Offering])
 		if r.Kind == projection.FeeRefund {
-			l.From = firstRefundedDay(r, l.To)
+			l.From, l.To = refundedDays(r, found[r.Offering], l.To)
 		}
 	})
 	return notes, cmp.Or(unread, err)
+}
+
+// refundedDays returns the first and the last day of the refund of a fee that ends on a day. o may be nil.
+func refundedDays(r *invoices.Refund, o *offering, last time.Time) (from, to time.Time) {
+	if o == nil || !invoices.Day(r.Since.In(o.zone)).Before(r.Day) {
+		return firstRefundedDay(r, last), last
+	}
+	from = earlier(invoices.Day(r.Since.In(o.zone)), last) // a pause began then
+	if r.OfPause() {
+		last = earlier(last, invoices.Day(r.Resumed.In(o.zone)).AddDate(0, 0, -1))
+	}
+	return from, later(from, last)
 }
 
 // firstRefundedDay finds where the refund of a fee that ends on a day begins. The ledger has only its amount, which shows

@@ -199,8 +199,8 @@ func (m *lineMaker) chargeLine(ctx context.Context, a *account, c *projection.Un
 	default:
 		key.at = c.Day.Unix()
 		if r := m.refunds[rowOf(c.Charge)]; r != nil && c.Kind == projection.FeeRefund {
-			l.To = later(l.From, invoices.Day(r.Until.Add(-time.Second).In(zone)))
-			l.From = firstRefundedDay(r, l.To)
+			l.To = later(earlier(l.From, invoices.Day(r.Since.In(zone))), invoices.Day(r.Until.Add(-time.Second).In(zone)))
+			l.From, l.To = refundedDays(r, m.offerings[c.Offering], l.To)
 		}
 	}
 	return l, key, nil

@@ -24,7 +24,7 @@ type PausedAddOn struct {
 	Subscription string `json:"subscription"`
 	Plan         string `doc:"The name of its plan." json:"plan"`
 	AtStart      string `doc:"Charges less refunds when the pause starts." json:"at_start" needs:"money:read"`
-	AtEnd        string `doc:"Charged when service resumes." json:"at_end,omitempty" needs:"money:read"`
+	AtEnd        string `doc:"Charges less refunds after that, up to the end of the pause." json:"at_end,omitempty" needs:"money:read"`
 }
 
 const textContext = web.Context("addons")
@@ -53,12 +53,20 @@ func Notices(ctx context.Context, list []EndingAddOn, currency string) templ.Com
 // PauseText says what a pause does to an add-on: what happens, and what it costs.
 func PauseText(ctx context.Context, x PausedAddOn, currency string) (title, cost string) {
 	ctx = translated(ctx)
-	cost = totalText(ctx, x.AtStart, currency)
-	if x.AtEnd != "" {
-		cost += " " + web.T(ctx, "{amount} is charged when it resumes.", web.Money(ctx, x.AtEnd, currency))
+	var sentences []string
+	if !IsZero(x.AtStart) {
+		sentences = append(sentences, totalText(ctx, x.AtStart, currency))
 	}
-	return web.T(ctx, "The add-on {plan} is paused too.", x.Plan), cost
+	if strings.HasPrefix(x.AtEnd, "-") {
+		sentences = append(sentences, totalText(ctx, x.AtEnd, currency))
+	} else if !IsZero(x.AtEnd) {
+		sentences = append(sentences, web.T(ctx, "{amount} is charged when it resumes.", web.Money(ctx, x.AtEnd, currency)))
+	}
+	return web.T(ctx, "The add-on {plan} is paused too.", x.Plan), strings.Join(sentences, " ")
 }
+
+// IsZero reports whether the text of an amount is zero or empty.
+func IsZero(amount string) bool { return strings.Trim(amount, "0.") == "" }
 
 // totalText words charges less refunds. They are empty for a user who may not see amounts.
 func totalText(ctx context.Context, total, currency string) string {
@@ -68,7 +76,7 @@ func totalText(ctx context.Context, total, currency string) string {
 		return ""
 	case negative:
 		return web.T(ctx, "{amount} is refunded for it.", web.Money(ctx, refund, currency))
-	case strings.Trim(total, "0.") == "":
+	case IsZero(total):
 		return web.T(ctx, "Nothing is refunded for it.")
 	}
 	return web.T(ctx, "{amount} is charged for it.", web.Money(ctx, total, currency))

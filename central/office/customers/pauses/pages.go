@@ -90,10 +90,15 @@ func costFacts(ctx context.Context, from, until string, cost PreviewWithAddOns) 
 	if refund, negative := strings.CutPrefix(cost.AtStart, "-"); negative {
 		start = money(web.T(ctx, "Refunded at the start"), refund)
 	}
+	start.Hide = addons.IsZero(cost.AtStart)
+	end := money(web.T(ctx, "Charged when service resumes"), cost.AtEnd)
+	if refund, negative := strings.CutPrefix(cost.AtEnd, "-"); negative {
+		end = money(web.T(ctx, "Refunded by the end of the pause"), refund)
+	}
 	facts := []web.Fact{
 		{Label: web.T(ctx, "First day without service"), Value: web.Text(web.Day(ctx, from))},
 		{Label: web.T(ctx, "Service resumes on"), Value: web.Text(web.Day(ctx, until))},
-		start, money(web.T(ctx, "Charged when service resumes"), cost.AtEnd),
+		start, end,
 	}
 	for _, x := range cost.AddOns {
 		title, amounts := addons.PauseText(ctx, x, cost.Currency)

@@ -140,23 +140,6 @@ func (l *Line) Estimate(o Order, available money.Amount) (e Estimate, _ error) {
 	return e, err
 }
 
-// EstimatePause returns the charges less refunds at both ends of one more pause. From is 0 for now.
-func (l *Line) EstimatePause(p contract.Pause) (atStart, atEnd money.Amount, _ error) {
-	p.From = max(p.From, l.now+1)
-	paused := *l
-	paused.pauses = append(slices.Clone(l.pauses), p)
-	bills, err := paused.Walk(max(p.From, p.Until))
-	for _, b := range bills {
-		switch b.At {
-		case p.From:
-			atStart = b.Total
-		case p.Until:
-			atEnd = b.Total
-		}
-	}
-	return atStart, atEnd, err
-}
-
 // Compare returns the service's fees up to an instant, if it runs without a stop and nothing that is scheduled happens.
 // They begin with the paid periods that run now. If to is not nil, the service changes to that plan at another instant.
 func (l *Line) Compare(to *contract.Plan, at, until int64) ([]contract.Step, error) {

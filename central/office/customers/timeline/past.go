@@ -41,10 +41,11 @@ func expectedEntry(subscription string, plan *contract.Plan, c *contract.Charge)
 	if c.Resumed {
 		e.Detail += contract.AfterPause + "; "
 	}
-	switch c.Kind {
-	case contract.Carried:
-		e.Kind, e.Detail = journal.KindBegun, journal.CarriedDetail(c.Amount)
-	case contract.Credit:
+	e.Quantity = feed.PausedSeconds(c)
+	switch note, isNote := feed.NoteOf(c); {
+	case isNote:
+		e.Kind, e.Detail = journal.KindBegun, note
+	case c.Kind == contract.Credit:
 		e.Kind = journal.KindCredit
 	default:
 		e.Kind, e.Quantity = journal.KindRecurring, c.To-c.From

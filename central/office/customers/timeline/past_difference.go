@@ -64,9 +64,9 @@ func (p *Period) keptAt(periods []*Period, at int64) (money.Amount, error) {
 	case p.Fee.Due == tariff.Arrears:
 		return p.keptInArrears(periods, at)
 	case e.Until <= at || e.Cut.At != 0 && e.Cut.At <= at:
-		return p.Paid - e.Cut.Refunded, nil
+		return p.Paid - p.Reduced(Refunded), nil
 	}
-	unused, err := contract.UnusedOf(p.Plan, p.Fee, p.Value, e.From, e.Until, at)
+	unused, err := p.returnedBy(at)
 	return max(p.Paid-unused, 0), err
 }
 

@@ -37,11 +37,12 @@ func handoverDate(
 	refuse := func(why, remedy string) (int64, error) {
 		return 0, fault.New(fault.Conflict, "subscription", "", why, remedy)
 	}
-	if slices.ContainsFunc(closing, func(c contract.Charge) bool { return c.Resumed }) {
+	if slices.ContainsFunc(closing, func(c contract.Charge) bool { return c.Resumed || c.MarksPause() }) {
 		return refuse(web.Mark("the service is paused within a period that is not refundable"),
 			web.Mark("end the pause, and then hand the service over"))
 	}
-	if state.Carry > 0 || slices.ContainsFunc(closing, func(c contract.Charge) bool { return c.Withheld > 0 }) {
+	withheld := func(c contract.Charge) bool { return c.Withheld > 0 || c.Kind == contract.Carried }
+	if state.Carry > 0 || slices.ContainsFunc(closing, withheld) {
 		return refuse(web.Mark("unused days of an earlier plan still pay for this service"),
 			web.Mark("hand it over when they are used up, or terminate it and connect the new holder"))
 	}

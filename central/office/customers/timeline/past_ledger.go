@@ -42,9 +42,10 @@ func (s *pastService) periods(plans pastPlans) ([]*Period, error) {
 			p.Day, p.days = p.Date(p.Until), plan.DaysOf(p.Fee, anchors[key], e.From)
 		}
 		if ends[e.From] {
-			p.start = p.days.Floor(e.From)
+			p.start = p.firstDay()
 		}
 		p.link(byIndex)
+		p.applyGaps()
 		p.applyCut(e.Cut)
 		byIndex[i], ends[e.Cut.At] = p, true
 		out = append(out, p)
@@ -88,15 +89,31 @@ func (p *Period) applyCut(c feed.Cut) {
 	switch {
 	case c.Refunded+c.Carried >= p.Value:
 		stop = from
+	case c.Carried > 0 && p.returnsByDate(c):
+		stop = p.days.OnDate(c.At)
 	case c.Carried > 0 || c.Days == p.days.Count(c.At, until):
 		stop = p.days.Floor(c.At)
+	case c.Days > 0 && c.Days < p.days.Count(stop, until) && p.days.OnDate(c.At) > c.At: // an end before the fee's hour
+		stop = p.days.Ceil(stop + 1)
 	}
 	p.Stop = time.Unix(min(max(stop, from), until), 0).UTC()
 	if stop <= from {
 		p.start = from
 	}
+	p.addReturned(c, Reduction{From: p.Stop, Until: p.Until})
+}
+
+// returnsByDate reports whether a cut has returned less than the days that begin at the fee's hour before it.
+func (p *Period) returnsByDate(c feed.Cut) bool {
+	until := p.Until.Unix()
+	days, all := p.days.Count(c.At, until), p.days.Count(p.firstDay(), until)
+	return c.Refunded+c.Carried < fractionOf(p.Value, 2*days-1, 2*all)
+}
+
+// addReturned adds what the region has refunded and carried over, for the days of r.
+func (p *Period) addReturned(c feed.Cut, r Reduction) {
 	add := func(kind ReductionKind, amount money.Amount) {
-		r := Reduction{Kind: kind, From: p.Stop, Until: p.Until, Amount: amount, Pending: c.BookedAt == 0}
+		r.Kind, r.Amount, r.Pending = kind, amount, c.BookedAt == 0
 		if !r.Pending {
 			r.Day = p.Date(time.Unix(c.BookedAt, 0))
 		}

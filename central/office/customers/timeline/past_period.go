@@ -50,7 +50,8 @@ type Period struct {
 
 	entry feed.Period
 	days  contract.FeeDays
-	start int64 // From, or the start of its day if that day was taken over from another period
+	gaps  []uptime.Span // its paused days
+	start int64         // From, or the start of its day if that day was taken over from another period
 }
 
 // CarriedValue is the value of unused days, with the period that had first paid for them.
@@ -91,6 +92,7 @@ type Reduction struct {
 	Day         time.Time    // the date on which it was booked; zero while it is pending
 	Amount      money.Amount // positive; a pending credit always includes tax
 	Pending     bool         // a credit that waits for its fee's invoice, or a reduction that was passed to PastAfter
+	Paused      bool         // it is for paused days, after which the period goes on
 
 	// These are set for credits. A pending one has only Lost.
 	Note, Number string       // the credit note
@@ -142,7 +144,7 @@ func (p *Period) spanOf(first, last time.Time) uptime.Span {
 
 // Covered returns the part of some time for which the period still pays.
 func (p *Period) Covered(during uptime.Spans) uptime.Spans {
-	return during.Within(p.start, p.Stop.Unix())
+	return during.Within(p.start, p.Stop.Unix()).Without(p.gaps...)
 }
 
 // Worth returns the part of the period's value that pays for some time.
@@ -152,8 +154,21 @@ func (p *Period) Worth(during uptime.Spans) money.Amount {
 	if p.Fee.Due == tariff.Arrears && p.Origin == Charged { // it is charged up to the change that carries the rest away
 		value, until = value-p.entry.Cut.Carried, p.Stop
 	}
-	paid := max(contract.Days(p.From.In(p.Zone), until, p.Fee.Anchor), 1) * secondsPerDay
+	paid := max(contract.Days(time.Unix(p.firstDay(), 0).In(p.Zone), until, p.Fee.Anchor), 1) * secondsPerDay
 	return fractionOf(value, p.Covered(during).Seconds(), paid)
+}
+
+// firstDay returns the start of the first day that the period has charged. Below feature level 10, a fee by anniversary
+// that began before its hour also charged the day before, which its number of days shows.
+func (p *Period) firstDay() int64 {
+	from, charged := p.entry.From, p.entry.Days
+	if p.entry.Of == 0 {
+		charged = p.days.Length()
+	}
+	if p.Origin == Charged && charged < p.days.Count(from, p.entry.Until) {
+		return p.days.OnDate(from)
+	}
+	return p.days.Floor(from)
 }
 
 // Payers lists the periods whose money pays for the days up to Stop. The period itself may be one of them.

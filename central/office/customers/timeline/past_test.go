@@ -77,6 +77,7 @@ func playLedger(t *testing.T, plans pastPlans, steps []string, end int64) *ledge
 		case "pause":
 			l.book(l.plan.Suspend(&l.state, nil, at))
 		case "resume":
+			l.book(l.plan.RefundPaused(&l.state, nil, at, true))
 			l.plan.Resume(&l.state, at)
 		default:
 			l.book(contract.Change(l.plan, l.find(step), &l.state, nil, at))

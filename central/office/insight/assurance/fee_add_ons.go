@@ -140,7 +140,7 @@ func (c *feeCheck) withoutPlan(h *history, f *verify.Fee, since *int64) func(end
 	return func(end int64) (free bool) {
 		late := max(end-lag, start)
 		switch now := state(late); {
-		case end > f.Until || now == served:
+		case end > f.Until || now == served || f.PausedAt(late):
 		case now == ended: // the day on which the plan ends is used, and a fee that is not refundable stays
 			free, over = orphan || refunds && state(start) == ended, true
 		case over || late > c.now || c.stateAt(h, late) == ended:

@@ -51,7 +51,7 @@ func (c *feeCheck) priceOfDay(f *verify.Fee, end int64, charged money.Amount) mo
 func (c *feeCheck) droppedFees(h *history) {
 	next := map[string]int64{} // by component: the start of its uncharged days
 	for i := range h.entries {
-		if e := &h.entries[i]; e.Kind == journal.KindBegun && e.Carried() == 0 {
+		if e := &h.entries[i]; e.Kind == journal.KindBegun && e.Detail == "" {
 			name, from := feeOf(e)
 			next[name] = max(next[name], from)
 		}

@@ -21,6 +21,9 @@ const Punctual = 10
 // Sold is the level from which a personal discount follows its service to another plan.
 const Sold = 10
 
+// PaidPause is the level from which a pause leaves its period paid.
+const PaidPause = 10
+
 // wait bounds a question to a region.
 const wait = 2 * time.Second
 

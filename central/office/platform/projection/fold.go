@@ -174,7 +174,7 @@ func (b *batch) addFee(e *journal.Entry, t *terms, amount money.Amount) {
 	case journal.KindCredit:
 		key.Kind, amount, discount = FeeRefund, -amount, 0
 		if err == nil {
-			from, to = start, start
+			from, to = start, start+e.Quantity // only a refund of paused days has an end of its own
 		}
 	case journal.KindOrderDebit: // a transfer is a movement
 		key.Kind = Debit

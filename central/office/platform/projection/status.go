@@ -164,7 +164,7 @@ func (b *batch) noteContract(e *journal.Entry, t *terms) {
 		return
 	}
 	n := contractNote{subscription: e.Subscription, at: earliest(time.UnixMicro(max(e.At, 0)), Instant(maxUnix)), kind: e.Kind, offering: e.Offering}
-	if start, err := journal.PeriodOf(e.Ref); err == nil && t.advance[e.Component()] {
+	if start, err := journal.PeriodOf(e.Ref); err == nil && t.advance[e.Component()] && !e.ReturnsPausedDays() {
 		if e.Kind != journal.KindCredit {
 			start += e.Quantity
 		}

@@ -89,7 +89,7 @@ func (w *worker) estimatePause(ctx context.Context, tx store.Tx, r *row) error {
 	}
 	cost, err := w.Pauses.Preview(ctx, tx, in)
 	if err == nil {
-		r.Amount, err = money.Parse(cost.AtStart)
+		r.Amount, err = cost.Total()
 	}
 	return err
 }

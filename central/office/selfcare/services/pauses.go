@@ -113,7 +113,7 @@ func (s *service) addPause(ctx context.Context, tx store.Tx, c *portal.Call, in 
 type PauseCost struct {
 	Currency string `json:"currency"`
 	AtStart  string `doc:"Charges less refunds when the pause starts." json:"at_start"`
-	AtEnd    string `doc:"Charged when service resumes." json:"at_end"`
+	AtEnd    string `doc:"Charges less refunds after that, up to the end of the pause." json:"at_end"`
 }
 
 // pauseEstimate is a pause's cost, with that of the add-ons.
@@ -127,7 +127,7 @@ type addOnCost struct {
 	Subscription string `json:"subscription"`
 	Plan         string `doc:"The name of its plan." json:"plan"`
 	AtStart      string `doc:"Charges less refunds when the pause starts." json:"at_start"`
-	AtEnd        string `doc:"Charged when service resumes." json:"at_end"`
+	AtEnd        string `doc:"Charges less refunds after that, up to the end of the pause." json:"at_end"`
 }
 
 type pausePreviewRequest struct {

@@ -203,10 +203,16 @@ func pauseCostItems(ctx context.Context, in NewHolidayPause, cost pauseEstimate)
 	if negative {
 		start = web.T(ctx, "Refunded at the start")
 	}
-	items := []portal.Item{
-		{Title: start, Note: web.Day(ctx, in.From), Value: web.Money(ctx, amount, cost.Currency)},
-		{Title: web.T(ctx, "Charged when service resumes"), Note: web.Day(ctx, in.Until), Value: web.Money(ctx, cost.AtEnd, cost.Currency)},
+	var items []portal.Item
+	if !addons.IsZero(amount) {
+		items = append(items, portal.Item{Title: start, Note: web.Day(ctx, in.From), Value: web.Money(ctx, amount, cost.Currency)})
 	}
+	end := web.T(ctx, "Charged when service resumes")
+	amount, negative = strings.CutPrefix(cost.AtEnd, "-")
+	if negative {
+		end = web.T(ctx, "Refunded by the end of the pause")
+	}
+	items = append(items, portal.Item{Title: end, Note: web.Day(ctx, in.Until), Value: web.Money(ctx, amount, cost.Currency)})
 	for _, x := range cost.AddOns {
 		title, amounts := addons.PauseText(ctx, addons.PausedAddOn(x), cost.Currency)
 		items = append(items, portal.Item{Title: title, Note: amounts})

@@ -77,6 +77,8 @@ func withEntry(fees []*fee, e *journal.Entry, p *plan) []*fee {
 	}
 	amount := money.Amount(e.Amount)
 	switch {
+	case e.ReturnsPausedDays():
+		running.refunded += amount
 	case e.Carried() > 0:
 		running.stop = min(running.stop, at)
 	case e.Kind == journal.KindCredit:

@@ -32,11 +32,10 @@ func (s service) unearned(periods []*timeline.Period, day time.Time) (out []part
 		}
 		payers := append([]part{own}, counted...)
 		refunded, passedOn := bookedBy(p, timeline.Refunded, day), s.carriedBy(p, day)
-		if refunded+passedOn > 0 {
-			_, payers = take(payers, refunded)
-			passed, _ := take(payers, passedOn)
-			carried = append(carried, passed...)
-		} else if p.Fee.Due != tariff.Arrears {
+		_, payers = take(payers, refunded)
+		passed, payers := take(payers, passedOn)
+		carried = append(carried, passed...)
+		if refunded+passedOn <= pausedBy(p, day) && p.Fee.Due != tariff.Arrears {
 			out = append(out, laterDays(p, payers, day)...)
 		}
 	}
@@ -65,6 +64,16 @@ func bookedBy(p *timeline.Period, kind timeline.ReductionKind, day time.Time) (s
 	return sum
 }
 
+// pausedBy adds up what a period had given back for paused days by a day. Such a reduction does not end it.
+func pausedBy(p *timeline.Period, day time.Time) (sum money.Amount) {
+	for i := range p.Reductions {
+		if r := &p.Reductions[i]; r.Paused && !r.Day.After(day) {
+			sum += r.Amount
+		}
+	}
+	return sum
+}
+
 // laterDays reduces a running period's payers to their share of the days after one, with the credits for those days.
 func laterDays(p *timeline.Period, payers []part, day time.Time) []part {
 	var credited money.Amount
@@ -73,9 +82,11 @@ func laterDays(p *timeline.Period, payers []part, day time.Time) []part {
 			credited += ShareAfter(r.Net, p.Date(r.From), p.Date(r.Until), day)
 		}
 	}
+	first, value := p.RunningOn(day)
+	payers, _ = take(payers, value)
 	credits := timeline.Apportion(credited, db.Column(payers, func(x part) money.Amount { return x.amount }))
 	for i := range payers {
-		payers[i].amount = ShareAfter(payers[i].amount, p.Day, p.Date(p.Until), day)
+		payers[i].amount = ShareAfter(payers[i].amount, first, p.Date(p.Until), day)
 		payers[i].credited = credits[i]
 	}
 	return payers

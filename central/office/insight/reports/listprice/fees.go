@@ -22,6 +22,8 @@ type earning struct {
 	due, until  time.Time // dates; until is zero if all is earned on the first
 	cut         time.Time // the date of an early end, or zero
 	kept, whole int64     // the part that is earned after such an end
+
+	paused []timeline.Reduction // each takes its part of the whole off, on its day
 }
 
 func (e earning) through(amount money.Amount, day time.Time) money.Amount {
@@ -35,7 +37,13 @@ func (e earning) through(amount money.Amount, day time.Time) money.Amount {
 	case amount < 0:
 		return -e.through(-amount, day)
 	}
-	return amount - deferral.ShareAfter(amount, e.due, e.until, day)
+	earned := amount - deferral.ShareAfter(amount, e.due, e.until, day)
+	for i := range e.paused {
+		if r := &e.paused[i]; !r.Day.After(day) {
+			earned -= scaled(amount, int64(r.Amount), e.whole)
+		}
+	}
+	return earned
 }
 
 func (e earning) within(amount money.Amount, q *Query) money.Amount {
@@ -59,8 +67,14 @@ func earningOf(s *service, p *timeline.Period, turns []turn) earning {
 		e.until = p.Date(p.Until)
 	}
 	for _, r := range p.Reductions {
-		if r.Kind != timeline.Credited {
-			e.cut, e.kept = r.Day, max(e.kept-int64(r.Amount), 0)
+		if r.Kind == timeline.Credited {
+			continue
+		}
+		e.kept = max(e.kept-int64(r.Amount), 0)
+		if r.Paused {
+			e.paused = append(e.paused, r)
+		} else {
+			e.cut = r.Day
 		}
 	}
 	if p.Value > 0 || e.until.IsZero() {
