@@ -105,9 +105,9 @@ func openItemCases() []workedCase {
 			c.pay("100.00", "")
 			c.wantMoney("-19.00", "0.00", "invoice 19.00")
 		}, later: func(c *customer) {
-			// The suspension of 17 January refunds 10 days, 38.39. That pays the rest and the late fee, and lifts nothing.
+			// The suspension of 17 January leaves the period paid, so the rest and the late fee stay open.
 			c.want("collection steps", c.collectionSteps(), "[late_fee suspend]")
-			c.wantMoney("14.39", "14.39")
+			c.wantMoney("-24.00", "0.00", "invoice 19.00", "debit_note 5.00")
 			var pauses struct{ Items []struct{ State string } }
 			c.get("/v1/subscriptions/"+c.id+"/pauses", &pauses)
 			c.want("suspensions", pauses.Items, "[{active}]")

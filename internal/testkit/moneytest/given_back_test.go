@@ -178,8 +178,8 @@ func (w givenBackCases) carriedValue() {
 	c.do(notes, object{"reason": "sorry", "amount": "2.40"}, nil)
 	c.want("and the days before the change", c.credited(), "[2.40 1.20]")
 
-	c = w.of["holiday"] // of the refund of 21.60, leaving would charge 15 days again
-	c.want("the balance, and what is payable", []amount{c.balance(c.id), c.payable(c.id)}, "[26.40 8.40]")
+	c = w.of["holiday"] // the pause runs, so 25.20 stay paid
+	c.want("the balance, and what is payable", []amount{c.balance(c.id), c.payable(c.id)}, "[4.80 4.80]")
 }
 
 func (w givenBackCases) handovers() {
@@ -204,13 +204,14 @@ func (w givenBackCases) newHolders() {
 	service.wantChangeAt("least", "", april(30, 23, 45))
 }
 
-// lapsedPlan ends a plan that has lived on its add-on's refund. The end charges 18.00 of that again.
+// lapsedPlan ends a plan that has been unpaid since 11 April. Its add-on then returns the five suspended days.
 func (w givenBackCases) lapsedPlan() {
 	c := w.of["prepaid"]
-	c.want("the refund of 24.00, less six days", c.balance(c.id), "12.00")
-	c.leaveOwing("now", "0.00")
+	c.want("the add-on stays paid", c.balance(c.id), "0.00")
+	c.changeService(object{"process": "termination", "reason": "moving", "date": "now"})
+	c.want("after the end", c.balance(c.id), "6.00")
 
 	c = w.of["plain"]
 	c.do("/v1/orders", object{"subscription": c.id, "action": "terminate"}, nil)
-	c.want("the same by a plain order", []any{c.credited(), c.balance(c.id)}, "[[6.00] 0.00]")
+	c.want("the same by a plain order", c.balance(c.id), "6.00")
 }

@@ -198,7 +198,7 @@ func TestMassChangesOnTheirDates(t *testing.T) {
 		{"a plan on a day", object{"action": "change_plan", "offering": "small", "when": later}, "-73.84", "-65.16"},
 		{"a plan at the period's end", object{"action": "change_plan", "offering": "small", "when": "period_end"},
 			"10.00", "-139.00"},
-		{"a pause", object{"action": "pause", "when": later, "until": "2028-01-16"}, "-80.61", "-318.61"},
+		{"a pause", object{"action": "pause", "when": later, "until": "2028-01-16"}, "-38.39", "-318.61"},
 		{"a bar before the renewal", object{"action": "bar", "when": "period_end"}, "0.00", "-119.00"},
 		{"a credit", object{"action": "credit", "amount": "7", "when": later}, "-7.00", "-350.00"},
 		{"a termination", object{"action": "terminate", "when": "2028-01-05"}, "-80.61", "-38.39"},

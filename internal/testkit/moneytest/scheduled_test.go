@@ -79,7 +79,7 @@ func scheduledCases() []scheduledCase {
 				AtEnd   string `json:"at_end"`
 			}
 			c.get("/v1/subscriptions/"+c.id+"/pause-preview?from=2028-01-06&until=2028-01-16", &cost)
-			c.want("the preview", cost, "{-80.61 42.22}")
+			c.want("the preview", cost, "{0.00 -38.39}")
 			c.do("/v1/subscriptions/"+c.id+"/pauses", object{"from": "2028-01-06", "until": "2028-01-16"}, nil)
 		}, "-119.00", "-199.61"},
 		{"terminated on the last day of the term", "gross", func(c *customer) {

@@ -63,8 +63,8 @@ func aheadCases() []aheadCase {
 	return []aheadCase{
 		{"upgrade", "home", changeOn("2027-01-30", "big"), "30 Jan 2.00, 1 Feb 62.00, 1 Mar 62.00", "30 Jan -0.20"},
 		{"joins", "home", changeOn("2027-02-01", "rising"), "1 Feb 29.00, 1 Mar 29.00, 1 Apr 29.00", ""},
-		{"pauses", "home", pauseBetween("2027-01-28", "2027-01-30"), "28 Jan -4.00, 30 Jan 2.00, 1 Feb 31.00",
-			"28 Jan -0.40, 30 Jan 0.20, 1 Feb 3.10"},
+		{"pauses", "home", pauseBetween("2027-01-28", "2027-01-30"), "30 Jan -2.00, 1 Feb 31.00, 1 Mar 31.00",
+			"30 Jan -0.20, 1 Feb 3.10, 1 Mar 3.10"},
 		{"away", "home", pauseBetween("2027-02-01", "2027-02-15"), "15 Feb 15.50, 1 Mar 31.00, 1 Apr 31.00", ""},
 		{"leaves", "home", func(c *customer) { c.schedule(leaving("2027-01-29")) }, "29 Jan -2.00", "29 Jan -0.20"},
 		{"keeps", "kept", func(*customer) {}, "1 Feb 20.00, 1 Mar 20.00, 1 Apr 20.00", ""},

@@ -114,14 +114,14 @@ func addOnPauses(w *feeWorld) {
 	w.withTV("eve")
 	day := func(n int) string { return w.now().AddDate(0, 0, n).Format(time.DateOnly) }
 	w.contains(w.body("/v1/subscriptions/line-eve/pause-preview?until="+day(3)),
-		`"add_ons":[{"subscription":"tv-eve","plan":"Television","at_start":"-5.00","at_end":"2.00"}]`)
+		`"add_ons":[{"subscription":"tv-eve","plan":"Television","at_start":"0.00","at_end":"-3.00"}]`)
 	w.contains(portaltest.New(w.t, w.c).SignIn("eve").SubmitPage("/my/services/line-eve/pause", "from", day(1),
 		"until", day(3)).Text(),
-		"The add-on Television is paused too.", "4.00 EUR is refunded for it. 2.00 EUR is charged when it resumes.")
+		"The add-on Television is paused too.", "2.00 EUR is refunded for it.")
 	var pause struct{ ID string }
 	w.c.Post("/v1/subscriptions/line-eve/pauses", object{"until": day(3)}, &pause)
 	w.execute(pause.ID)
-	w.want("the balance", w.overview("eve").Accounts[0].Balance, "16.00")
+	w.want("the balance", w.overview("eve").Accounts[0].Balance, "1.00")
 	w.contains(w.c.Page(w.c.User("agent", access.Agent), "/console/customers/eve").Text(),
 		"the plan that this add-on requires is paused.")
 }
