@@ -151,7 +151,9 @@ func TestPauseLeavesItsPeriodPaid(t *testing.T) {
 			r.pause("trip", day("07-11"), 0)
 			r.passTo(day("07-15"))
 			r.want(c.name+": during the pause", r.net(), c.during)
-			r.ok(&command.SetLevel{Level: command.Level})
+			if c.level < command.Level {
+				r.ok(&command.SetLevel{Level: command.Level})
+			}
 			r.reloaded()
 			before := money.Amount(0)
 			if lost {

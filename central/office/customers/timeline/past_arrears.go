@@ -24,13 +24,14 @@ func (p *Period) keptInArrears(periods []*Period, at int64) (money.Amount, error
 	if e.Until <= at && !ranOn {
 		return p.Paid, nil
 	}
-	used := p.days.Count(e.From, at)
+	first := p.days.OnDate(e.From)
+	used := p.days.Count(first, at)
 	if !contract.Prorates(p.Fee) {
 		renewed := next != nil && next.Plan == p.Plan
 		if e.Of == 0 || renewed || e.Days > p.days.Count(e.From, e.Until) { // it was charged to its end
 			return p.Paid, nil
 		}
-		used = p.days.Count(e.From, p.days.End())
+		used = p.days.Count(first, p.days.End())
 		if p.From.Equal(periods[0].From) { // the first part of a period costs the whole
 			used = e.Of
 		}
