@@ -131,7 +131,7 @@ func (t *Trial) life(e *Event, lang why.Language, out *[]Rated) {
 		c.lapsed, c.retry = false, 0 // no money restarts it before the pause ends
 		t.conclude(e, c, list, err, lang, out)
 	case eventResume:
-		list, err := c.plan().RefundPaused(c.state, &c.facts, at, true)
+		list, err := c.plan().RefundPaused(c.state, c.withVolume(), at, true)
 		t.conclude(e, c, list, err, lang, out)
 		c.lapsed = c.lapsed || c.state.Paused != 0
 	case eventTopUp, eventReferral, eventWelcome:

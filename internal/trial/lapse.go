@@ -16,7 +16,7 @@ func (c *contracted) retriesBy(at int64) bool { return c.retry != 0 && c.retry <
 // refundPaused gives back the paused days of the periods that have ended during a pause by an instant.
 func (t *Trial) refundPaused(e *Event, c *contracted, at int64, lang why.Language, out *[]Rated) {
 	for due, ok := c.state.PausedDaysDue(); ok && due <= at; due, ok = c.state.PausedDaysDue() {
-		list, err := c.plan().RefundPaused(c.state, &c.facts, max(due, c.state.Paused), false)
+		list, err := c.plan().RefundPaused(c.state, c.withVolume(), max(due, c.state.Paused), false)
 		if t.conclude(e, c, list, err, lang, out); len(list) == 0 {
 			return
 		}

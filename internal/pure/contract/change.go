@@ -25,7 +25,7 @@ func Change(from, to *Plan, s *State, f *Facts, at int64) ([]Charge, error) {
 	if err != nil {
 		return nil, err
 	}
-	paused, err := from.closePaused(s, at, start)
+	paused, err := from.closePaused(s, f.changing(from, to), at, start)
 	if err != nil {
 		return nil, err
 	}

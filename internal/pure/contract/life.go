@@ -112,7 +112,7 @@ func (p *Plan) Cancel(s *State, f *Facts, at int64) ([]Charge, error) {
 	if err != nil {
 		return nil, err
 	}
-	paused, err := p.closePaused(s, at, 0)
+	paused, err := p.closePaused(s, f, at, 0)
 	if err != nil {
 		return nil, err
 	}

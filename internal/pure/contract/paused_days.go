@@ -60,7 +60,7 @@ func (p *Plan) RefundPaused(s *State, f *Facts, now int64, ended bool) ([]Charge
 		default:
 			continue
 		}
-		back, err := p.giveBack(l, now, until)
+		back, err := p.giveBack(f, l, now, until)
 		if err != nil {
 			return nil, err
 		}
@@ -73,7 +73,7 @@ func (p *Plan) RefundPaused(s *State, f *Facts, now int64, ended bool) ([]Charge
 // closePaused gives back the paused days of the fees that a change or an end cuts short. A refundable fee also returns
 // its later days. Periods that are not refundable and end by runsOn continue, and stay paused. The caller adds what
 // is carried over.
-func (p *Plan) closePaused(s *State, at, runsOn int64) (charges []Charge, _ error) {
+func (p *Plan) closePaused(s *State, f *Facts, at, runsOn int64) (charges []Charge, _ error) {
 	for _, l := range p.terms(s) {
 		since := l.Interrupted.Since
 		if since == 0 || s.Paused == 0 || p.Before.RefundsPauseAhead {
@@ -82,7 +82,7 @@ func (p *Plan) closePaused(s *State, at, runsOn int64) (charges []Charge, _ erro
 		if !refundable(l.fee) && at < l.To && l.To <= runsOn {
 			continue
 		}
-		back, err := p.closePausedFee(l, since, at)
+		back, err := p.closePausedFee(f, l, since, at)
 		if err != nil {
 			return nil, err
 		}
@@ -91,13 +91,17 @@ func (p *Plan) closePaused(s *State, at, runsOn int64) (charges []Charge, _ erro
 	return charges, nil
 }
 
-func (p *Plan) closePausedFee(l term, since, at int64) ([]Charge, error) {
+func (p *Plan) closePausedFee(f *Facts, l term, since, at int64) ([]Charge, error) {
 	if !refundable(l.fee) {
-		return p.giveBack(l, at, at)
+		return p.giveBack(f, l, at, at)
 	}
 	l.Interrupted.Since = 0
 	c, err := p.credit(byDays(l.fee), l.Part, since, false)
 	if err != nil || c.Kind == 0 {
+		return nil, err
+	}
+	c, err = p.cutRefund(f, l, c, false)
+	if err != nil {
 		return nil, err
 	}
 	c.Due = at
@@ -106,8 +110,9 @@ func (p *Plan) closePausedFee(l term, since, at int64) ([]Charge, error) {
 }
 
 // giveBack ends the pause of a paid period, and returns its days before the day of until. Money is refunded as far as
-// it has paid for the period, and the rest is carried over. The part then stands for the days that are left.
-func (p *Plan) giveBack(l term, now, until int64) ([]Charge, error) {
+// it has paid for the period, and the rest is carried over. The part then stands for the days that are left. Days whose
+// volume has been used are not given back.
+func (p *Plan) giveBack(f *Facts, l term, now, until int64) ([]Charge, error) {
 	since := l.Interrupted.Since
 	until = min(max(until, since), l.To)
 	paused, left, whole := p.pausedDays(l.fee, l.Part, since, until)
@@ -116,6 +121,11 @@ func (p *Plan) giveBack(l term, now, until int64) ([]Charge, error) {
 		return nil, err
 	}
 	rest, err := p.share(l.Paid-back, left, whole-paused)
+	if err != nil {
+		return nil, err
+	}
+	paused = p.unusedDays(f, l, since, paused)
+	back, err = p.share(l.Paid, paused, whole)
 	if err != nil {
 		return nil, err
 	}

@@ -18,13 +18,15 @@ func TestVolumeFollowsItsFee(t *testing.T) {
 	cases := []struct {
 		id, plan  string
 		megabytes []uint32 // before each order, and after the last
-		orders    []string // the new plan, or "" for the end
+		orders    []string // the new plan, "pause", or "" for the end
 		cost      string
 	}{
-		{"up", "small", []uint32{620, 2580}, []string{"large"}, "32.00"},         // 100 MB beyond the larger plan
-		{"down", "large", []uint32{3100}, []string{"small"}, "30.20"},            // the smaller plan covers a part of the seventh day
-		{"gone", "large", []uint32{3100}, []string{""}, "31.00"},                 // no day has any volume left
-		{"half", "large", []uint32{1500}, []string{""}, "15.00"},                 // 16 days have
+		{"up", "small", []uint32{620, 2580}, []string{"large"}, "32.00"}, // 100 MB beyond the larger plan
+		{"down", "large", []uint32{3100}, []string{"small"}, "30.20"},    // the smaller plan covers a part of the seventh day
+		{"gone", "large", []uint32{3100}, []string{""}, "31.00"},         // no day has any volume left
+		{"half", "large", []uint32{1500}, []string{""}, "15.00"},         // 16 days have
+		{"away", "large", []uint32{3100}, []string{"pause"}, "31.00"},
+		{"short", "large", []uint32{2900}, []string{"pause"}, "29.00"},           // two of the four paused days have volume
 		{"cap", "one", []uint32{400, 400, 600}, []string{"two", "one"}, "41.00"}, // one cap
 	}
 	people := map[string]*customer{}
@@ -43,6 +45,8 @@ func TestVolumeFollowsItsFee(t *testing.T) {
 		for _, c := range cases {
 			switch who := people[c.id]; {
 			case step >= len(c.orders):
+			case c.orders[step] == "pause":
+				who.do("/v1/subscriptions/"+c.id+"/pauses", object{"from": "2027-12-28", "until": "2028-01-01"}, nil)
 			case c.orders[step] == "":
 				shown := who.changeService(object{"process": "termination", "reason": "moving", "date": "2027-12-27"})
 				who.want("the previewed debt of "+c.id, shown.Termination.Debt, c.cost)

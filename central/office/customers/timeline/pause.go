@@ -2,7 +2,6 @@ package timeline
 
 import (
 	"context"
-	"slices"
 
 	"meridian/central/base/store"
 	"meridian/central/office/kit/feature"
@@ -26,8 +25,7 @@ func (l *Line) EstimatePause(
 		return 0, 0, err
 	}
 	p.From = max(p.From, l.now+1)
-	paused := *l
-	paused.pauses = append(slices.Clone(l.pauses), p)
+	paused := l.WithPause(p)
 	if !staysPaid {
 		paused.present.Plan = l.present.Plan.Under(rating.Before{RefundsPauseAhead: true, DaysByHour: true})
 	}
