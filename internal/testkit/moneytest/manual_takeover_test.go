@@ -137,6 +137,7 @@ func takeoverInSeptember(e *example) {
 
 	e.on("2027-10-03")
 	b.catchUp("pauses,31.00,2027-10-01,", "pauses,31.00,2027-10-01,paused", true)
+	e.on("2027-11-01") // October's paused days are refunded at its end
 	e.says("the old office pauses a plan of 31.00 a month on 1 October, and you apply the pause on 3 October. "+
 		"The two days cost %s unless you credit them.", -e.balance(e.importedAccount("pauses")))
 

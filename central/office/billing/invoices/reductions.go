@@ -82,7 +82,7 @@ func readRemainders(ctx context.Context, tx store.Tx, docs []*Invoice, refunds [
 		Since    int64
 
 		Kind                 string
-		PeriodFrom, PeriodTo time.Time
+		PeriodFrom, PeriodTo *time.Time
 	}](ctx, tx, "read credited lines", `SELECT i.corrects AS invoice, l.corrects AS line, l.net, l.tax, i.created_at AS at, `+sinceSQL+` AS since,
 			l.kind, l.period_from, l.period_to
 		FROM invoice_shares AS s JOIN invoices AS i ON i.id = s.invoice AND i.account = s.account JOIN invoice_lines AS l ON l.invoice = i.id
@@ -93,7 +93,8 @@ func readRemainders(ctx context.Context, tx store.Tx, docs []*Invoice, refunds [
 			r := &left[c.Line-1]
 			r.net, r.tax, r.recent = r.net+c.Net, r.tax+c.Tax, r.recent || c.At.UnixMicro() > c.Since
 			l := &byID[c.Invoice].Lines[c.Line-1]
-			if c.Kind == string(projection.Fee) && !c.PeriodFrom.After(l.From) && !c.PeriodTo.Before(l.To) {
+			fewerDays := c.PeriodFrom != nil && c.PeriodFrom.After(l.From) || c.PeriodTo != nil && c.PeriodTo.Before(l.To)
+			if c.Kind == string(projection.Fee) && !fewerDays {
 				r.reducedNet, r.reducedTax = r.reducedNet-c.Net, r.reducedTax-c.Tax
 			}
 		}
