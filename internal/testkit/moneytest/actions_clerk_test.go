@@ -113,7 +113,7 @@ func endInThePast(t *turn) string {
 			}
 		}
 		if len(parts) > 0 {
-			t.creditNote(d, parts)
+			t.correct(d, parts, last+1)
 		}
 	}
 	return text
@@ -218,10 +218,9 @@ func payOnTime(t *turn) string {
 	sum := d.open
 	t.post("/v1/deposits", object{"account": t.id, "amount": sum, "currency": t.code, "method": "bank", "invoice": d.id,
 		"received_on": d.due.String(), "not_duplicate": t.world.restored}, &booked)
-	t.payments, t.paidOnTime = append(t.payments, &payment{booked.ID, "bank", sum, t.receive(sum, sum, d)}), true
-	if back := d.lateFee.creditable(); back > 0 {
-		t.creditNote(d.lateFee, t.spread(d.lateFee, back))
-	}
+	f := t.receive(sum, sum, d)
+	t.payments, t.paidOnTime = append(t.payments, &payment{booked.ID, "bank", sum, f}), true
+	t.receivedOn(d.due, f)
 	return "pay " + d.String() + " on time, which is booked only now"
 }
 

@@ -71,7 +71,7 @@ func (a *account) creditLostHours(c *charge) {
 		worth := l.worth(a.currency, c, c.rate*rate(count(c.net())))
 		sum := max(min(worth, c.left, c.debt.creditable()), 0)
 		if sum > 0 {
-			a.creditNote(c.debt, map[*charge]amount{c: sum})
+			a.correct(c.debt, map[*charge]amount{c: sum}, l.from)
 		}
 		if c.net() {
 			sum -= a.taxIn(sum, c.rate)

@@ -58,26 +58,9 @@ func (a *account) bookVouchers() {
 		return
 	}
 	for _, r := range a.redeemed {
-		before := map[*debt]amount{}
-		for _, d := range a.debts {
-			before[d] = d.open
-		}
-		a.receive(r.sum, 0, nil)
-		for _, d := range a.debts {
-			if d.lateFee != nil && r.on < d.lateFee.due {
-				a.reviewLateFee(d, before[d]-d.open)
-			}
-		}
+		a.receivedOn(r.on, a.receive(r.sum, 0, nil))
 	}
 	a.redeemed = nil
-}
-
-// reviewLateFee computes a fee again, because a part of its debt had been paid before the fee's day.
-func (a *account) reviewLateFee(d *debt, paid amount) {
-	d.lateAmount -= paid
-	if back := d.lateFee.creditable() - a.share(d.lateAmount, latePercent, 100, false); back > 0 {
-		a.creditNote(d.lateFee, a.spread(d.lateFee, back))
-	}
 }
 
 func buyVoucher(t *turn) string {

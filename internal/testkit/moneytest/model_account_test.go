@@ -5,9 +5,6 @@ import (
 	"slices"
 )
 
-// A late fee is a percentage of what is open some days after the due date.
-const lateDays, latePercent = 7, 3
-
 // account is the model of an account at the centre.
 type account struct {
 	currency
@@ -22,6 +19,8 @@ type account struct {
 
 	hasRandomID bool // on a service. Ids order the lines of invoices, so with a second one a run could not be replayed.
 	paidOnTime  bool
+	lateFees    []*lateFee
+	reviewDue   bool // of the late fees
 	lastStep    day
 	quietUntil  instant // it takes no step before, such as in days that a previous holder has paid
 
@@ -60,7 +59,7 @@ type account struct {
 type debt struct {
 	kind                 string
 	id                   string // in the product
-	due                  day
+	issued, due          day
 	total, open          amount
 	credited, writtenOff amount
 	lines                []*charge
@@ -164,7 +163,7 @@ func (a *account) noteGoodwill() {
 
 // owe adds a debt. The caller changes the balance.
 func (a *account) owe(kind string, sum amount, due day) *debt {
-	d := &debt{kind: kind, due: due, total: sum, open: sum}
+	d := &debt{kind: kind, issued: a.today, due: due, total: sum, open: sum}
 	a.debts = append(a.debts, d)
 	return d
 }
@@ -237,20 +236,6 @@ func (a *account) cancel(d *debt, sum amount) {
 		a.addFund(noteFund, a.free(d, sum-open))
 	}
 	a.settle()
-}
-
-// dun charges a late fee once for each debt that has been open for long enough. A deposit has none.
-func (a *account) dun() {
-	for _, d := range a.openDebts() {
-		if !a.strict || d.dunned || d.kind == "deposit" || d.due+lateDays > a.today {
-			continue
-		}
-		d.dunned = true
-		if sum := a.share(d.open, latePercent, 100, false); sum > 0 {
-			d.lateAmount, d.lateFee = d.open, a.debitNote(sum, 0, a.today)
-			d.lateFee.dunned = true
-		}
-	}
 }
 
 // runTo lets time pass. A month begins with a billing run.

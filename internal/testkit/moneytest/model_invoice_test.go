@@ -127,7 +127,7 @@ func (a *account) creditByStaff(d *debt, amounts map[*charge]amount) {
 	for line, sum := range amounts {
 		line.reduced += sum - a.taxIn(sum, line.rate)*amount(count(line.net()))
 	}
-	a.creditNote(d, amounts)
+	a.correct(d, amounts, 0)
 }
 
 // refundable is what the refund of an invoiced fee gives back, with tax.

@@ -147,6 +147,7 @@ func (s *sequence) check(w *world, last bool) {
 	}
 	if s.turn != nil && s.turn.then != nil {
 		s.turn.then()
+		s.turn.reviewLateFees()
 		s.turn.collect()
 	}
 	for _, a := range s.live(w) {

@@ -39,6 +39,7 @@ func Register(env *feature.Env, c *records.Service, inv *invoices.Service) *Serv
 	s := &Service{env: env, invoices: inv, customers: c, zone: tz.Of(env.Installation)}
 	s.routes()
 	inv.OnSettled(s.restoreSettled)
+	inv.OnCorrected(s.reviewCorrected)
 	env.Core.Changes.Subscribe(s.observe)
 	c.Hold(records.Holder{Name: "collection_holds", Export: s.exportHolds, Erase: eraseHolds})
 	env.Jobs.Schedule(jobs.Kind{Name: RunJob, Run: s.run}, jobs.Every(time.Hour))

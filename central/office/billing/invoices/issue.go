@@ -111,6 +111,9 @@ func (s *Service) Issue(ctx context.Context, tx store.Tx, docs []*Invoice) error
 	if err := s.save(ctx, tx, p, docs[0].CreatedAt, issued); err != nil {
 		return err
 	}
+	if err := s.notifyCorrected(ctx, tx, docs); err != nil {
+		return err
+	}
 	return s.notifyOpen(ctx, tx, p)
 }
 

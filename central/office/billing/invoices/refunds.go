@@ -228,7 +228,18 @@ func (s *Service) IssueRefunds(ctx context.Context, tx store.Tx, accounts []stri
 	if err := s.adjust(ctx, tx, p.excess); err != nil {
 		return nil, err
 	}
-	return p.notes, s.Issue(context.WithValue(ctx, refunding{}, true), tx, p.notes)
+	var refunds, corrections []*Invoice
+	for _, note := range p.notes {
+		if note.isCorrection() {
+			corrections = append(corrections, note)
+		} else {
+			refunds = append(refunds, note)
+		}
+	}
+	if err := s.Issue(context.WithValue(ctx, refunding{}, true), tx, refunds); err != nil {
+		return nil, err
+	}
+	return p.notes, s.Issue(ctx, tx, corrections) // unlike a refund, a correction lifts a suspension
 }
 
 // Correctable returns those of the accounts that have had a document or a write-off.

@@ -25,6 +25,7 @@ type Service struct {
 	zone      *time.Location
 	settled   *SettlementObserver
 	open      *SettlementObserver
+	corrected SettlementObserver
 }
 
 // Register builds the service, and adds its routes and its observer of payments.

@@ -7,6 +7,7 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/events"
+	"meridian/central/office/platform/projection"
 )
 
 // EventOverdue is written by package collections, once for each invoice under a policy. Its data also has due, and
@@ -43,6 +44,29 @@ func (s *Service) notifyOpen(ctx context.Context, tx store.Tx, p *plan) error {
 	}
 	slices.Sort(accounts)
 	return (*s.open)(ctx, tx, slices.Compact(accounts))
+}
+
+// OnCorrected sets the one observer of the accounts that get a credit note for something that they did not owe. Call it
+// while the features register.
+func (s *Service) OnCorrected(o SettlementObserver) { s.corrected = o }
+
+func (s *Service) notifyCorrected(ctx context.Context, tx store.Tx, docs []*Invoice) error {
+	var accounts []string
+	for _, v := range docs {
+		if v.isCorrection() {
+			accounts = append(accounts, v.Account)
+		}
+	}
+	if s.corrected == nil || len(accounts) == 0 {
+		return nil
+	}
+	return s.corrected(ctx, tx, accounts)
+}
+
+// isCorrection reports whether a document credits an invoice for another reason than a region's refund of unused days.
+func (v *Invoice) isCorrection() bool {
+	rerated := func(l Line) bool { return l.Kind == string(projection.Correction) }
+	return v.Kind == KindCreditNote && v.Corrects != "" && (!v.Booked || slices.ContainsFunc(v.Lines, rerated))
 }
 
 // refunding marks the context of the credit notes for refunds.

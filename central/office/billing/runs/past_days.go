@@ -11,9 +11,7 @@ import (
 	"meridian/central/core/accounts"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/billing/invoices/charged"
-	"meridian/central/office/billing/invoices/valuedate"
 	"meridian/central/office/customers/timeline"
-	"meridian/central/office/kit/jobs"
 	"meridian/central/office/platform/giveaway"
 	"meridian/central/office/platform/projection"
 	"meridian/internal/pure/money"
@@ -189,7 +187,7 @@ func (s *Service) creditDifference(ctx context.Context, tx store.Tx, subscriptio
 }
 
 // creditOvercharges issues a note for each invoice that has some. If one is on no invoice yet, it invoices the account
-// and finds them again. The late fees of those invoices are then reviewed.
+// and finds them again.
 func (s *Service) creditOvercharges(
 	ctx context.Context, tx store.Tx, account string, find func() (difference, error), reason func(context.Context) string,
 ) error {
@@ -206,9 +204,6 @@ func (s *Service) creditOvercharges(
 		}
 	}
 	return s.eachPastCredit(ctx, tx, found.credits(), nil, func(v *invoices.Invoice, credits lineCredits) error {
-		if _, err := s.env.Jobs.Enqueue(ctx, tx, jobs.Request{Kind: valuedate.ReviewJob, Args: v.Account}); err != nil {
-			return err
-		}
 		return s.issueForDays(ctx, tx, v, credits, web.Plain(reason(s.inLanguage(ctx, v.Language))))
 	})
 }

@@ -55,10 +55,6 @@ func Record(ctx context.Context, tx store.Tx, env *feature.Env, dates ...Date) (
 	return paid, err
 }
 
-// ReviewJob is the job with which collections checks an account's late fees after something was entered late. Its
-// argument is the account's id.
-const ReviewJob = "collections.late-fees"
-
 // AllocatedAfter is the condition that the allocation l to the item v counts only after a day. The allocations that came
 // with a payment or its reversal count from that value date.
 func AllocatedAfter(day, end string) string {

@@ -2,6 +2,7 @@ package collections
 
 import (
 	"context"
+	"maps"
 	"time"
 
 	"meridian/central/base/store"
@@ -17,8 +18,14 @@ import (
 	"meridian/internal/web/lang"
 )
 
-// reviewJob credits the late fees of one account that a payment's value date or a backdated end has proved wrong.
-const reviewJob = valuedate.ReviewJob
+// A late fee names its invoice in collection_steps. This file is the one place that prices it again when a payment or a
+// credit note shows that less was overdue.
+
+// reviewJob credits the late fees of one account that have proved too high.
+const reviewJob = "collections.late-fees"
+
+// reviewing marks the context of that job's own credit notes, which need no further review.
+type reviewing struct{}
 
 // reviewRetry is how long the review waits for the series of credit notes to be confirmed.
 const reviewRetry = 10 * time.Minute
@@ -36,11 +43,31 @@ func ReviewLateFees(ctx context.Context, tx store.Tx, env *feature.Env, paid []s
 		WHERE account = ANY($1::TEXT[]) AND action = 'late_fee' AND detail <> ''
 			AND at::DATE >= (SELECT min(received) - 1 FROM `+valuedate.Rows+` AS vd WHERE payment = ANY($2::TEXT[]))
 		ORDER BY account`, payers, paid)
-	if err != nil || len(charged) == 0 {
+	if err != nil {
 		return err
 	}
-	requests := db.Column(charged, func(account string) jobs.Request { return jobs.Request{Kind: reviewJob, Args: account} })
-	_, err = env.Jobs.Enqueue(ctx, tx, requests...)
+	return enqueueReviews(ctx, tx, env, charged)
+}
+
+// reviewCorrected has the late fees of accounts checked that have got a credit note.
+func (s *Service) reviewCorrected(ctx context.Context, tx store.Tx, accounts []string) error {
+	if ctx.Value(reviewing{}) != nil {
+		return nil
+	}
+	charged, err := db.Values[string](ctx, tx, "find accounts with late fees", `SELECT DISTINCT account FROM collection_steps
+		WHERE account = ANY($1::TEXT[]) AND action = 'late_fee' AND detail <> '' ORDER BY account`, accounts)
+	if err != nil {
+		return err
+	}
+	return enqueueReviews(ctx, tx, s.env, charged)
+}
+
+func enqueueReviews(ctx context.Context, tx store.Tx, env *feature.Env, accounts []string) error {
+	if len(accounts) == 0 {
+		return nil
+	}
+	requests := db.Column(accounts, func(id string) jobs.Request { return jobs.Request{Kind: reviewJob, Args: id} })
+	_, err := env.Jobs.Enqueue(ctx, tx, requests...)
 	return err
 }
 
@@ -51,7 +78,7 @@ func (s *Service) reviewFees(ctx context.Context, tx store.Tx, job *jobs.Job, p 
 		return err
 	}
 	p.Finished = true
-	ctx = access.WithAuthors(ctx, access.Authors{Author: job.CreatedBy}) // who entered the earlier date
+	ctx = access.WithAuthors(ctx, access.Authors{Author: job.CreatedBy}) // who entered the payment or the note
 	confirmed, err := entities.Confirmed(ctx, tx, entities.CreditNote)
 	if err != nil {
 		return err
@@ -62,7 +89,7 @@ func (s *Service) reviewFees(ctx context.Context, tx store.Tx, job *jobs.Job, p 
 		return err
 	}
 	return s.eachWrongFee(ctx, tx, account, time.Time{}, nil, func(note *invoices.Invoice) error {
-		return s.invoices.Issue(ctx, tx, []*invoices.Invoice{note})
+		return s.invoices.Issue(context.WithValue(ctx, reviewing{}, true), tx, []*invoices.Invoice{note})
 	})
 }
 
@@ -71,8 +98,10 @@ func (s *Service) reviewFees(ctx context.Context, tx store.Tx, job *jobs.Job, p 
 func (s *Service) LateFeesEffect(
 	ctx context.Context, tx store.Tx, account string, asOf time.Time, credits map[string]money.Amount,
 ) (sum money.Amount, _ error) {
-	err := s.eachWrongFee(ctx, tx, account, asOf, credits, func(note *invoices.Invoice) error {
+	expected := maps.Clone(credits)
+	err := s.eachWrongFee(ctx, tx, account, asOf, expected, func(note *invoices.Invoice) error {
 		sum -= note.Total
+		expected[note.Corrects] -= note.Total
 		return nil
 	})
 	return sum, err
@@ -83,8 +112,9 @@ func (s *Service) eachWrongFee(
 	ctx context.Context, tx store.Tx, account string, after time.Time, expected map[string]money.Amount,
 	do func(note *invoices.Invoice) error,
 ) error {
-	fees, err := db.Rows[takenStep](ctx, tx, "read late fees", `SELECT invoice, step, at, amount, detail FROM collection_steps
-		WHERE account = $1 AND action = 'late_fee' AND detail <> '' AND at > $2 ORDER BY at, detail`, account, after)
+	fees, err := db.Rows[takenStep](ctx, tx, "read late fees", `SELECT s.invoice, s.step, s.at, s.amount, s.detail
+		FROM collection_steps AS s JOIN published.invoices AS n ON n.id = s.detail
+		WHERE s.account = $1 AND s.action = 'late_fee' AND s.at > $2 ORDER BY s.at, n.number`, account, after)
 	if len(fees) == 0 {
 		return err
 	}
@@ -96,9 +126,8 @@ func (s *Service) eachWrongFee(
 	if len(found) == 0 {
 		return err
 	}
-	undone := map[string]money.Amount{}
 	for _, fee := range fees {
-		note, err := s.reviewFee(ctx, tx, found[0].policy, fee, expected, undone)
+		note, err := s.reviewFee(ctx, tx, found[0].policy, fee, expected)
 		if err != nil {
 			return err
 		}
@@ -112,40 +141,30 @@ func (s *Service) eachWrongFee(
 	return nil
 }
 
-// reviewFee prices a fee as if payments and terminations had been entered on time. It returns the credit note for the
-// difference, or nil. It adds the fee's wrong part to undone, for the review of later fees.
+// reviewFee prices a fee on what was really overdue. It returns the credit note for the difference, or nil.
 func (s *Service) reviewFee(
-	ctx context.Context, tx store.Tx, policy *CollectionPolicy, fee takenStep, expected, undone map[string]money.Amount,
+	ctx context.Context, tx store.Tx, policy *CollectionPolicy, fee takenStep, expected map[string]money.Amount,
 ) (note *invoices.Invoice, _ error) {
 	v, err := s.invoices.Load(ctx, tx, fee.Invoice)
 	if err != nil {
 		return nil, err
 	}
-	lastDay := later(v.Due, invoices.Day(fee.At.In(s.zone)).AddDate(0, 0, -1))
-	late, err := invoices.LatenessAt(ctx, tx, v, fee.At, lastDay, fee.Detail)
-	if err != nil {
-		return nil, err
-	}
-	ended, err := invoices.EndedBefore(ctx, tx, v, fee.At, lastDay, expected, undone)
-	if err != nil {
-		return nil, err
-	}
-	if late.Paid <= 0 && ended <= 0 {
-		return note, nil
+	late, err := s.invoices.Lateness(ctx, tx, invoices.Hindsight{Invoice: v, Fee: fee.Detail, At: fee.At, Expected: expected})
+	if err != nil || late.Owed == late.Open {
+		return note, err
 	}
 	charged, err := s.invoices.Load(ctx, tx, fee.Detail)
 	if err != nil {
 		return nil, err
 	}
-	right := policy.feeAgain(fee, late.Open-max(late.Paid, 0)-ended, v.Currency)
-	undone[charged.ID] = max(charged.Total-right, 0)
+	right := policy.feeAgain(fee, late.Owed, v.Currency)
 	excess := min(charged.Total-charged.Credited-right, charged.Creditable())
 	if excess <= 0 {
 		return note, nil
 	}
 	why := web.Mark("The payment arrived in time:")
-	if ended > 0 {
-		why = web.Mark("The service had already ended:")
+	if late.Credited {
+		why = web.Mark("Less was overdue on this invoice:")
 	}
 	reason := lang.Of(v.Language).Text("", why) + " " + v.Number
 	return invoices.CreditNote(ctx, tx, charged, invoices.Credit{Reason: reason, Amount: excess})
