@@ -41,7 +41,7 @@ const otherFundRows = `
 
 // readFunds reads the accounts' funds that are not exactly allocated.
 func (p *plan) readFunds(ctx context.Context, tx store.Tx, accounts []string) error {
-	return p.addFunds(ctx, tx, withCheckpoints+`
+	err := p.addFunds(ctx, tx, withCheckpoints+`
 		SELECT f.account, f.kind, f.source, f.free, coalesce(p.at_us, f.at) AS at,
 			coalesce(p.reference, f.reference) AS reference, coalesce(t.invoice, '') AS target
 		FROM (SELECT account, kind, source, sum(amount)::INT8 AS free, max(at) AS at, max(key) AS key, max(reference) AS reference
@@ -52,9 +52,13 @@ func (p *plan) readFunds(ctx context.Context, tx store.Tx, accounts []string) er
 			GROUP BY account, kind, source HAVING sum(amount) <> 0) AS f
 		LEFT JOIN payments AS p ON p.id = CASE WHEN f.kind = 'payment' AND f.key = '' THEN f.source END
 		LEFT JOIN invoice_targets AS t ON t.key = coalesce(p.key, f.key) ORDER BY f.account, f.kind, f.source`, accounts)
+	if err != nil {
+		return err
+	}
+	return p.reserveAllowances(ctx, tx, accounts)
 }
 
-// recountFunds is readFunds without the checkpoints, for Verify.
+// recountFunds is readFunds without the checkpoints and the allowances, for Verify.
 func (p *plan) recountFunds(ctx context.Context, tx store.Tx, accounts []string) error {
 	return p.addFunds(ctx, tx, `SELECT f.account, f.kind, f.source, f.free, f.at, f.reference, coalesce(t.invoice, '') AS target
 		FROM (SELECT account, kind, source, sum(amount)::INT8 AS free, max(at) AS at, max(key) AS key, max(reference) AS reference
@@ -229,7 +233,7 @@ func (p *plan) summarise(ctx context.Context, tx store.Tx, accounts []string, do
 	}
 	for account, funds := range p.funds {
 		for _, f := range funds {
-			owe(account, -f.Free)
+			owe(account, f.reserved-f.Free)
 		}
 	}
 	for _, v := range p.docs {

@@ -32,19 +32,23 @@ func (p *plan) itemise(f *fund, kind Kind, amount money.Amount, at int64) {
 }
 
 // coverShortfall handles money that has left an account which no longer has it. Items that bonuses had paid are open
-// again, and the rest becomes an item of its own. Credit that is on no document yet covers a shortfall.
+// again, and the rest becomes an item of its own. Credit that is on no document yet covers a shortfall. An allowance
+// that expires reopens nothing.
 func (p *plan) coverShortfall(account string) {
 	at := p.positions[account]
 	short := func() money.Amount { return -p.free(account) + min(at.Unbilled, 0) }
 	if p.frozen || short() <= 0 {
 		return
 	}
-	p.release(account, short(), func(a *allocation) bool { return a.Kind == fundOther })
+	other := p.fund(account, fundOther, "")
+	if !other.hasAllowance {
+		p.release(account, short(), func(a *allocation) bool { return a.Kind == fundOther })
+	}
 	kind := KindOtherDebt
 	if at.Reversals {
 		kind = KindChargeback
 	}
-	p.itemise(p.fund(account, fundOther, ""), kind, short(), 0)
+	p.itemise(other, kind, short(), 0)
 }
 
 // closeReturnedDeposits follows the reversal of a payment that had paid a deposit. A deposit that was returned cannot be

@@ -222,9 +222,18 @@ func DebitNote(v *Invoice, d Debit) (*Invoice, error) {
 // owed returns what is open of each share, but no more than its account's debt. A credit or refund that is not yet
 // invoiced lowers the debt and leaves the share open.
 func (s *Service) owed(ctx context.Context, tx store.Tx, v *Invoice) ([]money.Amount, error) {
-	balances, err := s.env.Core.Payments.BalancesTx(ctx, tx, accountsOf([]*Invoice{v}))
+	accounts := accountsOf([]*Invoice{v})
+	balances, err := s.env.Core.Payments.BalancesTx(ctx, tx, accounts)
+	if err != nil {
+		return nil, err
+	}
+	found, err := readAllowances(ctx, tx, accounts)
+	unspent := map[string]money.Amount{}
+	for _, a := range found {
+		unspent[a.Account] = a.Unspent
+	}
 	return db.Column(v.Shares, func(share Share) money.Amount {
-		debt := -floor(min(balances[share.Account].Balance, 0), v.Currency.MinorUnit())
+		debt := -floor(min(balances[share.Account].Balance-unspent[share.Account], 0), v.Currency.MinorUnit())
 		return min(share.Open, debt)
 	}), err
 }

@@ -28,7 +28,10 @@ type fund struct {
 	Target                string       // the invoice that it names
 	Reference             string       // of a payment
 
-	usable money.Amount // Free, less the account's negative funds
+	reserved     money.Amount // the part of Free that is a money allowance, and settles nothing yet
+	hasAllowance bool
+
+	usable money.Amount // Free, less what is reserved and the account's negative funds
 	redo   bool         // a payment whose allocations are all released first
 	freed  bool         // a release has given some of it back
 	fresh  bool         // it has just arrived or been assigned, so it may pay a debt that was written off
@@ -233,10 +236,11 @@ func (p *plan) payNamed(account string, debts []*Invoice) {
 	funds := p.funds[account]
 	slices.SortStableFunc(funds, func(a, b *fund) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Source, b.Source)) })
 	for _, f := range funds {
-		gone -= min(f.Free, 0)
+		gone -= min(f.Free-f.reserved, 0)
 	}
 	for _, f := range funds {
-		if f.usable = max(f.Free, 0); f.Kind != fundWriteOff {
+		f.usable = max(f.Free-f.reserved, 0)
+		if f.Kind != fundWriteOff {
 			part := min(f.usable, gone)
 			f.usable, gone = f.usable-part, gone-part
 		}

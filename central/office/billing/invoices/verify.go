@@ -40,6 +40,9 @@ func Verify(ctx context.Context, database *cockroach.DB) ([]verify.Finding, erro
 		if err != nil {
 			return nil, err
 		}
+		openItems := func(ctx context.Context, tx store.Tx, f *verify.Finding) error {
+			return verifyOpenItems(ctx, tx, database, f)
+		}
 		for _, c := range []struct {
 			id, holds string
 			run       func(context.Context, store.Tx, *verify.Finding) error
@@ -50,7 +53,7 @@ func Verify(ctx context.Context, database *cockroach.DB) ([]verify.Finding, erro
 			{CheckAllocations, "open amounts follow from the allocations, and no funds are used twice", verifyAllocations},
 			{CheckBalances, "each invoiced account's balance follows from its funds, documents and unbilled charges", balanceCheck(database)},
 			{CheckReductions, "no charge is reduced by more than its amount or its tax", verifyReductions},
-			{CheckOpenItems, "each debt is an open item, and no account has both free credit and an open item", verifyOpenItems},
+			{CheckOpenItems, "each debt is an open item, and no account has both free credit and an open item", openItems},
 			{CheckPayouts, "no payout exceeds the money that had come in", verifyPayouts},
 			{CheckRefundTax, "each credited line has the tax of the line that it corrects", verifyRefundTax},
 		} {

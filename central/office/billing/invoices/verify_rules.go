@@ -6,8 +6,11 @@ import (
 	"slices"
 
 	"meridian/central/base/store"
+	"meridian/central/core/buckets"
+	"meridian/central/database/cockroach"
 	"meridian/central/database/db"
 	"meridian/central/office/platform/projection"
+	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/verify"
 )
@@ -162,7 +165,7 @@ func verifyPayouts(ctx context.Context, tx store.Tx, f *verify.Finding) error {
 
 // verifyOpenItems looks for a debt that is no item, and for funds that the allocation would apply to an item. An account
 // that the daily job has yet to see after an upgrade is counted.
-func verifyOpenItems(ctx context.Context, tx store.Tx, f *verify.Finding) error {
+func verifyOpenItems(ctx context.Context, tx store.Tx, database *cockroach.DB, f *verify.Finding) error {
 	if rebuilding, err := projection.Rebuilding(ctx, tx); err != nil || rebuilding {
 		f.Detail = "open items were not checked: the projections are being rebuilt"
 		return err
@@ -181,6 +184,9 @@ func verifyOpenItems(ctx context.Context, tx store.Tx, f *verify.Finding) error 
 			return err
 		}
 		known, err := readAccounts(ctx, tx, accounts)
+		if err != nil {
+			return err
+		}
 		for _, account := range accounts {
 			i := slices.IndexFunc(p.funds[account], func(x *fund) bool { return x.Kind == fundOwed && -x.Free >= known[account].Currency.MinorUnit() })
 			if i < 0 {
@@ -194,16 +200,31 @@ func verifyOpenItems(ctx context.Context, tx store.Tx, f *verify.Finding) error 
 		}
 		p.run()
 		for _, a := range p.changes {
-			if v := p.docs[a.Invoice]; a.Amount >= v.Currency.MinorUnit() {
+			v := p.docs[a.Invoice]
+			if a.Amount < v.Currency.MinorUnit() {
+				continue
+			}
+			reserved, err := hasAllowance(ctx, tx, database, a.Account, v.Currency)
+			if err != nil {
+				return err
+			}
+			if !reserved {
 				fail(f, "account %s has %s of free credit while %s is open", a.Account, a.Amount, v.Number)
 			}
 		}
-		return err
+		return nil
 	})
 	if f.OK && waiting > 0 {
 		f.Detail += fmt.Sprintf("; accounts that wait for the job invoices.allocate after the upgrade: %d", waiting)
 	}
 	return err
+}
+
+// hasAllowance reports whether an account has had a money allowance, which is free credit that settles nothing. How much
+// of it is spent cannot be checked, because the projections lag behind the buckets.
+func hasAllowance(ctx context.Context, tx store.Tx, database *cockroach.DB, account string, c money.Currency) (bool, error) {
+	states, err := database.Buckets(tx).OfAccount(ctx, account)
+	return slices.ContainsFunc(states, func(b buckets.State) bool { return b.Given && b.Unit == journal.Unit(c) }), err
 }
 
 func verifyRefundTax(ctx context.Context, tx store.Tx, f *verify.Finding) error {
