@@ -2,8 +2,6 @@ package collections
 
 import (
 	"context"
-	"maps"
-	"slices"
 	"strings"
 
 	"meridian/central/base/store"
@@ -82,27 +80,4 @@ func (d *debtor) reprieve() string {
 		return HeldByStaff
 	}
 	return ""
-}
-
-// changesNothing reports whether a step would only restrict services that an imported suspension has stopped.
-func (d *debtor) changesNothing(action Action, debts ...*debt) bool {
-	if action != SlowDown && action != Suspend {
-		return false
-	}
-	suspended := d.importedSuspensions()
-	served := func(id string) bool { return d.live[id] && suspended[id].none() }
-	hasServed := func(v *debt) bool { return slices.ContainsFunc(v.services, served) }
-	return len(suspended) > 0 && !slices.ContainsFunc(debts, hasServed)
-}
-
-// nextNoticed is next without the steps that change nothing. A run still takes those, because they time the later ones.
-func (d *debtor) nextNoticed(v *debt, m moment) (upcoming, bool) {
-	u, ok := d.next(v, m)
-	if !ok || !d.changesNothing(d.policy.Steps[u.step].Action, v) {
-		return u, ok
-	}
-	taken := *v
-	taken.done = maps.Clone(v.done)
-	taken.done[d.policy.key(u.step)] = invoices.Day(u.at)
-	return d.nextNoticed(&taken, m)
 }

@@ -21,7 +21,7 @@ import (
 // graceDays is how long after its due date an unpaid item sets the flag.
 const graceDays = 7
 
-// eventFlagged is written for the paying account. Its amount is what is late.
+// eventFlagged is written for the paying account. Its amount is what is late, and its data has all that is overdue.
 const eventFlagged events.Kind = "account.overdue"
 
 // late returns what is unpaid beyond the days of grace, and is not held.
@@ -212,9 +212,11 @@ func (s *Service) updateFlags(ctx context.Context, tx store.Tx, payer string) er
 	if !c.first {
 		return nil
 	}
+	overdue, _ := c.payer.totals()
 	return s.env.Events.Emit(ctx, tx, events.Event{
 		Kind: eventFlagged, At: s.env.Now(), Customer: c.payer.Customer, Account: payer,
 		Amount: c.late, Currency: c.payer.Currency,
+		Data: map[string]string{"overdue": invoices.AmountText(overdue, c.payer.Currency)},
 	})
 }
 

@@ -156,7 +156,7 @@ func (d *debtor) planned(m moment) (PlannedCollection, bool) {
 	before := d.progress(m, d.debts...)
 	out, services := PlannedCollection{CollectionAccount: d.identity(), Overdue: before.Overdue, Days: before.Days}, map[string]bool{}
 	for _, a := range d.plan(m) {
-		if a.silent && (a.key == "" || d.changesNothing(a.action, a.debts...)) {
+		if a.silent && (a.key == "" || a.action.cutsOff()) {
 			continue
 		}
 		if out.Actions = append(out.Actions, a.action); a.action == LateFee {

@@ -159,6 +159,36 @@ func (d *debtor) next(v *debt, m moment) (upcoming, bool) {
 	return upcoming{i, at}, true
 }
 
+// changesNothing reports whether a step would only restrict services that have ended, or are restricted as much already.
+func (d *debtor) changesNothing(s CollectionStep, v *debt) bool {
+	imported := d.importedSuspensions()
+	affected := func(id string) bool {
+		r := d.restrictions[id]
+		switch {
+		case !d.live[id] || r.Terminating:
+			return false
+		case s.Action == Terminate:
+			return true
+		case r.Pause != "" || !imported[id].none():
+			return false
+		}
+		return s.Action == Suspend || r.SpeedKbps == 0 || s.SpeedKbps < r.SpeedKbps
+	}
+	return s.Action.cutsOff() && !slices.ContainsFunc(v.services, affected)
+}
+
+// nextNoticed is next without the steps that change nothing. A run still takes those, because they time the later ones.
+func (d *debtor) nextNoticed(v *debt, m moment) (upcoming, bool) {
+	u, ok := d.next(v, m)
+	if !ok || !d.changesNothing(d.policy.Steps[u.step], v) {
+		return u, ok
+	}
+	taken := *v
+	taken.done = maps.Clone(v.done)
+	taken.done[d.policy.key(u.step)] = invoices.Day(u.at)
+	return d.nextNoticed(&taken, m)
+}
+
 // first returns the account's earliest next step.
 func (d *debtor) first(m moment) (best upcoming, found bool) {
 	for _, v := range d.debts {

@@ -33,6 +33,10 @@ func (w wording) payment(f *form) (err error) {
 		f.payTitle = web.T(w, "Nothing to pay. Thank you.")
 	default:
 		f.payTitle, f.qrLabel = web.T(w, "Please pay by {date}", w.day(v.Due)), web.T(w, "Scan to pay")
+		if earlier := v.CarriedForward(); earlier > 0 && v.Edition >= invoices.OwnDueDateEdition {
+			f.payTitle = web.T(w, "Please pay this invoice by {date}", w.day(v.Due))
+			f.payment = append(f.payment, fact{web.T(w, "Due earlier"), w.money(earlier)})
+		}
 		f.payment = append(f.payment, fact{web.T(w, "Reference"), web.LTR(w, reference(v))})
 		code := cmp.Or(epcCode(v), russianCode(v))
 		if code == "" {

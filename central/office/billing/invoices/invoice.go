@@ -121,6 +121,11 @@ func (v *Invoice) AmountDue() money.Amount {
 	return max(v.Balance(), 0)
 }
 
+// CarriedForward is the part of AmountDue that belongs to earlier items, which keep their own due dates.
+func (v *Invoice) CarriedForward() money.Amount {
+	return max(v.AmountDue()-max(v.Total-v.Prepaid, 0), 0)
+}
+
 // StateOn returns State, or Overdue if something is open after the due date.
 func (v *Invoice) StateOn(today time.Time) State {
 	if v.Open > 0 && today.After(v.Due) {

@@ -112,7 +112,7 @@ func (s *Service) address(v *Invoice, sellers entities.Directory, r *records.Rec
 	case r.Locked:
 		return s.env.DataKey.Err()
 	}
-	v.Seller, v.Seller.Regions, v.Edition = seller, nil, nationalEdition
+	v.Seller, v.Seller.Regions, v.Edition = seller, nil, OwnDueDateEdition
 	v.Language = cmp.Or(v.Language, r.Language, taxdoc.Of(seller.Address.Country).Language, "en")
 	if r.ErasedAt == nil || v.Buyer.Name == "" { // a note to an erased customer keeps the buyer of its invoice
 		v.Buyer = buyerOf(r)

@@ -20,6 +20,9 @@ import (
 // nationalEdition is the Edition from which the seller's country decides how a document's PDF looks.
 const nationalEdition = 1
 
+// OwnDueDateEdition is the Edition from which an invoice says that its due date does not apply to earlier debt.
+const OwnDueDateEdition = 2
+
 // storedSeller is the column seller.
 type storedSeller struct {
 	entities.Entity

@@ -159,7 +159,7 @@ func (w taxWorld) saudiArabia(t *testing.T) {
 	}
 
 	// An earlier release stored no edition, and its PDF stays as it was.
-	w.Exec(`UPDATE invoices SET seller = replace(seller, ',"edition":1', '') WHERE entity = 'sa'`)
+	w.Exec(`UPDATE invoices SET seller = replace(seller, ',"edition":2', '') WHERE entity = 'sa'`)
 	w.Equal("the forms", w.forms(path), "invoice tax_invoice")
 	w.Lacks(printed(t, "sa-earlier", fetch(t, w.Client, path+"/pdf")), "Tax Invoice")
 	w.Contains(printed(t, "sa-asked", fetch(t, w.Client, path+"/pdf?form=tax_invoice")), "Tax Invoice")

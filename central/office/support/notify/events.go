@@ -58,6 +58,7 @@ type facts struct {
 	*events.Event
 	account  records.Account
 	invoice  *invoices.Invoice
+	earlier  earlierDebt
 	login    string
 	offering tariff.Offering // the newest version; zero without a service
 }
@@ -156,8 +157,10 @@ func (s *Service) compose(f *facts, t *topic, template NotificationTemplate, c *
 		template = withNothingToPay(template)
 	}
 	now, values := s.env.Now(), f.values(template.Language)
-	if values["effects"] != "" {
-		template = withEffects(template)
+	for _, name := range []string{"effects", "earlier"} {
+		if values[name] != "" {
+			template = withPlaceholder(template, "{"+name+"}")
+		}
 	}
 	r := row{Key: f.ID, Channel: c.name, Topic: t.name, Priority: t.priority, Subject: fill(template.Subject, values), Body: fill(template.Text, values),
 		CreatedAt: f.At, DueAt: now, ExpiresAt: f.At.Add(t.life)}
@@ -199,12 +202,19 @@ func (f *facts) values(language string) map[string]string {
 		rise := strings.ReplaceAll(phrase(language, "effect_rise"), "{value}", v["amount"])
 		v["effects"] = strings.TrimSpace(rise + " " + v["effects"])
 	}
+	if d["overdue"] != "" {
+		v["amount"] = amount(d["overdue"])
+	}
 	if f.Kind == "balance.low" {
 		v["balance"] = v["amount"] // as the region saw it
 	}
 	if n := f.invoice; n != nil {
 		v["number"], v["amount"], v["amount_due"] = n.Number, amount(max(n.Total, -n.Total).String()), amount(n.AmountDue().String())
 		v["due"] = web.Day(ctx, n.Due.Format(time.DateOnly))
+		v["earlier"] = f.earlier.words(ctx, language, f.account.Currency)
+		if v["earlier"] != "" { // the due date is that of the invoice's own part
+			v["amount_due"] = amount((n.AmountDue() - n.CarriedForward()).String())
+		}
 	}
 	for name, text := range v {
 		v[name] = gsm.Replace(web.Plain(text))

@@ -62,6 +62,9 @@ func (s *Service) factsOf(ctx context.Context, tx store.Tx, list []events.Event)
 			return nil, fmt.Errorf("the invoice of event %s: %w", f.ID, store.ErrNotFound)
 		}
 	}
+	if err := s.addEarlierDebts(ctx, tx, issued); err != nil {
+		return nil, err
+	}
 	return all, s.addServices(ctx, tx, ofServices)
 }
 

@@ -29,11 +29,11 @@ func planEffects(ctx context.Context, language string, data map[string]string) s
 	return strings.Join(sentences, " ")
 }
 
-// withEffects appends the effects of a plan change to a template that does not place them itself.
-func withEffects(t NotificationTemplate) NotificationTemplate {
+// withPlaceholder appends a placeholder that the customer must see to a template that does not place it itself.
+func withPlaceholder(t NotificationTemplate, placeholder string) NotificationTemplate {
 	for _, text := range []*string{&t.Text, &t.SMS} {
-		if !strings.Contains(*text, "{effects}") {
-			*text += " {effects}"
+		if !strings.Contains(*text, placeholder) {
+			*text += " " + placeholder
 		}
 	}
 	return t

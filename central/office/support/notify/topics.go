@@ -53,7 +53,7 @@ var told = []topic{
 
 // ofEvents lists the topics that follow events.
 var ofEvents = []topic{
-	{"invoice.issued", ordinary, messageLife, "number amount amount_due due"},
+	{"invoice.issued", ordinary, messageLife, "number amount amount_due due earlier"},
 	{"invoice.credit_note", ordinary, messageLife, "number amount"},
 	{"payment.received", immediate, messageLife, "amount"},
 	{"balance.low", ordinary, warningLife, "threshold"},
