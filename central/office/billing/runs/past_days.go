@@ -5,7 +5,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"time"
 
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
@@ -14,6 +13,7 @@ import (
 	"meridian/central/office/customers/timeline"
 	"meridian/central/office/platform/giveaway"
 	"meridian/central/office/platform/projection"
+	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
@@ -47,26 +47,45 @@ func pastCredits(overcharges []timeline.Overcharge) map[string]lineCredits {
 	return out
 }
 
-// difference is what a service stands charged beyond an end at an earlier instant.
+// difference is what a service stands charged beyond its end.
 type difference struct {
 	fees   []timeline.Overcharge
 	extras []charged.Extra
 }
 
 func differenceTo(
-	ctx context.Context, tx store.Tx, sub *accounts.Subscription, periods []*timeline.Period, at time.Time,
+	ctx context.Context, tx store.Tx, sub *accounts.Subscription, periods []*timeline.Period, end charged.End,
 ) (difference, error) {
-	fees, surplus, err := timeline.Overcharges(periods, at)
-	if err != nil {
-		return difference{}, err
+	if end.Imposed {
+		periods = asRefundable(periods, end)
 	}
-	extras, err := invoices.ExtrasAfter(ctx, tx, sub, periods, at)
+	fees, surplus, err := timeline.Overcharges(periods, end.At)
+	if err != nil || !end.Backdated {
+		return difference{fees: fees}, err
+	}
+	extras, err := invoices.ExtrasAfter(ctx, tx, sub, periods, end.At)
 	for i := range extras {
 		setOff := min(extras[i].Amount, surplus)
 		extras[i].Amount -= setOff
 		surplus -= setOff
 	}
 	return difference{fees, slices.DeleteFunc(extras, func(x charged.Extra) bool { return x.Amount == 0 })}, err
+}
+
+// asRefundable gives the fees in advance that have no refund the rule that refunds unused days. Unless the end is
+// backdated, it leaves out the other periods, which the region settles.
+func asRefundable(periods []*timeline.Period, end charged.End) (out []*timeline.Period) {
+	for _, p := range periods {
+		switch {
+		case p.Fee.Due != tariff.Arrears && !contract.Refundable(p.Fee) && p.Until.After(end.At):
+			period, fee := *p, *p.Fee
+			fee.Cancel, period.Fee = tariff.PartCredit, &fee
+			out = append(out, &period)
+		case end.Backdated:
+			out = append(out, p)
+		}
+	}
+	return out
 }
 
 // credits is pastCredits with the extras, which are credited for all the days of their lines.
@@ -140,27 +159,12 @@ func (s *Service) eachPastCredit(
 	return nil
 }
 
-// CreditPastDays issues the credit notes for ended services whose last day ended at an earlier instant.
-func (s *Service) CreditPastDays(
-	ctx context.Context, tx store.Tx, account string, subscriptions []string, at time.Time,
-) error {
-	if _, err := s.refund(ctx, tx, []string{account}); err != nil {
+// CreditPastDays issues the credit notes for a service whose end was backdated or imposed.
+func (s *Service) CreditPastDays(ctx context.Context, tx store.Tx, sub *accounts.Subscription, end charged.End) error {
+	if _, err := s.refund(ctx, tx, []string{sub.Account}); err != nil {
 		return err
 	}
-	for _, id := range subscriptions {
-		if err := s.creditDifference(ctx, tx, id, at); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (s *Service) creditDifference(ctx context.Context, tx store.Tx, subscription string, at time.Time) error {
-	sub, err := s.env.Core.Accounts.Subscription(ctx, tx, "subscription", subscription)
-	if err != nil {
-		return err
-	}
-	ctx, err = giveaway.Resume(ctx, tx, giveaway.Backdating, giveaway.EndOf(sub.ID), sub.Account)
+	ctx, err := giveaway.Resume(ctx, tx, giveaway.Backdating, giveaway.EndOf(sub.ID), sub.Account)
 	if err != nil {
 		return err
 	}
@@ -169,7 +173,7 @@ func (s *Service) creditDifference(ctx context.Context, tx store.Tx, subscriptio
 		return err
 	}
 	if plan := plans[sub.Offering]; plan != nil {
-		at = at.In(plan.zone)
+		end.At = end.At.In(plan.zone)
 	}
 	find := func() (none difference, _ error) {
 		periods, err := s.periodsOf(ctx, tx, sub.ID)
@@ -179,10 +183,10 @@ func (s *Service) creditDifference(ctx context.Context, tx store.Tx, subscriptio
 		if err := s.netCompensation(ctx, tx, sub.Account, periods); err != nil {
 			return none, err
 		}
-		return differenceTo(ctx, tx, &sub, periods, at)
+		return differenceTo(ctx, tx, sub, periods, end)
 	}
 	return s.creditOvercharges(ctx, tx, sub.Account, find, func(ctx context.Context) string {
-		return web.T(ctx, "The last day of service was {date}.", web.Date(ctx, invoices.Day(at)))
+		return web.T(ctx, "The last day of service was {date}.", web.Date(ctx, invoices.Day(end.At)))
 	})
 }
 

@@ -3,7 +3,6 @@ package runs
 import (
 	"context"
 	"slices"
-	"time"
 
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
@@ -18,21 +17,12 @@ import (
 	"meridian/internal/web"
 )
 
-// PastDaysEffect returns what CreditPastDays will credit for a running service, whose end has these lines. It leaves out
-// the tax on net prices that are not invoiced yet. For the zero time it returns 0.
-func (s *Service) PastDaysEffect(
-	ctx context.Context, tx store.Tx, sub *accounts.Subscription, at time.Time, closing []care.PreviewLine,
-) (total money.Amount, _ error) {
-	credits, err := s.EndCredits(ctx, tx, sub, at, closing)
-	return credits.PastDays, err
-}
-
-// EndCredits returns all that the centre will credit a running service, whose end has these lines. at is zero unless the
-// end is backdated.
+// EndCredits returns all that the centre will credit a running service, whose end has these lines. It leaves out the tax
+// on net prices that are not invoiced yet.
 func (s *Service) EndCredits(
-	ctx context.Context, tx store.Tx, sub *accounts.Subscription, at time.Time, closing []care.PreviewLine,
+	ctx context.Context, tx store.Tx, sub *accounts.Subscription, end charged.End, closing []care.PreviewLine,
 ) (out charged.EndCredits, _ error) {
-	periods, err := s.periodsAfterEnd(ctx, tx, sub, closing)
+	periods, err := s.periodsAfterEnd(ctx, tx, sub, end, closing)
 	if err != nil {
 		return out, err
 	}
@@ -46,22 +36,23 @@ func (s *Service) EndCredits(
 	for _, o := range spent {
 		out.Spent += o.Amount
 	}
-	if !at.IsZero() {
-		err = s.previewDifference(ctx, tx, sub, periods, at, &out)
+	if end.Credits() {
+		err = s.previewDifference(ctx, tx, sub, periods, end, &out)
 	}
 	return out, err
 }
 
-// previewDifference sets the credit of a backdated end, and how much each invoice is reduced with the end's refunds.
+// previewDifference sets the credit of a backdated or imposed end, and how much each invoice is reduced with the end's refunds.
 func (s *Service) previewDifference(
-	ctx context.Context, tx store.Tx, sub *accounts.Subscription, periods []*timeline.Period, at time.Time,
+	ctx context.Context, tx store.Tx, sub *accounts.Subscription, periods []*timeline.Period, end charged.End,
 	out *charged.EndCredits,
 ) error {
-	if slices.ContainsFunc(periods, func(p *timeline.Period) bool { return p.Disputed && p.Until.After(at) }) {
+	disputed := func(p *timeline.Period) bool { return p.Disputed && p.Until.After(end.At) }
+	if end.Backdated && slices.ContainsFunc(periods, disputed) {
 		return fault.New(fault.Conflict, "date", "", web.Mark("a fee for this time is invoiced, but the region's records lack it"),
 			web.Mark("terminate the service today, and issue a credit note for the past days"))
 	}
-	found, err := differenceTo(ctx, tx, sub, periods, at)
+	found, err := differenceTo(ctx, tx, sub, periods, end)
 	if err != nil {
 		return err
 	}
@@ -101,7 +92,7 @@ func pendingRefunds(periods []*timeline.Period) (refunds []timeline.Overcharge) 
 // periodsAfterEnd returns a running service's periods as an end with these lines will leave them. If that end is in a
 // later period of a fee in arrears, it returns those that have begun.
 func (s *Service) periodsAfterEnd(
-	ctx context.Context, tx store.Tx, sub *accounts.Subscription, closing []care.PreviewLine,
+	ctx context.Context, tx store.Tx, sub *accounts.Subscription, end charged.End, closing []care.PreviewLine,
 ) (periods []*timeline.Period, _ error) {
 	x, err := care.Position(ctx, tx, s.env, sub)
 	if err != nil {
@@ -111,6 +102,13 @@ func (s *Service) periodsAfterEnd(
 	plan, charges := x.Plan.At(x.Now), chargesOf(closing)
 	inArrears := slices.ContainsFunc(plan.Recurring, func(r tariff.Recurring) bool { return r.Due == tariff.Arrears })
 	ahead := slices.ContainsFunc(charges, func(c contract.Charge) bool { return c.Kind == contract.Fee && c.From > x.Now+skew })
+	if end.Imposed && end.At.Unix() > x.Now {
+		coming, err := s.chargesUntil(ctx, tx, sub, end.At.Unix()-1)
+		if err != nil {
+			return nil, err
+		}
+		charges = append(coming, charges...)
+	}
 	if inArrears && ahead {
 		periods, err = timeline.PastAndAccrued(ctx, tx, s.env, sub.ID, &x)
 	} else {
@@ -120,6 +118,29 @@ func (s *Service) periodsAfterEnd(
 		return nil, err
 	}
 	return periods, s.netCompensation(ctx, tx, sub.Account, periods)
+}
+
+// chargesUntil returns a service's fees and refunds from now to an instant.
+func (s *Service) chargesUntil(
+	ctx context.Context, tx store.Tx, sub *accounts.Subscription, until int64,
+) (charges []contract.Charge, _ error) {
+	line, err := timeline.LoadOne(ctx, tx, s.env, sub)
+	if err != nil {
+		return nil, err
+	}
+	bills, err := line.Walk(until)
+	for _, bill := range bills {
+		for _, step := range bill.Steps {
+			c := step.Charge
+			if c.Offering == "" {
+				c.Offering, c.Version = step.Plan.ID, step.Plan.Version
+			}
+			if c.Kind != contract.OneTime {
+				charges = append(charges, c)
+			}
+		}
+	}
+	return charges, err
 }
 
 // chargesOf reads the amounts that care has written into a preview.

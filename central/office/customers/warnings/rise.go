@@ -9,6 +9,7 @@ import (
 
 	"meridian/central/base/store"
 	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/customers/timeline"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/tariff"
@@ -34,15 +35,67 @@ func (w *WarningSettings) exitDeadline(rise time.Time) time.Time {
 
 // FreeExit returns the ExitDeadline that a new version of a service's plan gives at an instant, or the zero time. The
 // right begins when the version is published. For a contract that was signed later, it begins with the version.
+// An add-on also has the right of the plans that it requires.
 func FreeExit(ctx context.Context, tx store.Tx, subscription string, signed, at time.Time) (until time.Time, _ error) {
-	plan, err := corerows.PlanOf(ctx, tx, subscription)
+	own, err := corerows.PlanOf(ctx, tx, subscription)
 	if err != nil {
 		return until, err
 	}
 	var catalog timeline.Catalog
-	if err := catalog.Read(ctx, tx, plan.Offering); err != nil {
-		return until, err
+	plans := []corerows.HeldPlan{own}
+	for i := 0; i < len(plans); i++ {
+		if err := catalog.ReadKnown(ctx, tx, []string{plans[i].Offering}); err != nil {
+			return until, err
+		}
+		version := tariff.OnSale(catalog.Versions(plans[i].Offering), at.Unix())
+		if version == nil {
+			continue
+		}
+		end, err := freeExitOf(ctx, tx, &catalog, plans[i], signed, at)
+		if err != nil {
+			return until, err
+		}
+		if end.After(until) {
+			until = end
+		}
+		for _, required := range version.Requires {
+			plan, err := requiredPlan(ctx, tx, &catalog, subscription, required, own.Since)
+			if err != nil {
+				return until, err
+			}
+			if !slices.Contains(plans, plan) {
+				plans = append(plans, plan)
+			}
+		}
 	}
+	return until, nil
+}
+
+// requiredPlan finds how an add-on's account holds a plan, or its own price of that plan. The add-on's fee is charged
+// after the plan has ended or changed, so it falls back on an ended service, and then on the plan as of since.
+func requiredPlan(
+	ctx context.Context, tx store.Tx, catalog *timeline.Catalog, addOn, required string, since int64,
+) (none corerows.HeldPlan, _ error) {
+	others, err := db.Rows[struct{ ID, Offering string }](ctx, tx, "list the services beside an add-on", `SELECT s.id, s.offering
+		FROM published.subscriptions AS a JOIN published.subscriptions AS s ON s.account = a.account AND s.id <> a.id
+		WHERE a.id = $1 ORDER BY s.terminated, s.created_at DESC, s.id`, addOn)
+	if err != nil {
+		return none, err
+	}
+	for _, s := range others {
+		if err := catalog.Read(ctx, tx, s.Offering); err != nil {
+			return none, err
+		}
+		if s.Offering == required || catalog.Versions(s.Offering)[0].PriceOf == required {
+			return corerows.PlanOf(ctx, tx, s.ID)
+		}
+	}
+	return corerows.HeldPlan{Offering: required, Since: since}, nil
+}
+
+func freeExitOf(
+	ctx context.Context, tx store.Tx, catalog *timeline.Catalog, plan corerows.HeldPlan, signed, at time.Time,
+) (until time.Time, _ error) {
 	all, bought := catalog.Versions(plan.Offering), catalog.Bought(plan.Offering, time.UnixMicro(plan.Since))
 	if len(all) < 2 {
 		return until, nil

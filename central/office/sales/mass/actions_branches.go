@@ -15,6 +15,7 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/customers/care"
 	door "meridian/central/office/kit/change"
+	"meridian/central/office/sales/termination"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"
@@ -234,28 +235,31 @@ func (w *worker) pauseWithoutEnd(ctx context.Context, tx store.Tx, r *row) error
 	return err
 }
 
-// creditPastDays gives a row the time and the credit of a termination whose last day is over.
+// creditPastDays gives a row the credit of an end that is imposed, or whose last day is over. The latter also gets its time.
 func (w *worker) creditPastDays(ctx context.Context, tx store.Tx, r *row, closing []care.PreviewLine) error {
 	zone, err := w.zoneOf(ctx, tx, r.Offering)
 	if err != nil {
 		return err
 	}
 	day := w.Terms.day(zone)
-	end := day.AddDate(0, 0, 1).Add(-time.Second)
-	if day.IsZero() || !end.Before(w.Now()) {
+	limit := access.BalancesAdjust
+	if last := day.AddDate(0, 0, 1).Add(-time.Second); !day.IsZero() && last.Before(w.Now()) {
+		r.EffectiveAt, limit = last, access.PaymentsTake
+	}
+	end := termination.EndAt(r.EffectiveAt, w.Now(), w.Terms.CausedBy)
+	if !end.Credits() {
 		return nil
 	}
-	r.EffectiveAt = end
 	sub, err := w.Core.Accounts.Subscription(ctx, tx, "id", r.Subscription)
 	if err != nil {
 		return err
 	}
-	credit, err := w.Billing.PastDaysEffect(ctx, tx, &sub, end, closing)
+	credit, err := w.Billing.EndCredits(ctx, tx, &sub, end, closing)
 	if err != nil {
 		return err
 	}
-	r.Amount -= credit
-	return w.spend(ctx, tx, r, access.PaymentsTake, credit)
+	r.Amount -= credit.PastDays
+	return w.spend(ctx, tx, r, limit, credit.PastDays)
 }
 
 // withdrawTask cancels a scheduled termination or plan change. No other step waits for a date.

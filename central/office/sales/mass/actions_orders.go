@@ -225,7 +225,7 @@ func (w *worker) exitFees(ctx context.Context, tx store.Tx, r *row) (sum money.A
 	}
 	ids := db.Column(account.Ending(nil, r.Subscription), func(sub accounts.Subscription) string { return sub.ID })
 	for _, id := range append(ids, r.Subscription) {
-		fee, err := termination.ExitFeeAt(ctx, tx, id, cmp.Or(r.EffectiveAt, w.Now()))
+		fee, err := termination.ExitFeeAt(ctx, tx, id, termination.EndAt(r.EffectiveAt, w.Now(), w.Terms.CausedBy).At)
 		if err != nil {
 			return 0, err
 		}

@@ -37,7 +37,7 @@ type MassTerms struct {
 	Text     string `doc:"Of a message. {name} is the customer's name." help:"a message's {text}" json:"text,omitempty" maxLength:"4000"`
 	Cause    string `doc:"A termination's reason code. The default is other." help:"a termination's reason {code}" json:"cause,omitempty" maxLength:"40"`
 
-	CausedBy orders.Cause `doc:"Of a termination. Default: customer. operator waives exit fees." enum:"customer,operator,collections" help:"{who} ends the services: customer (the default), collections, or operator, which waives exit fees" json:"caused_by,omitempty"`
+	CausedBy orders.Cause `doc:"Of a termination. Default: customer. operator waives exit fees, and refunds unused days." enum:"customer,operator,collections" help:"{who} ends the services: customer (the default), collections, or operator, which waives exit fees" json:"caused_by,omitempty"`
 
 	TaxCode *string `doc:"Of a credit or a charge; none for no tax. The default is the default tax." help:"{code} of a credit or a charge, or none; the default is the default tax" json:"tax_code,omitempty" maxLength:"32"`
 	Force   bool    `doc:"Do not skip rows for a warning, such as a minimum term." help:"do not skip rows for a warning, such as a minimum term" json:"force,omitempty"`

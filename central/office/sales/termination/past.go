@@ -1,13 +1,16 @@
 package termination
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
 
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
+	"meridian/central/core/orders"
 	"meridian/central/database/db"
+	"meridian/central/office/billing/invoices/charged"
 	"meridian/central/office/customers/care"
 	"meridian/central/office/platform/giveaway"
 	"meridian/internal/pure/feed"
@@ -15,9 +18,18 @@ import (
 	"meridian/internal/pure/zones"
 )
 
-// givePastDays passes the credit of a termination in the past through the gate. A job books it later.
+// EndAt describes an end with a cause. The zero time is now, and an instant before now is backdated.
+func EndAt(at, now time.Time, why orders.Cause) charged.End {
+	if at.IsZero() {
+		at = now
+	}
+	return charged.End{At: at, Backdated: at.Before(now), Imposed: why == orders.ByOperator}
+}
+
+// givePastDays passes the credit of a backdated or imposed end through the gate. A job books it later.
 func (s *Service) givePastDays(ctx context.Context, tx store.Tx, sub *accounts.Subscription, in *Request) error {
-	if in.AsOf.IsZero() {
+	end := EndAt(in.AsOf, s.env.Now(), in.Cause)
+	if !end.Credits() {
 		return nil
 	}
 	order := feed.QuoteRequest{Subscription: sub.ID, Action: feed.ActionTerminate}
@@ -27,8 +39,14 @@ func (s *Service) givePastDays(ctx context.Context, tx store.Tx, sub *accounts.S
 	}
 	gift := giveaway.Gift{Kind: giveaway.Backdating, Source: giveaway.EndOf(sub.ID), Account: sub.Account,
 		Subscription: sub.ID, Currency: money.Currency(quote.Currency), Reason: in.Reason}
-	if gift.Amount, err = s.billing.PastDaysEffect(ctx, tx, sub, in.AsOf, quote.Lines); err != nil {
+	credits, err := s.billing.EndCredits(ctx, tx, sub, end, quote.Lines)
+	if err != nil {
 		return err
+	}
+	gift.Amount = credits.PastDays
+	if !end.Backdated {
+		gift.Kind = giveaway.WaivedFee
+		return giveaway.Give(ctx, tx, s.env, gift)
 	}
 	plan, err := s.env.Core.Catalog.Latest(ctx, tx, "offering", sub.Offering)
 	if err != nil {
@@ -52,36 +70,48 @@ func (s *Service) givePastDays(ctx context.Context, tx store.Tx, sub *accounts.S
 }
 
 func (s *Service) creditPastDays(ctx context.Context, tx store.Tx, t *Termination, services []EndedService) error {
-	if t.AsOf != nil {
-		if err := s.billing.CreditPastDays(ctx, tx, t.Account, subscriptionsOf(services), *t.AsOf); err != nil {
-			return err
+	err := s.eachEnded(ctx, tx, t, services, func(sub *accounts.Subscription, end charged.End) error {
+		if !end.Credits() {
+			return nil
 		}
+		return s.billing.CreditPastDays(ctx, tx, sub, end)
+	})
+	if err != nil {
+		return err
 	}
-	return s.eachEnded(ctx, tx, services, func(sub *accounts.Subscription) error {
+	return s.eachEnded(ctx, tx, t, services, func(sub *accounts.Subscription, _ charged.End) error {
 		return s.billing.CreditSpentRefunds(ctx, tx, sub, t.RequestedAt)
 	})
 }
 
 // owesCredits reports whether a termination whose services have ended may have credit notes to issue.
-func (s *Service) owesCredits(ctx context.Context, tx store.Tx, t *Termination, services []EndedService) (bool, error) {
-	owes := t.AsOf != nil
-	err := s.eachEnded(ctx, tx, services, func(sub *accounts.Subscription) error {
+func (s *Service) owesCredits(ctx context.Context, tx store.Tx, t *Termination, services []EndedService) (owes bool, _ error) {
+	err := s.eachEnded(ctx, tx, t, services, func(sub *accounts.Subscription, end charged.End) error {
 		spent, err := s.billing.HasSpentRefunds(ctx, tx, sub, t.RequestedAt)
-		owes = owes || spent
+		owes = owes || spent || end.Credits()
 		return err
 	})
 	return owes, err
 }
 
 func (s *Service) eachEnded(
-	ctx context.Context, tx store.Tx, services []EndedService, do func(*accounts.Subscription) error,
+	ctx context.Context, tx store.Tx, t *Termination, services []EndedService,
+	do func(*accounts.Subscription, charged.End) error,
 ) error {
-	for _, id := range subscriptionsOf(services) {
-		sub, err := s.env.Core.Accounts.Subscription(ctx, tx, "subscription", id)
+	for _, x := range services {
+		sub, err := s.env.Core.Accounts.Subscription(ctx, tx, "subscription", x.Subscription)
 		if err != nil {
 			return err
 		}
-		if err := do(&sub); err != nil {
+		order, _, err := s.env.Core.Orders.FindTx(ctx, tx, x.Command)
+		if err != nil {
+			return err
+		}
+		end := EndAt(time.Time{}, *cmp.Or(x.EndedAt, &t.RequestedAt), order.Cause)
+		if t.AsOf != nil {
+			end.At, end.Backdated = *t.AsOf, true
+		}
+		if err := do(&sub, end); err != nil {
 			return err
 		}
 	}

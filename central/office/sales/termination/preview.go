@@ -99,7 +99,7 @@ type PreviewService struct {
 	ExitFee      string    `doc:"For leaving within the minimum term, with tax." json:"exit_fee,omitempty" needs:"money:read"`
 	FreeFrom     time.Time `doc:"From then on that fee is not due." json:"free_from,omitzero"`
 	AddOn        bool      `doc:"It was not named, and ends because it requires one of the others." json:"add_on,omitempty"`
-	PastDays     string    `doc:"The credit for the days after a last day in the past." json:"past_days,omitempty" needs:"money:read"`
+	PastDays     string    `doc:"The credit for the days after a last day in the past, or after an end by the operator." json:"past_days,omitempty" needs:"money:read"`
 }
 
 type previewRequest struct {
@@ -115,18 +115,19 @@ func (s *Service) Quote(ctx context.Context, c *api.Call, subscriptions []string
 	return s.QuoteFor(ctx, c, subscriptions, at, orders.ByCustomer)
 }
 
-// QuoteFor is Quote for an end with a cause, which decides whether exit fees apply.
+// QuoteFor is Quote for an end with a cause, which decides about exit fees and unused days.
 func (s *Service) QuoteFor(ctx context.Context, c *api.Call, subscriptions []string, at time.Time, why orders.Cause) (Preview, error) {
-	return s.quote(ctx, c, subscriptions, at, func(string) bool { return !why.Rules().ExitFee })
+	return s.quote(ctx, c, subscriptions, at, why, func(string) bool { return !why.Rules().ExitFee })
 }
 
 // QuoteWithoutFee is Quote for a service that ends now, and whose minimum term passes to somebody else.
 func (s *Service) QuoteWithoutFee(ctx context.Context, c *api.Call, subscription string) (Preview, error) {
-	return s.quote(ctx, c, []string{subscription}, time.Time{}, func(id string) bool { return id == subscription })
+	return s.quote(ctx, c, []string{subscription}, time.Time{}, orders.ByCustomer, func(id string) bool { return id == subscription })
 }
 
 func (s *Service) quote(
-	ctx context.Context, c *api.Call, subscriptions []string, at time.Time, free func(subscription string) bool,
+	ctx context.Context, c *api.Call, subscriptions []string, at time.Time, why orders.Cause,
+	free func(subscription string) bool,
 ) (Preview, error) {
 	subs, err := store.Read(ctx, s.env.DB, "termination.endable", func(ctx context.Context, tx store.Tx) ([]accounts.Subscription, error) {
 		return s.withAddOns(ctx, tx, subscriptions)
@@ -135,12 +136,12 @@ func (s *Service) quote(
 		return Preview{}, err
 	}
 	quoted, when := Preview{Exact: true, At: at}, ""
-	var past time.Time
+	end := EndAt(at, s.env.Now(), why)
 	switch {
 	case at.IsZero():
-		at = s.env.Now()
-	case at.Before(s.env.Now()):
-		past, quoted.At = at, time.Time{}
+		at = end.At
+	case end.Backdated:
+		quoted.At = time.Time{}
 	default:
 		when = at.UTC().Format(time.RFC3339)
 	}
@@ -170,7 +171,7 @@ func (s *Service) quote(
 		if free(subs[i].ID) {
 			fee = ExitFee{}
 		}
-		credit, err := s.creditsOf(ctx, &subs[i], past, quote.Lines)
+		credit, err := s.creditsOf(ctx, &subs[i], end, quote.Lines)
 		if err != nil {
 			return Preview{}, err
 		}
@@ -184,7 +185,7 @@ func (s *Service) quote(
 				!slices.Contains(subscriptions, subs[i].ID), unlessZero(credit.PastDays)})
 	}
 	return store.Read(ctx, s.env.DB, "termination.preview", func(ctx context.Context, tx store.Tx) (Preview, error) {
-		credited, err := s.withCredits(ctx, tx, subs[0].Account, past, change, credits)
+		credited, err := s.withCredits(ctx, tx, subs[0].Account, end, change, credits)
 		if err != nil {
 			return Preview{}, err
 		}

@@ -2,7 +2,6 @@ package termination
 
 import (
 	"context"
-	"time"
 
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
@@ -12,16 +11,16 @@ import (
 )
 
 func (s *Service) creditsOf(
-	ctx context.Context, sub *accounts.Subscription, asOf time.Time, closing []care.PreviewLine,
+	ctx context.Context, sub *accounts.Subscription, end charged.End, closing []care.PreviewLine,
 ) (charged.EndCredits, error) {
 	return store.Read(ctx, s.env.DB, "termination.past", func(ctx context.Context, tx store.Tx) (charged.EndCredits, error) {
-		return s.billing.EndCredits(ctx, tx, sub, asOf, closing)
+		return s.billing.EndCredits(ctx, tx, sub, end, closing)
 	})
 }
 
 // withCredits adds the services' credits to a change of their account's balance, and the late fees that they undo.
 func (s *Service) withCredits(
-	ctx context.Context, tx store.Tx, account string, asOf time.Time, change money.Amount, credits []charged.EndCredits,
+	ctx context.Context, tx store.Tx, account string, end charged.End, change money.Amount, credits []charged.EndCredits,
 ) (money.Amount, error) {
 	var spent money.Amount
 	byInvoice := map[string]money.Amount{}
@@ -32,8 +31,8 @@ func (s *Service) withCredits(
 			byInvoice[id] += amount
 		}
 	}
-	if len(byInvoice) > 0 && s.Collections != nil {
-		fees, err := s.Collections.LateFeesEffect(ctx, tx, account, asOf, byInvoice)
+	if end.Backdated && len(byInvoice) > 0 && s.Collections != nil {
+		fees, err := s.Collections.LateFeesEffect(ctx, tx, account, end.At, byInvoice)
 		if err != nil {
 			return 0, err
 		}

@@ -87,7 +87,7 @@ func View(r *console.Request, p *Preview) templ.Component {
 		fee.Value.Note = web.T(r, "Not due from {date}.", web.Date(r, x.FreeFrom))
 		facts = append(facts, p.fact(r, web.T(r, "Fees until then"), x.FeesUntil),
 			web.Fact{Label: label, Value: p.cell(r, x.Change).WithNote(web.Join(r, x.Plan, x.Login))},
-			p.fact(r, web.T(r, "Credit note for past days"), x.PastDays), fee)
+			p.fact(r, web.T(r, "Credit note for unused days"), x.PastDays), fee)
 	}
 	facts = append(append(facts, p.outcome(r)...), p.fact(r, web.T(r, "Credit limit withdrawn"), p.Credit),
 		web.Fact{Label: web.T(r, "Automatic payment"), Value: web.Text(web.T(r, "The saved card is removed.")), Hide: !p.Card})
