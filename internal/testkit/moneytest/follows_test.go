@@ -109,8 +109,13 @@ func (w followers) reratedInvoice() func() {
 		c.post("/v1/rerate", object{"offering": "data", "version": 1, "corrected": 2, "undercharge": "waive",
 			"to": "2028-01-01T00:00:00Z", "propose": true, "reason": "wrong price"}, &proposed)
 		networkUser{c}.approveAll()
-		c.do("/v1/rerate", object{"run": proposed.Proposal.ID}, nil)
+		var report struct {
+			Refunded amount
+			Skipped  map[string]int
+		}
+		c.do("/v1/rerate", object{"run": proposed.Proposal.ID}, &report)
 		w.advance(object{"by": "1hour"})
+		c.want("the re-rating, and its credit note", []any{report, c.newest("invoice").Open}, "[{18.00 map[]} 0.00]")
 		c.want("the same after the re-rating", []any{c.lateFeeLeft(), c.suspensions()}, "[0.00 [{ended}]]")
 	}
 }

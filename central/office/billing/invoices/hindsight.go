@@ -40,7 +40,7 @@ const timelyPayments = `WITH timely AS (SELECT p.id, p.amount
 // pastItems lists the items of the instant $2 without the late fee $5, in the order in which they are settled.
 //
 // A later credit note counts, unless it gives back days after the day $4. A region's refund is always for such days,
-// except that of an end which was backdated to before the instant.
+// except that of an end which counts from before the instant.
 const pastItems = timelyPayments + `,
 	credits AS (SELECT n.corrects AS invoice, sum(0 - l.net - l.tax) AS amount
 		FROM invoice_shares AS s JOIN invoices AS n ON n.id = s.invoice
@@ -50,7 +50,7 @@ const pastItems = timelyPayments + `,
 		WHERE s.account = ANY($1::TEXT[]) AND s.kind = 'credit_note' AND s.issued_at IS NOT NULL
 			AND n.created_at >= $2::TIMESTAMPTZ
 			AND CASE WHEN n.booked AND l.kind <> 'correction'
-				THEN e.as_of < $2::TIMESTAMPTZ AND e.requested_at >= $2::TIMESTAMPTZ
+				THEN e.as_of < $2::TIMESTAMPTZ
 				ELSE o.period_from IS NULL OR l.period_from <= greatest(o.period_from, $4::DATE) END
 		GROUP BY n.corrects),
 	since AS (SELECT l.invoice, sum(l.amount) AS amount, sum(l.amount) FILTER (WHERE t.id IS NOT NULL) AS timely
