@@ -70,8 +70,15 @@ func (p *Period) wholeDays(from, to int64) uptime.Span {
 	return uptime.Span{From: max(p.days.Floor(from), p.From.Unix()), To: to}
 }
 
-// paidFor returns what the account has paid for some of the period's days, after credit notes.
+// paidFor returns what the account has paid for some of the period's days, less the credit notes for those days.
 func (p *Period) paidFor(days uptime.Span) money.Amount {
 	all := p.days.Count(p.From.Unix(), p.Until.Unix())
-	return fractionOf(p.Paid-p.Reduced(Credited), p.days.Count(days.From, days.To), all)
+	paid := fractionOf(p.Paid, p.days.Count(days.From, days.To), all)
+	for i := range p.Reductions {
+		if r := &p.Reductions[i]; r.Kind == Credited && !r.Pending {
+			from, until := r.From.Unix(), r.Until.Unix()
+			paid -= fractionOf(r.Amount, p.days.Count(max(from, days.From), min(until, days.To)), p.days.Count(from, until))
+		}
+	}
+	return max(paid, 0)
 }

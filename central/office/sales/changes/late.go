@@ -9,6 +9,7 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
 	"meridian/central/core/orders"
+	"meridian/central/database/db"
 	"meridian/central/office/billing/entities"
 	"meridian/central/office/billing/runs"
 	"meridian/central/office/customers/addons"
@@ -91,6 +92,11 @@ func (s *service) lateServices(ctx context.Context, tx store.Tx, command string)
 		return nil, err
 	}
 	delay, _ := delayOf(&o)
+	if o.Action == feed.ActionPause {
+		if delay, err = s.untilEnd(ctx, tx, sub.ID, delay); err != nil {
+			return nil, err
+		}
+	}
 	zone, err := s.zoneOf(ctx, tx, sub.Offering)
 	if err != nil {
 		return nil, err
@@ -119,6 +125,19 @@ func (s *service) lateServices(ctx context.Context, tx store.Tx, command string)
 		}
 	}
 	return out, nil
+}
+
+// untilEnd ends a pause's delay with the day on which the service's end was ordered, because that end credits later days.
+func (s *service) untilEnd(ctx context.Context, tx store.Tx, subscription string, d timeline.Delay) (timeline.Delay, error) {
+	ordered, err := db.Values[int64](ctx, tx, "find when an end was ordered", `SELECT placed_at FROM published.orders
+		WHERE subscription = $1 AND action = 'terminate' AND status <> 'refused'
+			AND (body::JSONB ->> 'not_before') IS NULL`, subscription)
+	for _, at := range ordered {
+		if next := time.UnixMicro(at).AddDate(0, 0, 1); next.Before(d.Arrived) {
+			d.Arrived = next
+		}
+	}
+	return d, err
 }
 
 func (s *service) creditDelay(ctx context.Context, job *jobs.Run) error {
