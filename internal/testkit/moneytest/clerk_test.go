@@ -44,7 +44,7 @@ func (s *sandbox) admits(login, password string) bool {
 	router := radius.Client{Retry: time.Second, Dialer: net.Dialer{LocalAddr: &net.UDPAddr{IP: net.ParseIP(s.host)}}}
 	ctx, cancel := context.WithTimeout(s.t.Context(), time.Minute)
 	defer cancel()
-	reply, err := router.Exchange(ctx, request, s.host+":1812")
+	reply, err := router.Exchange(ctx, request, s.radiusAddress(1812))
 	s.must(err)
 	return reply.Code == radius.CodeAccessAccept
 }

@@ -10,5 +10,6 @@
 // TestWorkedExamples plays the examples of the manual, and compares the results with the text of its pages.
 //
 // TestPairs and the tests in twins_test.go need no model. They compare a line with a twin that must cost the same.
+// TestLaws needs none either: it checks laws about previews, volume and messages on random stories with usage.
 // TestEachActionSurvivesARestoreOfTheCentre runs their actions on an ordinary installation, because a sandbox holds nothing.
 package moneytest

@@ -155,13 +155,13 @@ func checkResults(t *testing.T, s *sandbox) {
 // session reports a download to the sandbox's node, as a NAS does with a Start and a Stop (RFC 2866).
 func (s *sandbox) session(login string, at time.Time, bytes uint32) {
 	s.t.Helper()
-	conn, err := (&net.Dialer{LocalAddr: &net.UDPAddr{IP: net.ParseIP(s.host)}}).DialContext(s.t.Context(), "udp", net.JoinHostPort(s.host, "1813"))
+	conn, err := (&net.Dialer{LocalAddr: &net.UDPAddr{IP: net.ParseIP(s.host)}}).DialContext(s.t.Context(), "udp", s.radiusAddress(1813))
 	s.must(err)
 	defer func() { _ = conn.Close() }()
 	number := func(n uint32) string { return string([]byte{byte(n >> 24), byte(n >> 16), byte(n >> 8), byte(n)}) }
 	for i, used := range []uint32{0, bytes} {
 		packet := append([]byte{4, byte(i)}, make([]byte, 18)...)
-		for kind, value := range map[byte]string{1: login, 40: number(uint32(i + 1)), 43: number(used), 44: fmt.Sprint(at.Unix()), 46: number(0)} {
+		for kind, value := range map[byte]string{1: login, 40: number(uint32(i + 1)), 43: number(used), 44: fmt.Sprint(login, at.Unix()), 46: number(0)} {
 			packet = append(append(packet, kind, byte(2+len(value))), value...)
 		}
 		packet[3] = byte(len(packet))

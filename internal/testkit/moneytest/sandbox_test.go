@@ -49,7 +49,10 @@ type sandbox struct {
 	dir, host string
 	token     string
 	stop      func()
+	portShift int // of the RADIUS ports: 100 for the second region
 }
+
+func (s *sandbox) radiusAddress(port int) string { return fmt.Sprint(s.host, ":", port+s.portShift) }
 
 // newSandbox starts an empty sandbox in the zone of its start, which ends with the test.
 func newSandbox(t *testing.T, start time.Time) *sandbox {
