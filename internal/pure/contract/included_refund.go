@@ -43,11 +43,13 @@ func (f *Facts) changing(from, to *Plan) *Facts {
 }
 
 // unusedDays returns how many of a fee's days from an instant on still have their volume. A day with a part of it counts.
+// An allowance that is worth a part of the fee takes only that part of the other days.
 func (p *Plan) unusedDays(f *Facts, l term, at, days int64) int64 {
 	if f == nil || l.former != nil {
 		return days
 	}
 	var left, amount, period int64
+	var worth money.Amount
 	for _, v := range f.Volume {
 		if at >= v.Until || !p.Measures(l.Component, v.Allowance) {
 			continue
@@ -58,15 +60,40 @@ func (p *Plan) unusedDays(f *Facts, l term, at, days int64) int64 {
 			left = f.nextShare(v.Allowance, days, period)
 		}
 		left, amount = left+max(v.Left, 0), amount+v.Allowance.Amount
+		worth = min(worth+p.worth(v.Allowance, l.fee.Price), l.fee.Price)
 	}
 	if amount == 0 {
 		return days
 	}
 	covered, err := money.MulDiv(left, period, amount, money.Ceil)
+	if err != nil || covered >= days {
+		return days
+	}
+	cut, err := money.MulDiv(days-covered, int64(worth), max(int64(l.fee.Price), 1), money.Floor)
 	if err != nil {
 		return days
 	}
-	return min(days, covered)
+	return days - cut
+}
+
+// worth is the part of a fee that an allowance stands for: what its amount would cost at the plan's usage prices, and
+// at most the fee. An allowance for usage without a price stands for all of it.
+func (p *Plan) worth(a *tariff.Allowance, fee money.Amount) (most money.Amount) {
+	if a.Unit == tariff.Money {
+		return min(money.Amount(a.Amount), fee)
+	}
+	for i := range p.Usage {
+		u := &p.Usage[i]
+		if !p.Covers(a, u) {
+			continue
+		}
+		price, err := p.Rating.Dearest(i, a.Amount)
+		if err != nil || !u.Priced() || a.Factor != (tariff.Ratio{}) {
+			return fee
+		}
+		most = max(most, price)
+	}
+	return min(most, fee)
 }
 
 // nextShare is what the next plan includes of an allowance's unit, for some days of that allowance's period.

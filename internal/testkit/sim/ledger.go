@@ -24,6 +24,7 @@ type books struct {
 	given            int
 	used             map[priced]int64 // octets
 	talked           map[priced]int64 // seconds, of calls
+	packed           map[priced]int64 // octets: see paidByPacks
 	from             map[priced]int64 // octets of the session that other versions of the offering priced before
 	taken            map[priced]int64 // charges and overrun
 	torn             map[priced]bool  // an epoch ended in the midst of its cut: charges may be lost with the disks
@@ -72,7 +73,7 @@ type priced struct {
 // read reads all ledgers and holds them against what was truly used, paid and
 // ordered.
 func (a *auditor) read(offerings []*tariff.Offering) (*books, error) {
-	b := &books{kinds: map[journal.Kind]int{}, torn: map[priced]bool{},
+	b := &books{kinds: map[journal.Kind]int{}, torn: map[priced]bool{}, packed: map[priced]int64{},
 		used: map[priced]int64{}, talked: map[priced]int64{}, from: map[priced]int64{}, taken: map[priced]int64{}, stretch: map[journal.SessionKey]priced{}, seen: map[journal.SessionKey]uint64{},
 		spent: map[string]int64{}, debited: map[string]int64{}, answer: map[string]string{}, barred: map[string]bool{}, offering: map[string]string{}, paidFrom: map[string]int64{}, served: map[string]int64{}, lent: map[string]int64{}, repaid: map[string]int64{}, volume: map[string]*allowance{},
 		lateIn: map[string]int64{}, lateOut: map[string]int64{}, lateLent: map[string]int64{}, days: map[string][]paidDay{}, partFees: map[string]partFee{}, off: map[string]int64{}, drawn: map[string]int64{}, over: map[string]bool{}, closed: map[string]bool{}, of: map[string]map[string][]*journal.Entry{},
@@ -164,6 +165,7 @@ func (a *auditor) take(b *books, e *journal.Entry) error {
 			b.adjusted++
 		}
 		b.used[at] += int64(octets)
+		b.packed[at] += paidByPacks(e.Usage)
 		b.seen[e.Session] += octets
 		if e.Usage.Service == "voice" {
 			b.talked[at] += e.Usage.Seconds
@@ -388,7 +390,7 @@ func (a *auditor) usage(b *books, offerings []*tariff.Offering) error {
 		halves := func(n int64) int64 { return n + min(n, cheapAfter) } // n octets of a session, at half the price
 		want := new(big.Int).Mul(big.NewInt(halves(b.from[k]+quantity)-halves(b.from[k])), big.NewInt(int64(u.Amount)))
 		want.Quo(want, big.NewInt(2*u.Per))
-		if !b.took(k, want.Int64()) {
+		if !b.took(k, want.Int64()) && !b.tookBesidePack(k, want.Int64(), u) {
 			return fmt.Errorf("session %s by version %d: %d octets are worth %s, %d was taken", k.session, k.version, quantity, want, b.taken[k])
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/internal/pure/journal"
+	"meridian/internal/pure/rating"
 	"meridian/internal/pure/tariff"
 )
 
@@ -24,6 +25,27 @@ func selling(o tariff.Offering) tariff.Offering {
 	o.Usage = append(o.Usage, tariff.Usage{Name: "pack", Unit: tariff.Events, Rates: []tariff.Rate{{Price: tariff.Price{Amount: packPrice, Per: 1}}}})
 	o.Allowances = append(o.Allowances, tariff.Allowance{Name: "pack", Unit: tariff.Bytes, Amount: packBytes, Priority: -3, SoldBy: "pack", ValidFor: &tariff.Period{Unit: tariff.Day, Count: 1}})
 	return o
+}
+
+// paidByPacks is how many of a record's octets a pack has paid for, or the subscription's own allowance. Both outlast
+// a change from the flat rate, whose paid day runs on.
+func paidByPacks(u *journal.UsageRecord) (octets int64) {
+	for i := range u.Parts {
+		for _, x := range u.Parts[i].Slices {
+			if x.Kind == rating.KindCovered && (x.Rule == "pack" || x.Rule == "own") {
+				octets += x.Quantity
+			}
+		}
+	}
+	return octets
+}
+
+// tookBesidePack reports whether a stretch cost its price less the octets of paidByPacks. These
+// would have cost between the full price and half of it.
+func (b *books) tookBesidePack(k priced, price int64, full tariff.Price) bool {
+	const rounding = 2
+	saved := b.packed[k] * int64(full.Amount) / full.Per
+	return b.packed[k] > 0 && b.taken[k] <= price-saved/2+rounding && (b.torn[k] || b.taken[k] >= price-saved-rounding)
 }
 
 // purchase has somebody buy a pack. The shop asks his home again and again until it is
