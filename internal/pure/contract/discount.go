@@ -34,7 +34,7 @@ type Discount struct {
 	Imported bool `json:"imported,omitempty"` // it has also reduced the days that another billing system charged
 }
 
-// Following returns the discount as one that follows the service to every plan and version. It is never worth more a
+// Following returns the discount as one that follows the service to every plan. On another plan it is never worth more a
 // month than it is on o, which is the version that it is given on.
 func (d Discount) Following(o *tariff.Offering) Discount {
 	if len(o.Recurring) == 0 {
@@ -157,9 +157,9 @@ func (p *Plan) reduce(d Discount, c *Charge) (off []rating.Reduction, left money
 
 // ceiling returns the most that a discount may take off a whole period of a charge's fee, if it is limited there.
 // The fees share the ceiling of a percentage by their prices. A fee for more months than the discount was given on gets
-// only those that are left of it.
+// only those that are left of it. On its own plan a discount has no limit, so a free line stays free after a rise.
 func (p *Plan) ceiling(d Discount, c *Charge) (_ money.Amount, limited bool, _ error) {
-	if !d.Follows() {
+	if d.Offering == p.ID {
 		return 0, false, nil
 	}
 	fee, all := p.recurring(c.Component), int64(Yearly(p.Offering))

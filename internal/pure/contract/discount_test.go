@@ -75,3 +75,13 @@ func TestADiscountFollowsAndKeepsItsWorth(t *testing.T) {
 		}
 	}
 }
+
+func TestAFreeLineStaysFreeAfterARise(t *testing.T) {
+	before := plan(t, tariff.Offering{Recurring: []tariff.Recurring{fee("62.00")}})
+	after := plan(t, tariff.Offering{Recurring: []tariff.Recurring{fee("70.00")}})
+	d := Discount{Offering: before.ID, Percent: tariff.Hundred}.Following(before.Offering)
+	d.From, d.Until = instant(t, "2027-01-01T00:00Z"), instant(t, "2027-02-01T00:00Z")
+	if off, _, err := (Position{Plan: after, State: &State{}, Now: d.From}).Saving(d); err != nil || off.String() != "70.00" {
+		t.Errorf("it takes off %s, %v; want 70.00", off, err)
+	}
+}

@@ -22,8 +22,8 @@ func yearlyOf(fees []*recurring) (sum amount) {
 	return sum
 }
 
-// lessPersonal returns the price of some days of a fee's period after the personal discount. That is never worth more
-// a month than when it was given, and a fee for more months than it was given on gets only those that are left.
+// lessPersonal returns the price of some days of a fee's period after the personal discount. On another plan that is
+// never worth more a month than when it was given, and a fee for more months gets only those that are left.
 func (s *service) lessPersonal(f *runningFee, price amount, days, of int64) amount {
 	money := f.plan.currency
 	for _, d := range s.personal {
@@ -41,7 +41,8 @@ func (s *service) lessPersonal(f *runningFee, price amount, days, of int64) amou
 			top, bottom, limited = top*amount(months*of), bottom*amount(charged), true
 		}
 		off := money.share(price, d.percent, 100, true)
-		if limited {
+		ownPlan := slices.ContainsFunc(f.plan.versions, func(v version) bool { return slices.Contains(v.fees, d.givenOn[0]) })
+		if limited && !ownPlan {
 			most := (2*top + bottom) / (2 * bottom) * money.coin
 			off = min(off, money.share(most, days, of, true))
 		}

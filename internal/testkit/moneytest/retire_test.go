@@ -249,7 +249,7 @@ func TestAPriceRiseIsForecastAndFreesFromTheExitFee(t *testing.T) {
 		question["plans"] = []string{"small"}
 		f := c.forecast(forecasts, question)
 		half := c.forecastRows(f.ID)["half"]
-		c.want("the revenue, and a discounted bill", []amount{f.All.Change, half.Old, half.New}, "[6.40 5.00 6.90]")
+		c.want("the revenue, and a discounted bill", []amount{f.All.Change, half.Old, half.New}, "[5.60 5.00 5.95]")
 		c.want("a wave is accepted", c.try(forecasts+"/"+f.ID+"/waves", object{}, nil), "false")
 	}
 	s.post("/v1/offerings", small("11.90", "valid_from: 2028-01-16"))

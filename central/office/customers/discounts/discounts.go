@@ -50,7 +50,7 @@ type ServiceDiscount struct {
 	Fees     int       `doc:"Of a new one: how many fees it will reduce." json:"fees,omitempty"`
 	Worth    string    `doc:"Of a new one: what it will take off in all." json:"worth,omitempty" needs:"money:read"`
 
-	MonthlyLimit string `doc:"The most that it takes off in a month, on any plan." json:"monthly_limit,omitempty" needs:"money:read"`
+	MonthlyLimit string `doc:"The most that it takes off in a month on another plan." json:"monthly_limit,omitempty" needs:"money:read"`
 
 	// Of a new discount that meets something scheduled.
 	AtMost  string    `doc:"Its worth without the scheduled changes. Limits count this." json:"at_most,omitempty" needs:"money:read"`

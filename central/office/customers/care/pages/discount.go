@@ -113,7 +113,7 @@ func discountFacts(r *console.Request, d *discounts.ServiceDiscount) templ.Compo
 	}
 	return web.Facts(
 		web.Fact{Label: web.T(r, "Off each period"), Value: size},
-		web.Fact{Label: web.T(r, "At most per month"), Value: web.MoneyCell(r, d.MonthlyLimit, d.Currency), Hide: d.MonthlyLimit == ""},
+		web.Fact{Label: web.T(r, "Monthly limit on another plan"), Value: web.MoneyCell(r, d.MonthlyLimit, d.Currency), Hide: d.MonthlyLimit == ""},
 		web.Fact{Label: web.T(r, "Starts"), Value: web.TimeCell(r, d.From)},
 		web.Fact{Label: web.T(r, "Last day"), Value: web.Text(lastDay)},
 		web.Fact{Label: web.T(r, "Ends with the plan"), Value: web.TimeCell(r, d.EndsAt), Hide: d.EndsAt.IsZero()},
