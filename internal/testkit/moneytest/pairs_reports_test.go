@@ -94,6 +94,9 @@ func (s serviceTimeline) unearnedAfter(today day) (sum amount, known bool) {
 			switch {
 			case r.Kind == "carried" && p.PaidBy != "account":
 				return 0, false
+			case r.Kind == "carried" && r.Until.Before(p.Until): // paused days, after which the period goes on
+				sum += r.Amount
+			case r.Kind == "refunded" && r.Until.Before(p.Until):
 			case r.Kind == "carried":
 				sum += r.Amount
 				running = 0
