@@ -24,9 +24,7 @@ func newStoryTable(t *testing.T, stories []*story) *storyTable {
 	w.post("/v1/regions", object{"name": otherRegion})
 	w.regions++
 	table := &storyTable{w, stories}
-	if table.cutsLink() {
-		w.connectThroughRelay()
-	}
+	w.connectThroughRelay() // its restart also starts the new region's node
 	w.post("/v1/nas", object{"id": "south", "region": otherRegion, "address": w.host, "vendor": "generic", "secret": forecastSecret})
 	w.post("/v1/warnings/settings", object{"price_changes": true, "days_ahead": 3})
 	w.post("/v1/collections/policies", object{"class": "standard", "active": true, "minimum": "1.00", "steps": []object{
