@@ -129,7 +129,7 @@ docs: ## regenerate the pages in docs/reference from the code
 	$(GO) test -p 1 ./edge ./central -run MetricsAreDocumented -update
 	$(GO) test ./central/office/platform/suite -run RoutesAreDocumented -update
 	$(GO) test ./central/office/insight/suite -run ViewsAreDocumented -update
-	$(GO) test ./internal/format/sheet -run Reference -rewrite
+	$(GO) test ./internal/format/sheet -run "Reference|Schema" -rewrite
 
 texts: ## add new texts to the catalogs in internal/web/lang/builtin, and remove unused ones
 	$(GO) test ./internal/web -count=1 -run '^TestTranslations$$' -update

@@ -64,7 +64,7 @@ func lives() map[string][]string {
 		"turbo":              {"fee monthly fee 6.00"},
 		"tourist-sim":        {"one-time card 19.90"},
 		"roaming-day-pass":   nil,
-		"loyalty":            {"fee monthly fee 13.50; Loyalty discount 1.50", " calls 9.72; Loyal callers 10%", "fee monthly fee 12.00; Loyalty discount 3.00", " calls 1.92; Loyal callers 20%", "credit monthly fee -9.00"},
+		"loyalty":            {"fee monthly fee 13.50; Loyalty discount 1.50", " calls 9.72; Loyal callers 10%", "fee monthly fee 12.00; Loyalty discount 3.00", " calls 1.92; Loyal callers 20%", "credit monthly fee -8.57"},
 		"traffic-classes":    {"fee monthly fee 30.00"},
 		"legacy-branch":      nil,
 	}

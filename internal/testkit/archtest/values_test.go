@@ -64,6 +64,8 @@ func TestNothingIsGivenAroundTheGate(t *testing.T) {
 		"customers/care Replace":            "the same",
 		"customers/care Set":                "the same",
 		"customers/care sendDiscountsAhead": "it copies discounts to another region",
+		"customers/care adoptDiscount":      "it keeps a discount of an earlier release at its worth",
+		"sales/termination Forgive":         "the customer had withdrawn the order that its region carried out",
 		"customers/care endLive":            "it ends a discount",
 		"customers/care EndSetUp":           "the same",
 		"sales/changes withdrawEffects":     "the same",

@@ -110,6 +110,9 @@ func kind(k journal.Kind) func(*journal.Entry) {
 		if e.Kind = k; k == journal.KindOwed {
 			e.Bucket = ""
 		}
+		if k == journal.KindCredit { // only a refund of paused days has a length
+			e.Quantity = 0
+		}
 	}
 }
 

@@ -30,7 +30,8 @@ func spreadsheets(flags string, tables ...string) []byte {
 	var file bytes.Buffer
 	archive := zip.NewWriter(&file)
 	head := "name,currency,time_zone,extracted_at,logins_ignore_case,whole_replies\nx,EUR,UTC," + time.Now().UTC().Format(time.RFC3339) + "," + flags
-	for table := range slices.Chunk(append(tables, "branch", head, "customers", "id,name\n1,A\n2,B\n3,C"), 2) {
+	customers := fmt.Sprintf("id,name,since\n1,A,%[1]s\n2,B,%[1]s\n3,C,%[1]s", time.Now().UTC().AddDate(-4, 0, 0).Format(time.DateOnly))
+	for table := range slices.Chunk(append(tables, "branch", head, "customers", customers), 2) {
 		w, _ := archive.Create(table[0] + ".csv")
 		w.Write([]byte(table[1]))
 	}
