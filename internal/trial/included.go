@@ -9,12 +9,13 @@ import (
 	"meridian/internal/pure/tariff"
 )
 
-// period returns the period of an allowance that holds an instant: its fee's, or else its own.
-func (p *person) period(r *renewal, at time.Time) (from, until time.Time) {
-	if begin, end, ok := p.feePeriod(r, at.Unix()); ok {
-		return time.Unix(begin, 0).In(p.v.zone), time.Unix(end, 0).In(p.v.zone)
+// periodEnd returns the end of an allowance's period that holds an instant: its fee's, or else its own.
+func (p *person) periodEnd(r *renewal, at time.Time) time.Time {
+	if _, end, ok := p.feePeriod(r, at.Unix()); ok {
+		return time.Unix(end, 0).In(p.v.zone)
 	}
-	return p.v.within(*r.allowance.Every, r.allowance.Anchor, r.base, at)
+	_, until := p.v.within(*r.allowance.Every, r.allowance.Anchor, r.base, at)
+	return until
 }
 
 // feePeriod is not ok if the file has set the allowance's days. Without an activation, only a calendar fee's are known.

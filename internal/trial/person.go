@@ -138,7 +138,7 @@ func (t *Trial) include(p *person, a *tariff.Allowance, at int64) []*charging.Bu
 	}
 	r.pinned = start.From != "" || start.Renews != ""
 	if a.Every != nil {
-		_, r.until = p.period(&r, r.base)
+		r.until = p.periodEnd(&r, r.base)
 	}
 	if next, err := instant(start.Renews); err == nil {
 		r.base = time.Unix(next, 0).In(v.zone)
@@ -196,7 +196,7 @@ func (t *Trial) giveAnew(p *person, at time.Time) {
 			r.bucket.Value, r.bucket.Since = kept(t.givenAt(p, r, r.until), r.bucket.Value), r.until.Unix()
 			r.bucket.Given, r.overdrawn = r.bucket.Value, 0
 			r.makeUp()
-			_, r.until = p.period(r, r.until)
+			r.until = p.periodEnd(r, r.until)
 			r.expire()
 			p.rearm(r.allowance.Name, false)
 		}

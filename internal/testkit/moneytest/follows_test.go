@@ -185,15 +185,21 @@ func (w followers) imposedEnds() func() {
 		m := c.impose(object{"action": "terminate", "caused_by": "operator", "when": when})
 		c.want("the preview for "+c.id, c.massTotal(m).Amount, want)
 	}
-	year, week := w.subscribers("year", "ended")["ended"], w.subscribers("week", "scheduled")["scheduled"]
-	year.bill()
-	year.pay("365.00", "")
+	years, week := w.subscribers("year", "ended ended-now"), w.subscribers("week", "scheduled")["scheduled"]
+	for _, c := range years {
+		c.bill()
+		c.pay("365.00", "")
+	}
 	week.pay("14.00", "")
-	end(week, "2028-01-05", "-4.00") // the third day of the second week
+	end(week, "2028-01-05", "-4.00")             // the third day of the second week
+	end(years["ended"], "2028-01-06", "-354.00") // the eleventh day
 	return func() {
 		week.want("ten days of two weeks", week.balance(week.id), "4.00")
-		end(year, "now", "-354.00")
+		end(years["ended-now"], "now", "-353.00")
 		w.advance(object{"by": "40minutes"})
-		year.want("354 days of 365", []amount{year.balance(year.id), year.payable(year.id)}, "[354.00 354.00]")
+		for id, want := range map[string]string{"ended": "[354.00 354.00]", "ended-now": "[353.00 353.00]"} {
+			c := years[id]
+			c.want("the unused days of "+id, []amount{c.balance(id), c.payable(id)}, want)
+		}
 	}
 }
