@@ -111,6 +111,7 @@ func addOnEndsWithATermination(w *feeWorld) {
 }
 
 func addOnPauses(w *feeWorld) {
+	w.passTo(w.now().Add(2 * time.Hour)) // a watermark states the region's feature level
 	w.withTV("eve")
 	day := func(n int) string { return w.now().AddDate(0, 0, n).Format(time.DateOnly) }
 	w.contains(w.body("/v1/subscriptions/line-eve/pause-preview?until="+day(3)),
