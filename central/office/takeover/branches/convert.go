@@ -221,7 +221,13 @@ func (l *loader) assumePaid(u *unit, sub *oldSubscription, out *imports.Migrated
 		return
 	}
 	since, _ := time.Parse(time.RFC3339, out.Since) // zero if the package has none
-	switch end, known := imports.RunningPeriodEnd(o, since.Unix(), extracted); {
+	end, known := imports.RunningPeriodEnd(o, since.Unix(), extracted)
+	if system := l.pack.Branch.System; !known && system != "" && system != pack.TablesSystem {
+		// A reader has taken all that the old system knows, so the service has no billing day. It gets that of the extract.
+		end, known = imports.RunningPeriodEnd(o, extracted.Unix(), extracted)
+		known = known && end <= extracted.AddDate(0, 1, 1).Unix()
+	}
+	switch {
 	case !known:
 		u.note(Error, sub.Origin, "the package does not say when the offering's fee is next due", "fill in paid_until")
 	case end != 0:
