@@ -2,6 +2,7 @@ package year
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"meridian/internal/pure/journal"
@@ -34,6 +35,26 @@ type account struct {
 	funds   money.Amount // payments, bonuses and transfers in, less chargebacks, payouts, transfers out and expiries
 	relief  money.Amount // write-offs and credit notes, less debit notes
 	until   time.Time    // how far it was billed at the last check
+
+	allowances       []string     // the buckets of its money allowances
+	unspent, covered money.Amount // of those: what is left, and what they have paid for usage
+}
+
+// followAllowances notes an entry of a money allowance.
+func (a *account) followAllowances(e *journal.Entry) {
+	if e.Kind == journal.KindGiven {
+		a.allowances = append(a.allowances, e.Bucket)
+		a.unspent += money.Amount(e.Amount)
+	}
+	if !slices.Contains(a.allowances, e.Bucket) {
+		return
+	}
+	if e.Kind == journal.KindCharge {
+		a.covered += money.Amount(e.Amount)
+	}
+	if e.Kind == journal.KindCharge || e.Kind == journal.KindExpired {
+		a.unspent -= money.Amount(e.Amount)
+	}
 }
 
 func (a *account) path(name string) string { return "/v1/accounts/" + a.id + "/" + name }
@@ -124,6 +145,7 @@ func (w *world) count(r *region, e *journal.Entry) {
 	if !e.Unit.IsMoney() {
 		return
 	}
+	a.followAllowances(e)
 	c := charge{at: time.UnixMicro(e.At), amount: money.Amount(e.Amount)}
 	switch e.Kind {
 	case journal.KindCharge:

@@ -131,7 +131,9 @@ func (w *world) checkMoney() {
 		s, balance, charged := sums[a.id], balances[a.id].Balance, a.charged(forever)+sums[a.id].TakenBack
 		wrong[a.payer.id] += balance - (a.funds + a.relief - s.Reversed - charged - s.AddedTax)
 		unbilled := charged - s.Billed
-		if debt := max(-balance-unbilled, 0); s.Open > debt || s.Open < debt-a.unbilledRefunds()-cent {
+		// An allowance is in the balance, but settles only the usage that it has covered, once that is invoiced.
+		reserved := a.unspent + min(a.covered, max(unbilled+a.unbilledRefunds(), 0))
+		if debt := max(-balance-unbilled, 0); s.Open > max(reserved-balance-unbilled, 0) || s.Open < debt-a.unbilledRefunds()-cent {
 			w.errorf("%s has a balance of %s and %s unbilled, so it owes %s, and %s is open", a.id, balance, unbilled, debt, s.Open)
 		}
 		if a.careful && !a.indebted && s.Billed > 0 {
