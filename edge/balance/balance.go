@@ -61,7 +61,7 @@ type Included struct {
 	Overdrawn int64 // used beyond what a plan change has left of the period
 }
 
-// Moving returns what the account's next home is told. An ordinary allowance needs no feature level 10 there.
+// Moving returns what is sent to the account's next region. An ordinary allowance needs no feature level 10 there.
 func (m *Made) Moving() *Made {
 	out := *m
 	if out.Included == (Included{ByFee: true}) {

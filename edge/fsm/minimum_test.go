@@ -50,7 +50,7 @@ func (r *region) reach(t int64) {
 	}
 }
 
-// By hand: 17 days of January cost at least 1.10, so with 0.70 used 0.40 are lacking, due when no report of January can come
+// 17 days of January cost at least 1.10, so with 0.70 used 0.40 are lacking, due when no report of January can come
 // any more, an hour after its end; nothing was used in February: 2.00, of which 1.90 is
 // left; 3 GB in March are more than the minimum.
 func TestAMonthCostsAtLeast(t *testing.T) {
@@ -148,7 +148,7 @@ func TestWhoOwesTheMinimumOfAMonth(t *testing.T) {
 	}
 }
 
-// By hand, from Friday, 15 January 2027, on: three days of the week from the 11th cost 0.86 by the version
+// From Friday, 15 January 2027: three days of the week from the 11th cost 0.86 by the version
 // in force when it began; the month of the one from the 16th on begins where that week ends,
 // on the 18th. In the other zone February begins an hour before January has ended.
 func TestAMinimumWhosePeriodsChange(t *testing.T) {

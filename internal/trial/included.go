@@ -45,7 +45,7 @@ func (p *person) takeFeeDays(at int64) {
 	p.wallet.Resort()
 }
 
-// renewWithFees gives anew the allowances whose fee has begun a period on another day, as after a late payment.
+// renewWithFees renews the allowances whose fee has begun a period on another day, as after a late payment.
 func (t *Trial) renewWithFees(p *person, at int64) {
 	for i := range p.renewals {
 		r := &p.renewals[i]

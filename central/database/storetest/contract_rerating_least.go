@@ -118,7 +118,7 @@ func (w *World) has(name, offering string) {
 	}))
 }
 
-// By hand. A megabyte costs 0.02 by version 1, and 10 days of November should have cost 0.80 at least. Who used
+// A megabyte costs 0.02 by version 1, and 10 days of November should have cost 0.80 at least. Who used
 // 25 MB on its 22nd owes 0.30 for it, who used 50 MB nothing, who used nothing 0.80: also where the run,
 // or the part of the ledger that is read at once, in which November ends has no usage of it.
 func testReratingIdleParts(t *testing.T, open Opener) {
