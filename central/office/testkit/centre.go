@@ -87,6 +87,7 @@ func config(t testing.TB, ca *identity.CA) central.Config {
 	cfg := central.DefaultConfig()
 	cfg.Database.DeriveUsageJournals = true // as in a new installation
 	cfg.RequestTimeout = 5 * time.Minute    // tests share their machine, and some run under the race detector
+	cfg.Database.MaxConns = 8               // each new connection parses and plans every statement again
 	cfg.LinkTLS, err = bundle.TLS(identity.AnyRegion())
 	Must(t, err)
 	dir := t.TempDir()

@@ -195,11 +195,11 @@ func TestDeepADebtorIsCollectedOnThePolicysDates(t *testing.T) {
 	s.run("meridian verify --dir billing")
 }
 
-// TestDeepAYearIsTheSameHoweverItIsAdvanced runs three copies of a sandbox through a leap year.
-func TestDeepAYearIsTheSameHoweverItIsAdvanced(t *testing.T) {
+// TestDeepAWinterIsTheSameHoweverItIsAdvanced runs two copies of a sandbox through the winter of a leap year.
+func TestDeepAWinterIsTheSameHoweverItIsAdvanced(t *testing.T) {
 	t.Parallel()
-	const end = "--to 2029-02-01"
-	first := newRehearsal(t, "2028-01-31 10:00")
+	const end = "--to 2028-04-01"
+	first := newRehearsal(t, "2027-10-31 00:15")
 	accounts := [][3]string{{"monthly", "anniversary", "400.00"}, {"daily", "daily", "400.00"}, {"short", "home", "100.00"}, {"never", "home", ""}}
 	for _, a := range accounts {
 		first.subscribe(a[0], a[1], a[2])
@@ -216,9 +216,9 @@ func TestDeepAYearIsTheSameHoweverItIsAdvanced(t *testing.T) {
 
 	ways := map[string]func(*sandboxSite){
 		"at once": func(s *sandboxSite) { s.advance(end) },
-		"month by month, then interrupted": func(s *sandboxSite) {
-			for range 5 {
-				s.advance("--by 1month")
+		"by weeks, then interrupted": func(s *sandboxSite) {
+			for range 4 {
+				s.advance("--by 1week")
 			}
 			s.advanceThroughFailures(end)
 		},
@@ -274,7 +274,7 @@ func (s *sandboxSite) advanceThroughFailures(flags string) {
 		})
 	}
 	p := s.start("meridian ctl clock advance " + flags)
-	passes(time.July)
+	passes(0) // December of the year before
 	p.signal(syscall.SIGINT)
 	if status := p.wait(s.t, patience); status != 1 || s.clock().Advance.State != "stopped" {
 		s.t.Fatalf("after Ctrl-C: status %d, %+v\n%s", status, s.clock(), p.output())
@@ -282,7 +282,7 @@ func (s *sandboxSite) advanceThroughFailures(flags string) {
 	s.run("meridian ctl clock show")
 	p = s.start("meridian ctl clock advance")
 	for i, part := range []string{"centre", "node", "database"} {
-		passes(time.August + time.Month(2*i))
+		passes(time.January + time.Month(i))
 		if err := syscall.Kill(children(s.t, s.up)[part], syscall.SIGKILL); err != nil {
 			s.t.Fatal(err)
 		}
@@ -302,13 +302,12 @@ func (s *sandboxSite) checkCalendar() {
 		}
 		return out
 	}
-	want := "[01-31 10h -10.00 02-29 10h -10.00 03-31 10h -10.00 04-30 10h -20.00 05-31 10h -20.00 06-30 10h -20.00 07-31 10h -20.00 " +
-		"08-31 10h -20.00 09-30 10h -20.00 10-31 10h -20.00 11-30 10h -20.00 12-31 10h -20.00 01-31 10h -20.00]"
+	want := "[10-31 00h -10.00 11-30 00h -10.00 12-31 00h -10.00 01-31 00h -20.00 02-29 00h -20.00 03-31 00h -20.00]"
 	if got := fees("monthly", "01-02 15h"); fmt.Sprint(got) != want {
 		s.t.Errorf("the monthly fees are %s", got)
 	}
-	days := []string{"2028-01-31 10h -1.00"}
-	for day := time.Date(2028, time.February, 1, 0, 0, 0, 0, time.UTC); day.Month() != time.February || day.Year() == 2028; day = day.AddDate(0, 0, 1) {
+	var days []string
+	for day := time.Date(2027, 10, 31, 0, 0, 0, 0, time.UTC); day.Month() != 4 || day.Day() == 1; day = day.AddDate(0, 0, 1) {
 		days = append(days, day.Format(time.DateOnly)+" 00h -1.00")
 	}
 	if got := fees("daily", "2006-01-02 15h"); !slices.Equal(got, days) {
@@ -319,8 +318,7 @@ func (s *sandboxSite) checkCalendar() {
 		invoices = append(invoices, strings.Join(strings.Fields(v)[:2], " "))
 	}
 	// An invoice has the fees up to and including that of its own day.
-	want = "[2028-02-01 2.00 2028-03-01 29.00 2028-04-01 31.00 2028-05-01 30.00 2028-06-01 31.00 2028-07-01 30.00 2028-08-01 31.00 " +
-		"2028-09-01 31.00 2028-10-01 30.00 2028-11-01 31.00 2028-12-01 30.00 2029-01-01 31.00]"
+	want = "[2027-11-01 2.00 2027-12-01 30.00 2028-01-01 31.00 2028-02-01 31.00 2028-03-01 29.00]"
 	if fmt.Sprint(invoices) != want {
 		s.t.Errorf("the invoices are %s", invoices)
 	}

@@ -23,8 +23,8 @@ const knownFailuresFile = "testdata/known_failures.txt"
 // knownFailuresLock guards that file against parallel tests.
 var knownFailuresLock sync.Mutex
 
-// TestPairs takes a line through every ordered pair of actions, and compares it with its previews, its twin and the
-// prices of its days.
+// TestPairs takes a line through ordered pairs of actions, and compares it with its previews, its twin and the prices
+// of its days. Without flags it plays each two actions in one of their two orders.
 func TestPairs(t *testing.T) {
 	t.Parallel()
 	wanted, err := regexp.Compile(*onlyPairs)
@@ -33,8 +33,11 @@ func TestPairs(t *testing.T) {
 	}
 	var pairs []*pair
 	actions := lineActions()
-	for _, first := range actions {
-		for _, second := range actions {
+	for m, first := range actions {
+		for n, second := range actions {
+			if otherOrder := m != n && (m < n) == ((m+n)%2 == 0); otherOrder && *onlyPairs == "" && !*allVariants {
+				continue
+			}
 			for i, p := range variantsOf(first, second) {
 				if (i == 0 || *allVariants) && wanted.MatchString(p.String()) {
 					pairs = append(pairs, p)

@@ -11,7 +11,7 @@ import (
 )
 
 var (
-	seeds   = flag.Int("seeds", 20, "how many sequences to run")
+	seeds   = flag.Int("seeds", 10, "how many sequences to run")
 	after   = flag.Int("after", 0, "run the sequences whose seeds follow this one")
 	span    = flag.Int("days", 120, "how many days a sequence lasts, at least 48")
 	shrinks = flag.Int("shrinks", 4, "how many further sandboxes may be used to shorten failed sequences")

@@ -100,6 +100,8 @@ func (s *sandbox) up(flags ...string) {
 	defer func() { _ = log.Close() }()
 	cmd := exec.Command(*binary, append([]string{"up", "--dir", s.dir}, flags...)...)
 	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = log, log, &syscall.SysProcAttr{Pdeathsig: syscall.SIGTERM}
+	// Each new connection parses and plans every statement again.
+	cmd.Env = append(os.Environ(), "MERIDIAN_CENTRAL_STORE_CONNECTIONS=8")
 	s.must(cmd.Start())
 	ended := make(chan struct{})
 	go func() { _ = cmd.Wait(); close(ended) }()

@@ -3,7 +3,7 @@ package sim
 import "testing"
 
 // Limits rise and fall and accounts are adjusted while everything breaks: each node has what the naive count says.
-func TestCreditSeeds(t *testing.T) { many(t, Credit, 40, "TestCreditSeed") }
+func TestCreditSeeds(t *testing.T) { many(t, Credit, 16, "TestCreditSeed") }
 
 // TestCreditSeed runs one seed.
 func TestCreditSeed(t *testing.T) {

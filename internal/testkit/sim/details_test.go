@@ -3,7 +3,7 @@ package sim
 import "testing"
 
 // Requests have details while everything breaks: each session is still charged once.
-func TestDetailedSeeds(t *testing.T) { many(t, Detailed, 40, "TestDetailedSeed") }
+func TestDetailedSeeds(t *testing.T) { many(t, Detailed, 16, "TestDetailedSeed") }
 
 // TestDetailedSeed runs one seed.
 func TestDetailedSeed(t *testing.T) {

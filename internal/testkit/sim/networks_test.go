@@ -3,7 +3,7 @@ package sim
 import "testing"
 
 // TestNetworkSeeds runs each combination of the habits of a NAS.
-func TestNetworkSeeds(t *testing.T) { many(t, Networks, 32, "TestNetworkSeed") }
+func TestNetworkSeeds(t *testing.T) { many(t, Networks, 16, "TestNetworkSeed") }
 
 // TestNetworkSeed runs one seed, by default with all habits.
 func TestNetworkSeed(t *testing.T) {

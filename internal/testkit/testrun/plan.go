@@ -79,7 +79,7 @@ func (pl plan) flags(g group) []string {
 	case g == clusters:
 		flags = append(flags, fmt.Sprint("-parallel=", atOnce()), "-p=1")
 	case pl.deep:
-		flags = append(flags, "-p=2")
+		flags = append(flags, fmt.Sprint("-parallel=", atOnce()), "-p=2")
 	default:
 		flags = append(flags, fmt.Sprint("-p=", atOnce()))
 	}
