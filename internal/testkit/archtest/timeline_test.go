@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-var rebuildsContracts = regexp.MustCompile(`^meridian/internal/pure/(contract\.Recovery|feed\.(HistoryOf|FeesOf|PeriodsOf))$`)
+var rebuildsContracts = regexp.MustCompile(`^(meridian/internal/pure/(contract\.Recovery|feed\.(HistoryOf|FeesOf|PeriodsOf))|\.TakeOver)$`)
 
 // ownPricing lists what a file does to put a contract together by itself.
 func ownPricing(f *ast.File) []string {
@@ -46,5 +46,32 @@ func TestOnlyTheTimelineBuildsContractsInTheOffice(t *testing.T) {
 	}
 	if inTimeline == 0 {
 		t.Error("the check finds nothing even in the timeline")
+	}
+}
+
+var startsRating = regexp.MustCompile(`^meridian/internal/trial\.New$`)
+
+func TestOnlyWhatIfPricesUsageInTheCentre(t *testing.T) {
+	const pricer = "central/office/customers/whatif"
+	tree, _, err := load(filepath.Join("..", "..", ".."))
+	if err != nil {
+		t.Fatal(err)
+	}
+	inPricer := 0
+	for _, p := range tree.pkgs {
+		for _, f := range p.files {
+			if f.test || !strings.HasPrefix(f.path, "central/") {
+				continue
+			}
+			found := uses(f.syntax, startsRating)
+			if p.dir == pricer {
+				inPricer += len(found)
+			} else if len(found) > 0 {
+				t.Errorf("%s uses trial.New: give a story to %s, which prices usage under any plan", f.path, pricer)
+			}
+		}
+	}
+	if inPricer == 0 {
+		t.Error("the check finds nothing even in whatif")
 	}
 }

@@ -3,31 +3,33 @@ package invoices
 import (
 	"time"
 
+	"meridian/central/office/customers/whatif"
 	"meridian/central/office/platform/projection"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
-	"meridian/internal/trial"
 )
 
 // This file turns the results of offline rating into the rows that billing would get from the ledger.
 
-// RatedCharges returns the rows of one result. zone is the plan's.
-func RatedCharges(t *trial.Trial, plan *tariff.Offering, zone *time.Location, r *trial.Rated) []projection.Unbilled {
-	always := trial.Term{From: time.Date(1980, 1, 1, 12, 0, 0, 0, zone), Until: time.Date(2500, 1, 1, 12, 0, 0, 0, zone)}
-	cost := t.CostIn(always, r)
-	c := ForecastCharge(plan, projection.Usage, r.Usage, cost.OneTime+cost.Recurring+cost.Usage-cost.Discount, cost.At.In(zone))
-	if c.Discount = cost.Discount; r.From != "" {
-		c.Kind = projection.Fee
-		c.PeriodStart, _ = time.Parse(time.RFC3339, r.From) // the trial wrote both
-		c.PeriodEnd, _ = time.Parse(time.RFC3339, r.Until)
-	} else if r.Event == "one-time" {
-		c.Kind = projection.OneTime
+// RatedCharges returns the rows of some charges of a plan.
+func RatedCharges(plan *tariff.Offering, charges ...whatif.Charge) (rows []projection.Unbilled) {
+	for i := range charges {
+		x := &charges[i]
+		c := ForecastCharge(plan, projection.Usage, x.Component, x.Net(), x.At)
+		c.Discount, c.PeriodStart, c.PeriodEnd = x.Discount, x.From, x.Until
+		if !x.From.IsZero() {
+			c.Kind = projection.Fee
+		}
+		switch x.Kind {
+		case whatif.OneTime:
+			c.Kind = projection.OneTime
+		case whatif.Minimum: // it belongs to the last second of its period
+			last := x.Until.Add(-time.Second).In(x.At.Location())
+			c.FirstAt, c.LastAt, c.Day = last, last, Day(last)
+		}
+		rows = append(rows, SplitCharge(plan, c)...)
 	}
-	if r.Event == "minimum" { // it belongs to the last second of its period
-		last := c.PeriodEnd.Add(-time.Second).In(zone)
-		c.FirstAt, c.LastAt, c.Day = last, last, Day(last)
-	}
-	return SplitCharge(plan, c)
+	return rows
 }
 
 // ForecastCharge returns a charge of the one account and service that a forecast has. at is in the plan's zone.

@@ -83,9 +83,7 @@ func (s *service) sale(
 	}
 	x := timeline.Sale{Plan: plan, At: now, Promotion: sold, Facts: facts, Money: f.available}.Position()
 	if how.continues {
-		sold, x.State.Promotion = "", ""
-		plan.Activate(x.State, now)
-		plan.TakeOver(x.State, how.paidUntil.Unix())
+		sold, x = "", timeline.Sale{Plan: plan, At: now, Facts: facts, Money: f.available}.TakenOver(how.paidUntil.Unix())
 	}
 	q, pastTotal, err := past.quote(x)
 	if how.continues && how.barred { // no fee falls due until the bar is lifted

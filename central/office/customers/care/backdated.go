@@ -26,7 +26,7 @@ type backdated struct {
 }
 
 // StartsInRegion reports whether the home of a new service will charge it from an earlier instant. If not, the caller
-// books PastFees. It refuses a start for which neither gives the result of a timely one.
+// books timeline.PastFees. It refuses a start for which neither gives the result of a timely one.
 func StartsInRegion(
 	ctx context.Context, tx store.Tx, env *feature.Env, sub *accounts.NewSubscription, promotion string, since time.Time,
 ) (bool, error) {

@@ -7,6 +7,7 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/buckets"
 	"meridian/central/office/customers/care/fixedlimit"
+	"meridian/central/office/customers/timeline"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
@@ -53,10 +54,10 @@ func (p *Preview) warnOfLimit(q contract.Quote, to *tariff.Offering, f funds, ot
 	}
 	limit := money.Amount(f.terms().Limit)
 	first := contract.Total(q.Closing) + contract.Total(q.Opening) - max(q.Money-money.Amount(f.terms().Total()), 0)
-	if len(q.Next) > 0 && unix(q.Next[0].Due).Before(unix(at).AddDate(0, 0, fixedlimit.UnpaidDays)) {
+	if len(q.Next) > 0 && unix(q.Next[0].Due).Before(unix(at).AddDate(0, 0, timeline.UnpaidDays)) {
 		first += contract.Total(q.Next)
 	}
-	needed := others + max(first, fixedlimit.Needed(to.Recurring))
+	needed := others + max(first, timeline.MostOwed(to.Recurring))
 	if needed <= limit {
 		return
 	}

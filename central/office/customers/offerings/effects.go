@@ -9,6 +9,7 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/office/customers/care/fixedlimit"
 	"meridian/central/office/customers/offerings/effects"
+	"meridian/central/office/customers/timeline"
 	"meridian/internal/pure/tariff"
 )
 
@@ -33,8 +34,8 @@ func (s *service) effectsOf(
 	if out.Fees, err = effects.OfFees(old, &draft, since, location(draft.Zone)); err != nil {
 		return nil, 0, err
 	}
-	needed := fixedlimit.Needed(draft.Recurring)
-	if needed <= fixedlimit.Needed(old.Recurring) {
+	needed := timeline.MostOwed(draft.Recurring)
+	if needed <= timeline.MostOwed(old.Recurring) {
 		return out, subscribers, nil
 	}
 	key := fmt.Sprint(draft.ID, " ", needed)

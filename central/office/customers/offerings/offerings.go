@@ -1,6 +1,6 @@
 // Package offerings is the marketer's catalog: it reads published offerings back, keeps drafts, turns the form into
 // YAML, checks a draft, and previews its cost on real usage. Publishing is central/core/catalog's, and every price comes
-// from internal/trial. The pages that write and launch a draft are in central/office/sales/launch.
+// from package whatif. The pages that write and launch a draft are in central/office/sales/launch.
 package offerings
 
 import (

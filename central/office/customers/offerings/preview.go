@@ -12,7 +12,7 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/database/db"
-	"meridian/central/office/customers/offerings/replay"
+	"meridian/central/office/customers/whatif"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/rating"
@@ -149,7 +149,7 @@ func (s *service) compare(ctx context.Context, user access.Principal, r *replaye
 		var entries []*journal.Entry
 		var complete bool
 		err := s.env.DB.View(ctx, "offerings.entries", func(ctx context.Context, tx store.Tx) (err error) {
-			entries, complete, err = replay.Read(ctx, s.env.DB.Ledger(tx), account[0].Account, r.warmUp(), r.until)
+			entries, complete, err = whatif.Entries(ctx, s.env.DB.Ledger(tx), account[0].Account, r.warmUp(), r.until)
 			return err
 		})
 		if err != nil {
@@ -160,7 +160,7 @@ func (s *service) compare(ctx context.Context, user access.Principal, r *replaye
 			return out, false, err
 		}
 		if !complete {
-			work += replay.MaxEntries
+			work += whatif.MaxEntries
 		}
 		if work += len(entries) + h.size(); !complete || h.size() > maxAccountEvents {
 			out.TooLarge, active = out.TooLarge+n, true

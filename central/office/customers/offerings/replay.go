@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"meridian/central/core/statements/usage"
-	"meridian/central/office/customers/offerings/replay"
+	"meridian/central/office/customers/whatif"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/rating"
@@ -16,7 +16,7 @@ import (
 
 // subscriber is a subscription in a preview's sample.
 type subscriber struct {
-	replay.Subscriber
+	whatif.Subscriber
 	Joined int64 // when it got the plan, Unix microseconds
 }
 
@@ -29,7 +29,7 @@ type member struct {
 	active, reproduced, unrated bool
 }
 
-// replayer prices one month of real usage with internal/trial, by the subscribers' own plan and by a draft.
+// replayer prices one month of real usage by the subscribers' own plan and by a draft.
 type replayer struct {
 	plan        []tariff.Offering // all versions
 	draft       tariff.Offering
@@ -40,8 +40,8 @@ type replayer struct {
 // warmUp is where the replay of usage starts, so that an allowance whose period began before the month is partly used.
 func (r *replayer) warmUp() time.Time { return r.from.AddDate(0, 0, -32) }
 
-// history is an account's usage as events. Line is 1 for usage in the month, and 0 for earlier usage.
-type history struct{ byPlan, byDraft []trial.Event }
+// history is an account's usage as the plan and as the draft meter it.
+type history struct{ byPlan, byDraft []whatif.Use }
 
 func (h *history) size() int { return len(h.byPlan) + len(h.byDraft) }
 
@@ -74,19 +74,21 @@ func (r *replayer) price(members []*member, h *history) error {
 		if len(open) == 0 {
 			continue
 		}
-		own, failed, err := r.replay(r.plan, members, g, h.byPlan)
+		own, err := r.replay(r.plan, members, g, h.byPlan)
 		if err != nil {
 			return err
 		}
-		drafted, unrated, err := r.replay(r.backdated(), members, g, h.byDraft)
+		drafted, err := r.replay(r.backdated(), members, g, h.byDraft)
 		if err != nil {
 			return err
 		}
 		for _, m := range open {
-			if miss := own[m.ID] - m.charged; failed[m.ID] || max(miss, -miss) > max(m.charged, -m.charged)/100 {
+			was, would := own[m.ID], drafted[m.ID]
+			if miss := was.rated - m.charged; was.failed || max(miss, -miss) > max(m.charged, -m.charged)/100 {
 				continue
 			}
-			m.reproduced, m.unrated, m.replayed, m.drafted = true, m.unrated || unrated[m.ID], own[m.ID], drafted[m.ID]
+			m.charged -= was.rated - was.net // what an allowance of money has paid
+			m.reproduced, m.unrated, m.replayed, m.drafted = true, m.unrated || would.failed, was.net, would.net
 			if m.drafted == m.replayed { // the draft changes nothing for them
 				m.drafted = m.charged
 			}
@@ -148,11 +150,11 @@ func (m *member) noteFee(e *journal.Entry, inMonth bool) {
 }
 
 func (r *replayer) noteUsage(h *history, m *member, e *journal.Entry, inMonth bool) error {
-	rated, line := &r.plan[e.Usage.OfferingVersion-1], 0
+	rated := &r.plan[e.Usage.OfferingVersion-1]
 	own := usage.Events(rated, e)
 	drafted, ok := usage.EventsAs(&r.draft, rated, e)
 	if inMonth {
-		line, m.active, m.unrated = 1, true, m.unrated || !ok
+		m.active, m.unrated = true, m.unrated || !ok
 		for i := range own {
 			amount, err := money.Parse(own[i].Charged)
 			if err != nil {
@@ -161,67 +163,61 @@ func (r *replayer) noteUsage(h *history, m *member, e *journal.Entry, inMonth bo
 			m.charged += amount
 		}
 	}
-	h.byPlan, h.byDraft = appendEvents(h.byPlan, own, line), appendEvents(h.byDraft, drafted, line)
+	h.byPlan, h.byDraft = appendUses(h.byPlan, own, inMonth), appendUses(h.byDraft, drafted, inMonth)
 	return nil
 }
 
-func appendEvents(to []trial.Event, events []usage.Event, line int) []trial.Event {
-	for i := range events {
-		e := replay.Event(&events[i])
-		e.Line = line
-		to = append(to, e)
+func appendUses(to []whatif.Use, events []usage.Event, inMonth bool) []whatif.Use {
+	for _, u := range whatif.Recorded(events) {
+		u.WarmUp = !inMonth
+		to = append(to, u)
 	}
 	return to
 }
 
-// replay returns what versions of one offering charge each member in the month, and for whom they cannot price an event.
-func (r *replayer) replay(
-	versions []tariff.Offering, members []*member, g guess, used []trial.Event,
-) (costs map[string]money.Amount, failed map[string]bool, err error) {
+// monthCost adds up a member's charges in the month.
+type monthCost struct {
+	rated, net money.Amount // see whatif.Charge
+	failed     bool         // something has no price
+}
+
+// replay returns what versions of one offering charge each member in the month.
+func (r *replayer) replay(versions []tariff.Offering, members []*member, g guess, used []whatif.Use) (map[string]monthCost, error) {
 	if g.standing {
 		versions = trial.Standing(versions)
 	}
-	t, err := trial.New(versions, r.tables)
+	plan, err := whatif.New(&versions[len(versions)-1], versions, r.tables)
 	if err != nil {
-		return nil, nil, fmt.Errorf("prepare the preview: %w", err)
+		return nil, fmt.Errorf("prepare the preview: %w", err)
 	}
-	costs, failed = map[string]money.Amount{}, map[string]bool{}
-	subscribers, used := g.apply(members, used)
-	for step := range replay.Run(t, subscribers, used, r.until.Add(-time.Second)) {
-		e, results := step.Event, step.Results
-		if step.Err != nil && (e.Line == 1 || e.Event != "") {
-			failed[e.Subscription] = true
+	story := g.apply(members, used)
+	story.Last = r.until.Add(-time.Second)
+	costs := map[string]monthCost{}
+	for c, err := range plan.Price(story) {
+		dueOutside := c.Kind != "" && (c.At.Before(r.from) || !c.At.Before(r.until))
+		if c.WarmUp || dueOutside {
+			continue
 		}
-		for i := range results {
-			x, counts := &results[i], e.Line == 1
-			if x.Event != "" { // a fee counts in the month in which it is due
-				due, err := time.Parse(time.RFC3339, x.Start)
-				counts = err == nil && !due.Before(r.from) && due.Before(r.until)
-			}
-			if counts {
-				sum, err := money.Add(costs[e.Subscription], x.Cost)
-				costs[e.Subscription], failed[e.Subscription] = sum, failed[e.Subscription] || err != nil
-			}
-		}
+		sum := costs[c.Subscription]
+		rated, overflow := money.Add(sum.rated, c.Rated)
+		costs[c.Subscription] = monthCost{rated, sum.net + c.Net(), sum.failed || err != nil || overflow != nil}
 	}
-	return costs, failed, nil
+	return costs, nil
 }
 
 // apply returns the members to whom the guess applies, and their usage from then on.
-func (g guess) apply(members []*member, used []trial.Event) (subscribers []replay.Subscriber, events []trial.Event) {
-	starts := map[string]string{}
+func (g guess) apply(members []*member, used []whatif.Use) (story whatif.Story) {
+	starts := map[string]time.Time{}
 	for _, m := range members {
 		if start := g.start(m); start != 0 {
 			s := m.Subscriber
 			s.Start = time.Unix(start, 0)
-			starts[m.ID] = replay.Stamp(s.Start)
-			subscribers = append(subscribers, s)
+			starts[m.ID], story.Subscribers = s.Start, append(story.Subscribers, s)
 		}
 	}
-	for _, e := range used {
-		if start := starts[e.Subscription]; start != "" && (e.Line == 1 || e.Start >= start) {
-			events = append(events, e)
-		}
-	}
-	return subscribers, events
+	story.Used = slices.Values(slices.DeleteFunc(slices.Clone(used), func(u whatif.Use) bool {
+		start, applies := starts[u.Subscription]
+		return !applies || u.WarmUp && u.Start.Before(start)
+	}))
+	return story
 }

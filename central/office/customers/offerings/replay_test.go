@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/office/customers/offerings/replay"
+	"meridian/central/office/customers/whatif"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/rating"
@@ -42,7 +42,7 @@ func alwaysOn(t testing.TB, draft string, perHour money.Amount) (*replayer, []*j
 
 func priced(t testing.TB, r *replayer, records []*journal.Entry) *member {
 	t.Helper()
-	members := []*member{{subscriber: subscriber{Subscriber: replay.Subscriber{ID: "s", Account: "a"},
+	members := []*member{{subscriber: subscriber{Subscriber: whatif.Subscriber{ID: "s", Account: "a"},
 		Joined: time.Date(2025, 6, 20, 0, 0, 0, 0, time.UTC).UnixMicro()}}}
 	h, err := r.read(members, records)
 	if err == nil {
@@ -62,6 +62,9 @@ func TestWhatADraftWouldHaveCharged(t *testing.T) {
 		"a setup fee is long paid":     {byVolume + ", one_time: [{name: setup, price: 10}]}", "74.40"},
 		"a calendar allowance":         {byVolume + ", allowances: [{name: a, unit: bytes, amount: 50GB, every: month, anchor: calendar}]}", "24.40"},
 		"a discount that starts later": {byVolume + `, promotions: [{id: p, name: P, kind: discount, percent: 50%, from: "2030-01-01T00:00:00Z"}]}`, "37.20"},
+		"included money": {
+			byVolume + `, allowances: [{name: a, unit: money, amount: "30.00", every: month, anchor: calendar, priority: -1}]}`, "44.40",
+		},
 		// Periods start on the 20th. 21.6 GB were used in February, so 28.4 of the next 45.6 are free, and the last 28.8.
 		"an allowance by anniversary": {byVolume + ", allowances: [{name: a, unit: bytes, amount: 50GB, every: month}]}", "17.20"},
 	} {

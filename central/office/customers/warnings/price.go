@@ -1,6 +1,7 @@
 package warnings
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -186,26 +187,17 @@ func priceEvent(s *timeline.Schedule, old, next *tariff.Offering, from int64) ev
 		Currency: next.Currency, Data: data}
 }
 
-// fees sums a plan's recurring fees by their period.
-func fees(o *tariff.Offering) map[tariff.Period]money.Amount {
-	sums := map[tariff.Period]money.Amount{}
-	for i := range o.Recurring {
-		sums[o.Recurring[i].Every] += o.Recurring[i].Price
-	}
-	return sums
-}
-
 // mainFee is what a plan costs in the period of its first fee.
 func mainFee(o *tariff.Offering) money.Amount {
-	if len(o.Recurring) == 0 {
-		return 0
-	}
-	return fees(o)[o.Recurring[0].Every]
+	periods, sums := timeline.ListPrices(o)
+	return sums[cmp.Or(periods...)]
 }
 
 // samePrices compares the recurring fees and the prices of usage. One-time fees do not concern those who have the plan.
 func samePrices(a, b *tariff.Offering) bool {
-	return maps.Equal(fees(a), fees(b)) && reflect.DeepEqual(db.Column(a.Usage, usagePrices), db.Column(b.Usage, usagePrices))
+	_, before := timeline.ListPrices(a)
+	_, after := timeline.ListPrices(b)
+	return maps.Equal(before, after) && reflect.DeepEqual(db.Column(a.Usage, usagePrices), db.Column(b.Usage, usagePrices))
 }
 
 func usagePrices(u tariff.Usage) []any {

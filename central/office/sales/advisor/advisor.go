@@ -1,5 +1,5 @@
 // Package advisor ranks the offerings that a buyer may have by what they would cost over a term. It makes the usage,
-// and internal/trial rates it. See docs/office/leads.md.
+// and package whatif prices it. See docs/office/leads.md.
 package advisor
 
 import (
@@ -21,7 +21,6 @@ const Route = "/v1/plan-advice"
 const (
 	maxAtOnce  = 2         // requests on one server; others wait
 	maxEvents  = 3_000_000 // rated for one request
-	maxEntries = 50_000    // of an account in sampleDays
 	sampleDays = 28        // whole weeks, so that repeated usage keeps its weekdays
 )
 

@@ -15,6 +15,7 @@ import (
 	"meridian/central/office/customers/care"
 	"meridian/central/office/customers/offerings"
 	"meridian/central/office/customers/timeline"
+	"meridian/central/office/customers/whatif"
 	"meridian/central/office/kit/tz"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
@@ -145,12 +146,12 @@ func (s *service) loadSubscription(ctx context.Context, tx store.Tx, q *comparis
 		return err
 	}
 	q.days = min(max(int(q.now.Sub(time.UnixMicro(q.sub.CreatedAt))/day), 1), sampleDays)
-	records, err := s.env.DB.Ledger(tx).EntriesOf(ctx, q.Account, q.now.Add(-time.Duration(q.days)*day).UnixMicro(), q.now.UnixMicro(), maxEntries+1)
-	if len(records) > maxEntries {
+	entries, complete, err := whatif.Entries(ctx, s.env.DB.Ledger(tx), q.Account, q.now.Add(-time.Duration(q.days)*day), q.now)
+	if err == nil && !complete {
 		return fault.Bad("traffic_gb", "", "the account has too many usage records to replay", "enter the monthly traffic")
 	}
-	for _, r := range records {
-		if e := r.Entry; e != nil && e.Kind == journal.KindUsage && e.Subscription == q.sub.ID && e.Session.NAS != journal.SoldNAS {
+	for _, e := range entries {
+		if e.Kind == journal.KindUsage && e.Subscription == q.sub.ID && e.Session.NAS != journal.SoldNAS {
 			if !e.Usage.Daily() {
 				e.Usage.Timeline = nil // it may have a request for every minute
 			}

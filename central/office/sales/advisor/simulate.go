@@ -2,20 +2,18 @@ package advisor
 
 import (
 	"context"
-	"iter"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"meridian/central/database/db"
 	"meridian/central/office/customers/offerings"
 	"meridian/central/office/customers/timeline"
+	"meridian/central/office/customers/whatif"
 	"meridian/central/office/kit/calendar"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
-	"meridian/internal/pure/zones"
 	"meridian/internal/trial"
 )
 
@@ -50,15 +48,11 @@ func (q *comparison) simulate(ctx context.Context, p purchase) (sum cost, _ []Re
 	if p.replaces != nil && !p.stays() {
 		versions = slices.Concat(versions, p.replaces.Versions)
 	}
-	t, err := trial.New(versions, q.tables)
+	plan, err := whatif.New(p.Offering, versions, q.tables)
 	if err != nil {
 		return sum, notRated(err)
 	}
-	zone, err := zones.Load(p.TZData, p.Zone)
-	if err != nil {
-		return sum, notRated(err)
-	}
-	start := time.Date(q.start.Year(), q.start.Month(), q.start.Day(), 0, 0, 0, 0, zone)
+	start := time.Date(q.start.Year(), q.start.Month(), q.start.Day(), 0, 0, 0, 0, plan.Location)
 	if start.Before(q.now) { // the offering's zone is ahead of the installation's
 		start = start.AddDate(0, 0, 1)
 	}
@@ -67,22 +61,22 @@ func (q *comparison) simulate(ctx context.Context, p purchase) (sum cost, _ []Re
 	if len(reasons) > 0 {
 		return sum, reasons
 	}
-	for e := range q.events(&p, term, used) {
-		if q.rated++; q.rated > maxEvents || ctx.Err() != nil {
-			break
-		}
-		results, err := t.Rate(p.ID, []trial.Event{e}, "")
-		if err != nil {
+	last := term.Until.AddDate(1, 0, 0) // by then the fees in arrears have fallen due
+	for c, err := range plan.Price(whatif.Story{Subscribers: q.subscribers(&p, start), Used: used, Last: last, Term: term}) {
+		q.rated++
+		switch {
+		case q.rated > maxEvents || ctx.Err() != nil:
+			return sum, nil
+		case err != nil:
 			return sum, notRated(err)
+		case p.replaces != nil && (c.Recurring != 0 || c.OneTime != 0):
+			continue // see countFees
+		case c.Stopped && (!p.stays() || q.days == 0): // the real usage did fit the present plan
+			return sum, []Reason{{Code: "runs_out"}}
 		}
-		for i := range results {
-			c := t.CostIn(term, &results[i])
-			if p.replaces != nil && (c.Recurring != 0 || c.OneTime != 0) {
-				continue // see countFees
-			}
-			if reasons := q.count(&sum, &p, &results[i], c); len(reasons) > 0 {
-				return sum, reasons
-			}
+		sum.slowed = sum.slowed || c.Speed < whatif.Speed(p.Profile.DownBps)
+		if reasons := q.count(&sum, &p, c.Offering, c.Component, c.TermCost); len(reasons) > 0 {
+			return sum, reasons
 		}
 	}
 	if p.replaces != nil {
@@ -106,8 +100,7 @@ func (q *comparison) countFees(sum *cost, p *purchase, term trial.Term) []Reason
 		return notRated(err)
 	}
 	for _, step := range slices.Repeat(steps, p.lines) {
-		charge := trial.Rated{Offering: step.Plan.ID, Usage: step.Component}
-		if reasons := q.count(sum, p, &charge, costIn(term, &step)); len(reasons) > 0 {
+		if reasons := q.count(sum, p, step.Plan.ID, step.Component, costIn(term, &step)); len(reasons) > 0 {
 			return reasons
 		}
 	}
@@ -140,26 +133,18 @@ func costIn(term trial.Term, step *contract.Step) (c trial.TermCost) {
 	return c
 }
 
-func (q *comparison) count(sum *cost, p *purchase, r *trial.Rated, c trial.TermCost) []Reason {
-	stopped := r.Stopped()
-	if i := slices.IndexFunc(p.Profiles, func(n tariff.NamedProfile) bool { return n.Name == r.Profile }); i >= 0 {
-		profile := &p.Profiles[i]
-		stopped = stopped || profile.Garden != ""
-		sum.slowed = sum.slowed || profile.DownBps != 0 && (p.Profile.DownBps == 0 || profile.DownBps < p.Profile.DownBps)
-	}
-	if stopped && (!p.stays() || q.days == 0) { // the real usage did fit the present plan
-		return []Reason{{Code: "runs_out"}}
-	}
+// count adds a cost with its tax.
+func (q *comparison) count(sum *cost, p *purchase, offering, component string, c trial.TermCost) []Reason {
 	x := cost{oneTime: c.OneTime, recurring: c.Recurring, usage: c.Usage, discount: c.Discount}
-	for _, part := range p.Split(r.Usage, 0, x.total()) {
+	for _, part := range p.Split(component, 0, x.total()) {
 		if part.Amount == 0 {
 			continue
 		}
 		code := c.TaxCode
-		if part.Name != r.Usage {
+		if part.Name != component {
 			code, _ = p.Earning(part.Name)
 		}
-		rate, err := q.tax.Rate(r.Offering, code, c.At)
+		rate, err := q.tax.Rate(offering, code, c.At)
 		if err != nil {
 			return notRated(err)
 		}
@@ -171,46 +156,18 @@ func (q *comparison) count(sum *cost, p *purchase, r *trial.Rated, c trial.TermC
 	return nil
 }
 
-func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
-
-// events puts usage between the start of the purchase and the time by which fees in arrears have fallen due.
-func (q *comparison) events(p *purchase, term trial.Term, used iter.Seq[trial.Event]) iter.Seq[trial.Event] {
-	var first, last []trial.Event
-	holds := strings.Join(db.Column(p.holds, func(o tariff.Offering) string { return o.ID }), " ")
-	for n := range p.lines {
-		e := trial.Event{Subscription: strconv.Itoa(n), Account: "buyer", Offering: p.ID, Event: "activate", Start: stamp(term.From), Holds: holds}
-		if p.replaces != nil {
-			old := e
-			old.Offering, old.Start, old.Since, e.Event = p.replaces.ID, stamp(q.joined), stamp(time.UnixMicro(q.sub.CreatedAt)), "change"
-			if q.sub.Since != 0 {
-				old.Since = stamp(time.Unix(q.sub.Since, 0))
-			}
-			if q.sub.Birthday != "" {
-				old.Born = "2000-" + q.sub.Birthday // a leap year
-			}
-			first = append(first, old)
-		}
+// subscribers returns the lines of a purchase that begins at an instant.
+func (q *comparison) subscribers(p *purchase, start time.Time) (list []whatif.Subscriber) {
+	s := whatif.Subscriber{Account: "buyer", Start: start, Holds: db.Column(p.holds, func(o tariff.Offering) string { return o.ID })}
+	if p.replaces != nil {
+		s = whatif.Existing(&q.sub, q.joined, s.Holds)
 		if !p.stays() {
-			first = append(first, e)
-		}
-		last = append(last, trial.Event{Subscription: e.Subscription, Event: "renew", Start: stamp(term.Until.AddDate(1, 0, 0))})
-	}
-	var capped []string // free components that end with their allowance
-	for i := range p.Usage {
-		if p.Stops(&p.Usage[i]) {
-			capped = append(capped, p.Usage[i].Name)
+			s.Former, s.Changes = p.replaces.ID, start
 		}
 	}
-	return func(yield func(trial.Event) bool) {
-		for _, part := range []iter.Seq[trial.Event]{slices.Values(first), used, slices.Values(last)} {
-			for e := range part {
-				if slices.Contains(capped, e.Usage) {
-					e.Event = "debit-max"
-				}
-				if !yield(e) {
-					return
-				}
-			}
-		}
+	for n := range p.lines {
+		s.ID = strconv.Itoa(n)
+		list = append(list, s)
 	}
+	return list
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"meridian/central/core/statements/usage"
+	"meridian/central/office/customers/whatif"
 	"meridian/central/office/kit/calendar"
 	"meridian/internal/format/sheet"
 	"meridian/internal/pure/tariff"
@@ -27,7 +28,7 @@ func (q *comparison) monthlyBytes() (n int64) {
 
 // usage returns a purchase's usage in order of time. On the present plan it starts a month before the term, so that
 // the running period's allowances are partly used.
-func (q *comparison) usage(p *purchase, term trial.Term) (iter.Seq[trial.Event], []Reason) {
+func (q *comparison) usage(p *purchase, term trial.Term) (iter.Seq[whatif.Use], []Reason) {
 	from := term.From
 	if p.stays() {
 		if from = calendar.AddMonths(from, -1); from.Before(q.joined) {
@@ -36,7 +37,7 @@ func (q *comparison) usage(p *purchase, term trial.Term) (iter.Seq[trial.Event],
 	}
 	switch {
 	case !p.used:
-		return slices.Values([]trial.Event{}), nil
+		return slices.Values([]whatif.Use{}), nil
 	case q.days > 0:
 		return q.repeated(p, from, term.Until)
 	}
@@ -44,9 +45,9 @@ func (q *comparison) usage(p *purchase, term trial.Term) (iter.Seq[trial.Event],
 }
 
 // stated gives each line one session a day, and spreads each month's traffic evenly over them.
-func (q *comparison) stated(p *purchase, from, start time.Time) iter.Seq[trial.Event] {
+func (q *comparison) stated(p *purchase, from, start time.Time) iter.Seq[whatif.Use] {
 	online, bytes, lines := time.Duration(q.Hours)*time.Hour, q.monthlyBytes(), int64(p.lines)
-	return func(yield func(trial.Event) bool) {
+	return func(yield func(whatif.Use) bool) {
 		for month := -1; month < q.Months; month++ {
 			first := calendar.AddMonths(start, month)
 			sessions := int64(calendar.AddMonths(start, month+1).Sub(first).Round(day)/day) * lines
@@ -58,13 +59,14 @@ func (q *comparison) stated(p *purchase, from, start time.Time) iter.Seq[trial.E
 				end := midnight.AddDate(0, 0, 1)
 				length := min(online, end.Sub(midnight))
 				quantities := map[tariff.Unit]int64{tariff.Bytes: bytes*(n+1)/sessions - bytes*n/sessions, tariff.Seconds: int64(length / time.Second)}
-				e := trial.Event{Subscription: strconv.FormatInt(n%lines, 10), Start: stamp(end.Add(-length)), End: stamp(end)}
+				e := whatif.Use{Subscription: strconv.FormatInt(n%lines, 10), Start: end.Add(-length), End: end}
 				for i := range p.Usage {
 					u := &p.Usage[i]
 					if !u.Meters(p.Offering) || !u.Sessions() || quantities[u.Unit] == 0 {
 						continue
 					}
-					if e.Usage, e.Quantity = u.Name, sheet.Quantity(quantities[u.Unit], u.Unit); !yield(e) {
+					e.Component, e.Quantity = u.Name, sheet.Quantity(quantities[u.Unit], u.Unit)
+					if !yield(e) {
 						return
 					}
 				}
@@ -74,12 +76,8 @@ func (q *comparison) stated(p *purchase, from, start time.Time) iter.Seq[trial.E
 }
 
 // repeated replays the sample again and again.
-func (q *comparison) repeated(p *purchase, from, until time.Time) (iter.Seq[trial.Event], []Reason) {
-	type timed struct {
-		usage.Event
-		start, end time.Time
-	}
-	var sample []timed
+func (q *comparison) repeated(p *purchase, from, until time.Time) (iter.Seq[whatif.Use], []Reason) {
+	var sample []whatif.Use
 	for _, e := range q.sample {
 		by := q.offering(e.Usage.Offering)
 		if by == nil || int(e.Usage.OfferingVersion-1) >= len(by.Versions) {
@@ -89,20 +87,15 @@ func (q *comparison) repeated(p *purchase, from, until time.Time) (iter.Seq[tria
 		if !ok && !p.stays() {
 			return nil, []Reason{{"extra", cmp.Or(e.Usage.Service, by.Service)}}
 		}
-		for _, x := range events {
-			start, _ := time.Parse(time.RFC3339, x.Start) // EventsAs wrote both
-			end, _ := time.Parse(time.RFC3339, x.End)
-			sample = append(sample, timed{x, start, end})
-		}
+		sample = append(sample, whatif.Recorded(events)...)
 	}
 	period := time.Duration(q.days) * day
-	return func(yield func(trial.Event) bool) {
-		for shift := -period; len(sample) > 0 && sample[0].start.Add(shift).Before(until); shift += period {
-			for i := range sample {
-				x := &sample[i]
-				start := x.start.Add(shift)
-				if !start.Before(from) && start.Before(until) && !yield(trial.Event{Subscription: "0", Usage: x.Usage, Session: x.Session + shift.String(),
-					Start: stamp(start), End: stamp(x.end.Add(shift)), Quantity: x.Quantity, Destination: x.Destination, Zone: x.Zone}) {
+	return func(yield func(whatif.Use) bool) {
+		for n := -1; len(sample) > 0 && sample[0].Start.Add(time.Duration(n)*period).Before(until); n++ {
+			for _, u := range sample {
+				at := u.Start.Add(time.Duration(n) * period)
+				u.Subscription = "0"
+				if !at.Before(from) && at.Before(until) && !yield(u.Again(at, n)) {
 					return
 				}
 			}

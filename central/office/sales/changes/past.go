@@ -11,6 +11,7 @@ import (
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/billing/postpaid"
 	"meridian/central/office/customers/care"
+	"meridian/central/office/customers/timeline"
 )
 
 // maxDaysBack bounds the date of a connection or a termination in the past.
@@ -72,7 +73,7 @@ func (s *service) chargePastDays(ctx context.Context, tx store.Tx, o *record, su
 	if o.past.IsZero() || sub.FirstDay != 0 {
 		return nil
 	}
-	fees, err := care.PastFees(ctx, tx, s.Env, o.Offering, o.Promotion, o.past)
+	fees, err := timeline.PastFees(ctx, tx, s.Env, o.Offering, o.Promotion, o.past)
 	if err != nil {
 		return err
 	}

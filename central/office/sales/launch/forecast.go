@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"meridian/central/api"
@@ -13,13 +14,12 @@ import (
 	"meridian/central/office/billing/runs"
 	"meridian/central/office/customers/offerings"
 	"meridian/central/office/customers/offerings/naming"
+	"meridian/central/office/customers/whatif"
 	"meridian/central/office/kit/tz"
 	"meridian/central/office/platform/projection"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/rating"
 	"meridian/internal/pure/tariff"
-	"meridian/internal/pure/zones"
-	"meridian/internal/trial"
 )
 
 const forecastMonths = 12
@@ -73,7 +73,7 @@ type ForecastInvoice struct {
 // forecaster rates and invoices sample customers.
 type forecaster struct {
 	plan    tariff.Offering
-	tables  map[string]*rating.Prefixes
+	prices  *whatif.Plan
 	billing *runs.Forecaster
 	start   time.Time // in the installation's zone
 	ends    []time.Time
@@ -93,15 +93,7 @@ func (s *service) forecast(ctx context.Context, _ *api.Call, in ForecastRequest)
 		in.Customers = usualCustomers(&f.plan)
 	}
 	for i, c := range in.Customers {
-		field := fmt.Sprintf("customers[%d]", i)
-		events, err := f.life(c, field)
-		if err != nil {
-			return out, err
-		}
-		if f.sold != nil {
-			events[0].Promotion = f.sold.ID
-		}
-		rows, err := f.rate(ctx, events, field)
+		rows, err := f.rate(ctx, c, fmt.Sprintf("customers[%d]", i))
 		if err != nil {
 			return out, err
 		}
@@ -127,7 +119,7 @@ func (s *service) prepare(ctx context.Context, tx store.Tx, in *ForecastRequest)
 	if len(review.Offerings) != 1 {
 		return nil, fault.Bad("yaml", "", "a draft holds one offering", "give one")
 	}
-	f, zone := &forecaster{plan: review.Offerings[0], tables: map[string]*rating.Prefixes{}}, tz.Of(s.env.Installation)
+	f, zone := &forecaster{plan: review.Offerings[0]}, tz.Of(s.env.Installation)
 	first := time.Unix(max(f.plan.ValidFrom, f.plan.Eligibility.From, s.env.Now().Unix()), 0).In(zone).Format(time.DateOnly)
 	if f.start, err = time.ParseInLocation(time.DateTime, cmp.Or(in.Start, first)+" 12:00:00", zone); err != nil ||
 		f.start.Year() < 2000 || f.start.Year() > 2200 {
@@ -137,8 +129,12 @@ func (s *service) prepare(ctx context.Context, tx store.Tx, in *ForecastRequest)
 		return nil, err
 	}
 	f.plan.ValidFrom, f.plan.ValidUntil = 0, 0
-	if err := (offerings.Versioned{Versions: []tariff.Offering{f.plan}}).LoadTables(ctx, tx, s.env, f.tables); err != nil {
+	tables := map[string]*rating.Prefixes{}
+	if err := (offerings.Versioned{Versions: []tariff.Offering{f.plan}}).LoadTables(ctx, tx, s.env, tables); err != nil {
 		return nil, err
+	}
+	if f.prices, err = whatif.Compile(&f.plan, tables, false); err != nil {
+		return nil, fault.Bad("yaml", "", err.Error(), "correct the draft")
 	}
 	if f.billing, err = s.billing.Forecaster(ctx, tx, &f.plan); err != nil {
 		return nil, err
@@ -147,27 +143,25 @@ func (s *service) prepare(ctx context.Context, tx store.Tx, in *ForecastRequest)
 	return f, nil
 }
 
-// rate returns the charges of a customer's events, as the ledger would hand them to billing.
-func (f *forecaster) rate(ctx context.Context, events []trial.Event, field string) (rows []projection.Unbilled, _ error) {
-	t, err := trial.New([]tariff.Offering{f.plan}, f.tables)
+// rate returns a customer's charges, as the ledger would hand them to billing.
+func (f *forecaster) rate(ctx context.Context, c SampleCustomer, field string) (rows []projection.Unbilled, _ error) {
+	end := f.ends[len(f.ends)-1]
+	used, err := f.usage(c, field, end)
 	if err != nil {
-		return nil, fault.Bad("yaml", "", err.Error(), "correct the draft")
+		return nil, err
 	}
-	zone, err := zones.Load(f.plan.TZData, f.plan.Zone)
-	if err != nil {
-		return nil, fmt.Errorf("read the draft's time zone: %w", err)
+	story := whatif.Story{Subscribers: []whatif.Subscriber{{Start: f.start}}, Used: slices.Values(used), Last: end}
+	if f.sold != nil {
+		story.Subscribers[0].Promotion = f.sold.ID
 	}
-	for _, e := range events {
-		results, err := t.Rate("sample", []trial.Event{e}, "")
+	for charge, err := range f.prices.Price(story) {
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
 		if err != nil {
-			return nil, fault.Bad(field, e.Usage, "the draft cannot price this customer's usage", "enter less usage, or none of this kind")
+			return nil, fault.Bad(field, charge.Component, "the draft cannot price this customer's usage", "enter less usage, or none of this kind")
 		}
-		for i := range results {
-			rows = append(rows, invoices.RatedCharges(t, &f.plan, zone, &results[i])...)
-		}
+		rows = append(rows, invoices.RatedCharges(&f.plan, charge)...)
 	}
 	return rows, nil
 }

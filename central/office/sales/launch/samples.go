@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"meridian/central/base/fault"
+	"meridian/central/office/customers/whatif"
 	"meridian/internal/format/sheet"
 	"meridian/internal/pure/tariff"
-	"meridian/internal/trial"
 	"meridian/internal/web"
 )
 
@@ -62,10 +62,8 @@ func usualQuantities(o *tariff.Offering, u *tariff.Usage) [3]string {
 	return [3]string{"0", "1", "4"}
 }
 
-// life returns a customer's events in order: the activation, the usage of each day, and the end of the last month.
-func (f *forecaster) life(c SampleCustomer, field string) ([]trial.Event, error) {
-	end := f.ends[len(f.ends)-1]
-	var used []trial.Event
+// usage returns a customer's usage up to an instant, in order of time.
+func (f *forecaster) usage(c SampleCustomer, field string, end time.Time) (used []whatif.Use, _ error) {
 	for i, x := range c.Usage {
 		at := fmt.Sprintf("%s.usage[%d]", field, i)
 		k := slices.IndexFunc(f.plan.Usage, func(u tariff.Usage) bool { return u.Name == x.Component })
@@ -85,11 +83,9 @@ func (f *forecaster) life(c SampleCustomer, field string) ([]trial.Event, error)
 			used = append(used, f.uses(u, day, quantity)...)
 		}
 	}
-	slices.SortStableFunc(used, func(a, b trial.Event) int { return cmp.Compare(a.Start, b.Start) })
-	return slices.Concat([]trial.Event{{Event: "activate", Start: stamp(f.start)}}, used, []trial.Event{{Event: "renew", Start: stamp(end)}}), nil
+	slices.SortStableFunc(used, func(a, b whatif.Use) int { return a.Start.Compare(b.Start) })
+	return used, nil
 }
-
-func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
 // dailyShare returns a day's part of a month's quantity. With only, that day of the month gets all of it. The parts
 // are whole minutes, or fifths that are whole megabytes, so that their prices add up without a fraction of a cent.
@@ -113,15 +109,12 @@ func dailyShare(monthly int64, unit tariff.Unit, day time.Time, only int) int64 
 
 // uses returns the events of one day. A fifth of the data is used at 03:00, and the rest at 20:00. Time is one call or
 // session from 14:00, and events are single sales at that time. Calls go to the zone of the first rate.
-func (f *forecaster) uses(u *tariff.Usage, day time.Time, quantity int64) (out []trial.Event) {
+func (f *forecaster) uses(u *tariff.Usage, day time.Time, quantity int64) (out []whatif.Use) {
 	add := func(hour int, n int64) {
 		at := time.Date(day.Year(), day.Month(), day.Day(), hour, 0, 0, 0, day.Location())
-		e := trial.Event{Usage: u.Name, Start: stamp(at), Quantity: sheet.Quantity(n, u.Unit), Zone: u.Rates[0].Zone}
+		e := whatif.Use{Component: u.Name, Start: at, Quantity: sheet.Quantity(n, u.Unit), Zone: u.Rates[0].Zone}
 		if u.Unit == tariff.Seconds {
-			e.End = stamp(at.Add(time.Duration(min(n, 31*86400)) * time.Second))
-		}
-		if f.plan.Stops(u) {
-			e.Event = "debit-max"
+			e.End = at.Add(time.Duration(min(n, 31*86400)) * time.Second)
 		}
 		if n > 0 {
 			out = append(out, e)

@@ -21,7 +21,6 @@ import (
 	"meridian/central/office/sales/advisor"
 	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/feed"
-	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
@@ -114,16 +113,9 @@ func (l *line) describe(o *tariff.Offering) ServicePlan {
 			out.Usage = UsagePrice{u.Rates[0].Price.Amount.String(), string(u.Unit), u.Rates[0].Price.Per}
 		}
 	}
-	sums := map[PlanPeriod]money.Amount{}
-	for i := range o.Recurring {
-		every := periodOf(&o.Recurring[i].Every)
-		if _, seen := sums[every]; !seen {
-			out.Fees = append(out.Fees, PlanFee{Every: every})
-		}
-		sums[every] += o.Recurring[i].Price
-	}
-	for i, fee := range out.Fees {
-		out.Fees[i].Amount = sums[fee.Every].String()
+	periods, sums := timeline.ListPrices(o)
+	for _, every := range periods {
+		out.Fees = append(out.Fees, PlanFee{Every: periodOf(&every), Amount: sums[every].String()})
 	}
 	return out
 }

@@ -12,6 +12,7 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/customers/care/frame"
+	"meridian/central/office/customers/timeline"
 	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
@@ -106,7 +107,7 @@ func (a *Standing) outlook(ctx context.Context) string {
 		return ""
 	case *a.DaysLeft == 0:
 		return web.T(ctx, "Top up today to cover the next fee.")
-	case *a.DaysLeft == maxDaysLeft:
+	case *a.DaysLeft == timeline.MaxDaysLeft:
 		return web.T(ctx, "Your fees are covered for a year or more.")
 	}
 	return web.N(ctx, *a.DaysLeft, "Your fees are covered for about {n} day.", "Your fees are covered for about {n} days.")

@@ -11,16 +11,13 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/customers/care/status"
+	"meridian/central/office/customers/timeline"
 	"meridian/central/office/kit/readtx"
 	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
-	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
-
-// maxDaysLeft is how far ahead fees are counted.
-const maxDaysLeft = 365
 
 // Standing is an account's money, and whether its services work.
 type Standing struct {
@@ -101,9 +98,12 @@ func (s *service) standing(ctx context.Context, c *portal.Call, in standingReque
 		out.ToPay = max(amountOf(out.ToPay), (step-1-balance)/step*step).String()
 	}
 	if len(active) == o.InService && balance > -step && a.ToPay == "" {
-		out.DaysLeft = DaysLeft(max(balance, 0), active, s.Now().In(s.zone))
+		ids := db.Column(active, func(x status.Service) string { return x.ID })
+		out.DaysLeft, err = store.Read(ctx, s.DB, "wallet.days_left", func(ctx context.Context, tx store.Tx) (*int, error) {
+			return timeline.DaysLeft(ctx, tx, s.Env, ids, max(balance, 0))
+		})
 	}
-	return out, nil
+	return out, err
 }
 
 func (s *service) recordedStanding(ctx context.Context, tx store.Tx, c *portal.Call, account string) (out Standing, err error) {
@@ -170,64 +170,4 @@ func StateOf(x status.Service) (state, reason string) {
 		"password": "password", "no_nt_hash": "password", "unknown": "password", "bound": "other_device", "session_limit": "other_session",
 		status.PaymentInTransit: "payment_on_its_way",
 	}[x.Cause], "network")
-}
-
-// DaysLeft counts the whole days until a fee falls due that the balance does not cover. The fees are those of the services'
-// forecasts. It is nil without a fee, and for a plan with fees of several periods.
-func DaysLeft(balance money.Amount, services []status.Service, now time.Time) *int {
-	due := map[int]money.Amount{} // by days from now
-	counted := false
-	for i := range services {
-		x := &services[i]
-		if x.NextFeeAt.IsZero() {
-			continue
-		}
-		counted = true
-		for _, bill := range x.ScheduledFees {
-			due[int(max(bill.From.Sub(now)/day, 0))] += amountOf(bill.Amount)
-		}
-		if len(x.ScheduledFees) > 0 {
-			continue
-		}
-		if len(x.Plan.Fees) != 1 {
-			return nil
-		}
-		fee := x.Plan.Fees[0]
-		step, known := map[tariff.PeriodUnit]struct{ months, days int }{
-			tariff.Day: {0, 1}, tariff.Week: {0, 7}, tariff.HalfMonth: {0, 15}, tariff.Month: {1, 0}, tariff.Year: {12, 0},
-		}[tariff.PeriodUnit(fee.Unit)]
-		if !known {
-			return nil
-		}
-		for renewal := 0; ; renewal++ {
-			n := renewal * max(fee.Count, 1)
-			days := int(max(x.NextFeeAt.In(now.Location()).AddDate(0, n*step.months, n*step.days).Sub(now)/day, 0))
-			if days >= maxDaysLeft {
-				break
-			}
-			due[days] += feeOf(x, renewal)
-		}
-	}
-	if !counted {
-		return nil
-	}
-	for days := range maxDaysLeft {
-		if balance -= due[days]; balance < 0 {
-			return &days
-		}
-	}
-	return new(maxDaysLeft)
-}
-
-// feeOf returns what a service's renewal costs; the next one is 0. Beyond the forecast it is the list price.
-func feeOf(x *status.Service, renewal int) money.Amount {
-	if renewal == 0 {
-		return amountOf(x.NextFee)
-	}
-	for _, run := range x.LaterFees {
-		if renewal -= run.Count; renewal <= 0 {
-			return amountOf(run.Amount)
-		}
-	}
-	return amountOf(x.Plan.Fees[0].Amount)
 }

@@ -1,6 +1,7 @@
 package preview
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -12,6 +13,7 @@ import (
 
 	"meridian/central"
 	"meridian/central/api"
+	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/core/accounts"
 	"meridian/central/core/payments"
@@ -19,7 +21,7 @@ import (
 	"meridian/central/office/billing/runs"
 	"meridian/central/office/customers/care"
 	"meridian/central/office/customers/care/status"
-	"meridian/central/office/selfcare/wallet"
+	"meridian/central/office/customers/timeline"
 	"meridian/central/office/testkit"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
@@ -258,7 +260,11 @@ func TestTheForecastKnowsWhenAPromotionEnds(t *testing.T) {
 		w.want("the promotion", o.Services[0].Promotions, fmt.Sprint([]status.Promotion{promotion}))
 		balance, err := money.Parse(o.Accounts[0].Balance)
 		w.must(nil, err)
-		w.want("days left", *wallet.DaysLeft(balance, o.Services, w.now()), fmt.Sprint(int(april.Sub(w.now()).Hours()/24)))
+		days, err := store.Read(t.Context(), w.c.Env.DB, "test", func(ctx context.Context, tx store.Tx) (*int, error) {
+			return timeline.DaysLeft(ctx, tx, w.c.Env, []string{o.Services[0].ID}, balance)
+		})
+		w.must(nil, err)
+		w.want("days left", *days, fmt.Sprint(int(april.Sub(w.now()).Hours()/24)))
 		w.contains(w.c.Page(clerk, "/console/customers/anna").Text(), "Half price until")
 	}
 }

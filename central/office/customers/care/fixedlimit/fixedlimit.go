@@ -18,9 +18,6 @@ import (
 	"meridian/internal/pure/tariff"
 )
 
-// UnpaidDays is how long a fee stays unpaid at most, with a monthly invoice that is due after two weeks.
-const UnpaidDays = 45
-
 // Bounds of TooSmall.
 const (
 	pageSize    = 2000
@@ -30,25 +27,7 @@ const (
 // Fixed reports whether credit terms are those of a fixed limit.
 func Fixed(terms buckets.Credit) bool { return terms.Postpaid && !terms.UsageOnly }
 
-// Needed is how much of a plan's recurring fees a punctual customer can owe at once, at list prices.
-func Needed(fees []tariff.Recurring) (sum money.Amount) {
-	for i := range fees {
-		sum += fees[i].Price * money.Amount(unpaidPeriods(&fees[i]))
-	}
-	return sum
-}
-
-// unpaidPeriods is how many times a fee falls due until the first of them is paid.
-func unpaidPeriods(fee *tariff.Recurring) int {
-	days := map[tariff.PeriodUnit]int{tariff.Day: 1, tariff.Week: 7, tariff.HalfMonth: 15, tariff.Month: 30, tariff.Year: 365}
-	period := max(days[fee.Every.Unit]*fee.Every.Count, 1)
-	if fee.Every.Unit == tariff.Month && fee.Anchor != tariff.Anniversary && fee.Day <= 1 {
-		return 1 // it is invoiced on the day on which it falls due
-	}
-	return (UnpaidDays + period - 1) / period
-}
-
-// plans has Needed of the drafts that are to replace offerings, by id.
+// plans has timeline.MostOwed of the drafts that are to replace offerings, by id.
 type plans map[string]money.Amount
 
 // ofAccounts sums what the running services of accounts need on the dearest version ahead, without one subscription.
@@ -68,7 +47,7 @@ func (p plans) ofAccounts(
 	for _, s := range schedules {
 		var most money.Amount
 		for _, o := range s.Versions() {
-			most = max(most, Needed(o.Recurring))
+			most = max(most, timeline.MostOwed(o.Recurring))
 			if !o.Grandfathered {
 				most = max(most, p[o.ID])
 			}
@@ -103,7 +82,7 @@ func TooSmall(
 	ctx context.Context, tx store.Tx, env *feature.Env, offering string, fees []tariff.Recurring, most int,
 ) (out Report, _ error) {
 	type subscriber struct{ Home, ID, Account string }
-	known, seen, last := plans{offering: Needed(fees)}, map[string]bool{}, subscriber{}
+	known, seen, last := plans{offering: timeline.MostOwed(fees)}, map[string]bool{}, subscriber{}
 	for range maxExamined / pageSize {
 		page, err := db.Rows[subscriber](ctx, tx, "list an offering's subscribers", `SELECT home, id, account FROM published.subscriptions
 			WHERE offering = $1 AND NOT terminated AND (home, id) > ($2, $3) ORDER BY home, id LIMIT $4`,

@@ -1,9 +1,7 @@
 package status
 
 import (
-	"slices"
-
-	"meridian/internal/pure/money"
+	"meridian/central/office/customers/timeline"
 	"meridian/internal/pure/tariff"
 )
 
@@ -20,15 +18,7 @@ type BundlePart struct {
 
 // FeesOf sums an offering's list prices by period.
 func FeesOf(o *tariff.Offering) (out []Fee) {
-	var periods []tariff.Period
-	sums := map[tariff.Period]money.Amount{}
-	for i := range o.Recurring {
-		r := &o.Recurring[i]
-		if !slices.Contains(periods, r.Every) {
-			periods = append(periods, r.Every)
-		}
-		sums[r.Every] += r.Price
-	}
+	periods, sums := timeline.ListPrices(o)
 	for _, p := range periods {
 		out = append(out, Fee{Amount: sums[p].String(), Unit: string(p.Unit), Count: p.Count})
 	}

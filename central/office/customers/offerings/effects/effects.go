@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/office/customers/timeline"
 	"meridian/internal/pure/contract"
-	"meridian/internal/pure/rating"
 	"meridian/internal/pure/tariff"
 )
 
@@ -42,11 +42,11 @@ type FeeTerms struct {
 func OfFees(old, next *tariff.Offering, since int64, zone *time.Location) ([]FeeEffect, error) {
 	var plans [2]*contract.Plan
 	for i, o := range []*tariff.Offering{old, next} {
-		prices, err := rating.Compile(o, rating.Env{NoTables: true})
+		plan, err := new(timeline.Catalog).Compile(o)
 		if err != nil {
-			return nil, fmt.Errorf("compile offering %s: %w", o.ID, err)
+			return nil, err
 		}
-		plans[i] = &contract.Plan{Offering: o, Rating: prices}
+		plans[i] = plan
 	}
 	list, err := contract.Effects(plans[0], plans[1], since)
 	day := func(at int64) string { return time.Unix(at, 0).In(zone).Format(time.DateOnly) }

@@ -1,17 +1,14 @@
 package moves
 
 import (
-	"cmp"
 	"context"
 	"slices"
-	"time"
 
 	"meridian/central/base/readahead"
 	"meridian/central/base/store"
 	"meridian/central/office/customers/offerings"
-	"meridian/central/office/customers/offerings/replay"
 	"meridian/central/office/customers/warnings"
-	"meridian/central/office/sales/changes/moves/sample"
+	"meridian/central/office/customers/whatif"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/rating"
 	"meridian/internal/pure/tariff"
@@ -37,12 +34,12 @@ func (p *Planner) compareUsage(ctx context.Context, tx store.Tx, m *Move, a *Arr
 		judgedAt = m.Undoes.JudgedAt
 		agreed = a.line.Catalog.Version(m.Target, a.line.Catalog.Bought(m.Target, judgedAt))
 	}
-	window := sample.Recent(&a.line.Subscription, sample.DefaultMonths, judgedAt.In(a.at.Location()))
+	window := whatif.Recent(&a.line.Subscription, whatif.DefaultMonths, judgedAt.In(a.at.Location()))
 	young := window.Months == 0
 	if young { // its month costs at least what it has used so far
 		window.Months, window.Until = 1, window.Until.AddDate(0, 0, 1)
 	}
-	used, err := sample.Read(ctx, tx, p.Env, a.line, window)
+	used, err := whatif.Read(ctx, tx, p.Env, a.line, window)
 	if err != nil {
 		return out, err
 	}
@@ -56,22 +53,22 @@ func (p *Planner) compareUsage(ctx context.Context, tx store.Tx, m *Move, a *Arr
 	if rated {
 		out.before, out.after = before, after
 	}
-	known := rated && !young && used.Months > 0 && sample.Rates(from, false) && sample.Rates(to, false)
+	known := rated && !young && used.Months > 0 && whatif.Rates(from, false) && whatif.Rates(to, false)
 	out.mayRise = !known && sessionsCostMore(agreed, to)
 	return out, nil
 }
 
 // compile prepares two versions for rating, once for all rows of a batch. One that cannot be rated is nil.
-func (p *Planner) compile(ctx context.Context, tx store.Tx, from, to *tariff.Offering) ([2]*sample.Plan, error) {
+func (p *Planner) compile(ctx context.Context, tx store.Tx, from, to *tariff.Offering) ([2]*whatif.Plan, error) {
 	versions := [2]*tariff.Offering{from, to}
-	return readahead.Once(ctx, tx, versions, func() (plans [2]*sample.Plan, _ error) {
+	return readahead.Once(ctx, tx, versions, func() (plans [2]*whatif.Plan, _ error) {
 		tables := map[string]*rating.Prefixes{}
 		both := offerings.Versioned{Versions: []tariff.Offering{*from, *to}}
 		if err := both.LoadTables(ctx, tx, p.Env, tables); err != nil {
 			return plans, err
 		}
 		for i, o := range versions {
-			if plan, err := sample.Compile(o, tables, true); err == nil {
+			if plan, err := whatif.Compile(o, tables, true); err == nil {
 				plans[i] = plan
 			}
 		}
@@ -80,12 +77,11 @@ func (p *Planner) compile(ctx context.Context, tx store.Tx, from, to *tariff.Off
 }
 
 // rate returns the usage charges of an average month. ok is false if the version cannot price the sample.
-func (a *Arrival) rate(used *sample.Usage, plan *sample.Plan) (_ []contract.Charge, ok bool) {
+func (a *Arrival) rate(used *whatif.Sample, plan *whatif.Plan) (_ []contract.Charge, ok bool) {
 	if plan == nil {
 		return nil, false
 	}
-	since := cmp.Or(a.line.Since, time.UnixMicro(a.line.CreatedAt).Unix())
-	subscriber := replay.Subscriber{ID: a.line.ID, Start: a.at, Since: since, Holds: a.now.Facts(&plan.Plan).Holds}
+	subscriber := whatif.Existing(&a.line.Subscription, a.at, a.now.Facts(plan.Plan).Holds)
 	month, _, err := used.Monthly(plan, subscriber)
 	for i := range month {
 		month[i].Amount -= month[i].Amount % plan.Currency.MinorUnit()

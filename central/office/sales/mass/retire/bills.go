@@ -7,9 +7,9 @@ import (
 
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/customers/timeline"
+	"meridian/central/office/customers/whatif"
 	"meridian/central/office/platform/projection"
 	"meridian/central/office/sales/changes/moves"
-	"meridian/central/office/sales/changes/moves/sample"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
@@ -19,7 +19,7 @@ import (
 type bill struct {
 	total, revenue money.Amount // with tax, and without
 	listed         money.Amount // as the catalog states prices
-	lowest         int64        // see sample.Usage.Rate
+	lowest         int64        // see whatif.Sample.Rate
 	doubt          string       // NotRated or NoUsage if the amounts lack a part
 }
 
@@ -31,7 +31,7 @@ func (e *engine) monthly(ctx context.Context, x *subject, o *tariff.Offering, te
 	}
 	at := x.Move.At.In(p.Location)
 	if terms == nil {
-		terms = new(timeline.Sale{Plan: &p.Plan, At: at.Unix(), Since: x.since(), Facts: *x.facts(nil)(&p.Plan)}.Position())
+		terms = new(timeline.Sale{Plan: p.Plan, At: at.Unix(), Since: x.since(), Facts: *x.facts(nil)(p.Plan)}.Position())
 	}
 	fees, err := terms.Monthly(at.Unix())
 	if err != nil {
@@ -47,15 +47,15 @@ func (e *engine) monthly(ctx context.Context, x *subject, o *tariff.Offering, te
 		b.listed += all[i].Amount
 	}
 	rows := moves.Rows(o, all, at)
-	b.total, b.revenue, err = moves.Invoice(ctx, x.billing, x.Region, rows, sample.NextMonth(at))
+	b.total, b.revenue, err = moves.Invoice(ctx, x.billing, x.Region, rows, whatif.NextMonth(at))
 	return b, err
 }
 
 func (x *subject) doubtOf(o *tariff.Offering) string {
 	switch {
-	case !sample.Rates(o, len(x.buyer.Holds) == 0):
+	case !whatif.Rates(o, len(x.buyer.Holds) == 0):
 		return NotRated
-	case x.usage.Months == 0 && sample.Needed(o):
+	case x.usage.Months == 0 && whatif.Needed(o):
 		return NoUsage
 	}
 	return ""
@@ -63,7 +63,7 @@ func (x *subject) doubtOf(o *tariff.Offering) string {
 
 // discountsFor tapers a rise. A discount reduces the catalog's price, to which an invoice may add tax or from which it
 // may deduct tax.
-func (e *engine) discountsFor(x *subject, p *sample.Plan, next bill) []contract.Discount {
+func (e *engine) discountsFor(x *subject, p *whatif.Plan, next bill) []contract.Discount {
 	rise := x.NewBill - x.OldBill
 	if rise > 0 {
 		listed, _ := money.MulDiv(int64(rise), int64(next.listed), int64(next.total), money.HalfUp) // at most next.listed
@@ -84,7 +84,7 @@ func (e *engine) planMove(ctx context.Context, x *subject, next bill, promotion 
 	}
 	terms := x.position
 	terms.Now, terms.Sold = x.Move.At.Unix(), promotion
-	if terms, err = terms.Changed(&p.Plan); err != nil {
+	if terms, err = terms.Changed(p.Plan); err != nil {
 		return err
 	}
 	terms.Facts = x.facts(x.Move.Discounts)
@@ -94,7 +94,7 @@ func (e *engine) planMove(ctx context.Context, x *subject, next bill, promotion 
 	if err != nil {
 		return err
 	}
-	rows, _, err := x.usage.Rate(p, x.subscriber(promotion), cycle[1])
+	used, _, err := x.usage.Rate(p, x.subscriber(promotion), cycle[1])
 	if err != nil {
 		return err
 	}
@@ -104,6 +104,7 @@ func (e *engine) planMove(ctx context.Context, x *subject, next bill, promotion 
 	if x.Discount, err = x.invoicedDiscount(ctx, p.Offering, fees); err != nil {
 		return err
 	}
+	rows := invoices.RatedCharges(p.Offering, used...)
 	for i := range fees {
 		if fee := &fees[i]; fee.Kind == contract.Fee {
 			c := invoices.ForecastCharge(p.Offering, projection.Fee, fee.Component, fee.Amount, time.Unix(fee.Due, 0).In(p.Location))
@@ -124,7 +125,7 @@ func (x *subject) invoicedDiscount(ctx context.Context, o *tariff.Offering, fees
 			off = append(off, contract.Charge{Component: fee.Component, Amount: fee.Tapered})
 		}
 	}
-	total, _, err := moves.Invoice(ctx, x.billing, x.Region, moves.Rows(o, off, x.Move.At), sample.NextMonth(x.Move.At))
+	total, _, err := moves.Invoice(ctx, x.billing, x.Region, moves.Rows(o, off, x.Move.At), whatif.NextMonth(x.Move.At))
 	return total, err
 }
 

@@ -10,8 +10,8 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/billing/runs"
 	"meridian/central/office/customers/offerings"
+	"meridian/central/office/customers/whatif"
 	"meridian/central/office/network/replies"
-	"meridian/central/office/sales/changes/moves/sample"
 	"meridian/internal/pure/rating"
 	"meridian/internal/pure/tariff"
 )
@@ -27,15 +27,15 @@ type engine struct {
 	tables   map[string]*rating.Prefixes
 	billing  *runs.Forecaster
 	metered  bool // usage matters to one of the plans
-	compiled map[planKey]*sample.Plan
-	tooLarge map[string]bool // accounts with more than replay.MaxEntries
+	compiled map[planKey]*whatif.Plan
+	tooLarge map[string]bool // accounts with more than whatif.MaxEntries
 
 	attributes replies.PlanAttributes
 }
 
 func (s *service) newEngine(ctx context.Context, tx store.Tx, terms ForecastTerms) (*engine, error) {
 	e := &engine{service: s, ForecastTerms: terms, now: s.Now(), catalog: map[string]offerings.Versioned{},
-		tables: map[string]*rating.Prefixes{}, compiled: map[planKey]*sample.Plan{}, tooLarge: map[string]bool{}}
+		tables: map[string]*rating.Prefixes{}, compiled: map[planKey]*whatif.Plan{}, tooLarge: map[string]bool{}}
 	all, err := offerings.Load(ctx, tx, s.Env)
 	if err != nil {
 		return nil, err
@@ -72,7 +72,7 @@ func (s *service) newEngine(ctx context.Context, tx store.Tx, terms ForecastTerm
 		if err := o.LoadTables(ctx, tx, s.Env, e.tables); err != nil {
 			return nil, err
 		}
-		e.metered = e.metered || slices.ContainsFunc(o.Versions, func(v tariff.Offering) bool { return sample.Matters(&v) })
+		e.metered = e.metered || slices.ContainsFunc(o.Versions, func(v tariff.Offering) bool { return whatif.Matters(&v) })
 	}
 	e.billing, err = s.Billing.Forecaster(ctx, tx, db.Column(used, func(o offerings.Versioned) *tariff.Offering {
 		return o.Offering
@@ -89,13 +89,13 @@ type planKey struct {
 	lasting bool
 }
 
-// compile caches sample.Compile.
-func (e *engine) compile(version *tariff.Offering, lasting bool) (p *sample.Plan, err error) {
+// compile caches whatif.Compile.
+func (e *engine) compile(version *tariff.Offering, lasting bool) (p *whatif.Plan, err error) {
 	key := planKey{version.ID, version.Version, lasting}
 	if p := e.compiled[key]; p != nil {
 		return p, nil
 	}
-	if p, err = sample.Compile(version, e.tables, lasting); err == nil {
+	if p, err = whatif.Compile(version, e.tables, lasting); err == nil {
 		e.compiled[key] = p
 	}
 	return p, err

@@ -8,8 +8,8 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/core/accounts"
 	"meridian/central/office/billing/runs"
+	"meridian/central/office/customers/whatif"
 	"meridian/central/office/sales/changes/moves"
-	"meridian/central/office/sales/changes/moves/sample"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
@@ -141,7 +141,7 @@ func (e *engine) consider(ctx context.Context, x *subject, old bill, id string) 
 	}
 	b.doubt = cmp.Or(b.doubt, old.doubt)
 	c = candidate{bill: b, target: id}
-	throttled := b.lowest < min(old.lowest, sample.Speed(o.Profile.DownBps))
+	throttled := b.lowest < min(old.lowest, whatif.Speed(o.Profile.DownBps))
 	if throttled && !moves.SameSpeed(old.lowest, b.lowest) {
 		c.fairUse = b.lowest
 	}

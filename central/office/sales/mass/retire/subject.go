@@ -15,11 +15,10 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/billing/runs"
 	"meridian/central/office/customers/care"
-	"meridian/central/office/customers/offerings/replay"
 	"meridian/central/office/customers/timeline"
+	"meridian/central/office/customers/whatif"
 	"meridian/central/office/sales/changes"
 	"meridian/central/office/sales/changes/moves"
-	"meridian/central/office/sales/changes/moves/sample"
 	"meridian/central/office/sales/mass"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
@@ -38,7 +37,7 @@ type subject struct {
 	postpaid bool
 	inTerm   bool
 	exitFee  money.Amount // at the change
-	usage    sample.Usage
+	usage    whatif.Sample
 	line     *timeline.Line
 	arrivals map[string]*moves.Arrival // on each new plan
 
@@ -70,7 +69,7 @@ func (e *engine) load(
 	if err != nil {
 		return nil, err
 	}
-	for held := 0; len(list) < len(ids) && held < replay.MaxEntries; {
+	for held := 0; len(list) < len(ids) && held < whatif.MaxEntries; {
 		id := ids[len(list)]
 		x := &subject{row: row{Subscription: id, Chosen: chosen[id]}, sub: byID[id], line: lines[id]}
 		if x.line == nil {
@@ -145,7 +144,7 @@ func (e *engine) findChange(ctx context.Context, tx store.Tx, f *PlanForecast, x
 	if !running {
 		at = day.Add(30 * time.Minute)
 	}
-	x.Move.Move = mass.Move{At: at, TellBy: sample.Midnight(at).AddDate(0, 0, 1-e.NoticeDays),
+	x.Move.Move = mass.Move{At: at, TellBy: whatif.Midnight(at).AddDate(0, 0, 1-e.NoticeDays),
 		AddOns: addOns, InTerm: e.InTerm || x.Chosen != ""}
 	if x.position, _, err = p.Forward(at.Unix() - 1); err != nil {
 		return err
@@ -172,15 +171,17 @@ func (e *engine) loadSample(ctx context.Context, tx store.Tx, x *subject) (err e
 	if !e.metered || e.tooLarge[x.Account] {
 		return nil
 	}
-	x.usage, err = sample.Read(ctx, tx, e.Env, x.line, sample.Recent(&x.sub, e.Months, e.now.In(x.Move.At.Location())))
+	x.usage, err = whatif.Read(ctx, tx, e.Env, x.line, whatif.Recent(&x.sub, e.Months, e.now.In(x.Move.At.Location())))
 	if x.usage.TooLarge {
 		e.tooLarge[x.Account] = true
 	}
 	return err
 }
 
-func (x *subject) subscriber(promotion string) replay.Subscriber {
-	return replay.Subscriber{ID: x.Subscription, Start: x.Move.At, Since: x.since(), Promotion: promotion, Holds: x.holds()}
+func (x *subject) subscriber(promotion string) whatif.Subscriber {
+	s := whatif.Existing(&x.sub, x.Move.At, x.holds())
+	s.Promotion = promotion
+	return s
 }
 
 func (e *engine) loadBuyer(ctx context.Context, tx store.Tx, x *subject) error {

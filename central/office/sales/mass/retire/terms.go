@@ -8,8 +8,8 @@ import (
 
 	"meridian/central/base/fault"
 	"meridian/central/office/customers/offerings"
+	"meridian/central/office/customers/whatif"
 	"meridian/central/office/kit/tz"
-	"meridian/central/office/sales/changes/moves/sample"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 )
@@ -68,7 +68,7 @@ func (s *service) outdated(f *PlanForecast) bool {
 // checkTerms fills in the defaults, and refuses what is wrong whatever the catalog has.
 func (s *service) checkTerms(t *ForecastTerms) error {
 	var faults fault.Collector
-	t.Name, t.Months = strings.TrimSpace(t.Name), cmp.Or(t.Months, sample.DefaultMonths)
+	t.Name, t.Months = strings.TrimSpace(t.Name), cmp.Or(t.Months, whatif.DefaultMonths)
 	t.Plans = slices.Compact(slices.Sorted(slices.Values(t.Plans)))
 	t.Targets = slices.Compact(slices.Sorted(slices.Values(t.Targets)))
 	faults.Need(t.Name != "", "name", "", "this field is required", "fill it in")

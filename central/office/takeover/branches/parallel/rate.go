@@ -6,25 +6,24 @@ import (
 	"strconv"
 	"time"
 
+	"meridian/central/office/customers/whatif"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/rating"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/trial"
 )
 
-// batch bounds the subscriptions whose state a rater keeps.
-const batch = 500
+// maxKept bounds the lists of fees that a rater keeps.
+const maxKept = 500
 
 // rater rates subscriptions by one offering.
 type rater struct {
 	run      *run
 	offering tariff.Offering
 	metered  []tariff.Usage
-	shared   bool // it has a pool, which must not pass from one subscription to the next
 
-	trial *trial.Trial
-	rated int
-	fees  map[int64][]charge // of subscriptions without usage, by activation
+	plan *whatif.Plan       // nil until it is needed
+	fees map[int64][]charge // of subscriptions without usage, by activation
 }
 
 type charge struct {
@@ -44,8 +43,7 @@ type cost struct {
 
 func (r *run) newRater(o tariff.Offering) *rater {
 	o = trial.Standing([]tariff.Offering{o})[0]
-	o.ValidFrom, o.ValidUntil = 0, 0
-	x := &rater{run: r, offering: o, shared: slices.ContainsFunc(o.Allowances, func(a tariff.Allowance) bool { return a.Shared != nil })}
+	x := &rater{run: r, offering: o, fees: map[int64][]charge{}}
 	for _, u := range o.Usage {
 		if o.MetersFor(&u, o.Service) {
 			x.metered = append(x.metered, u)
@@ -114,36 +112,31 @@ func (x *rater) charges(s *subscription) (list []charge, err error) {
 	if known, ok := x.fees[start]; ok && flat {
 		return known, nil
 	}
-	if x.trial == nil || x.rated == batch || x.shared {
-		if x.trial, err = trial.New([]tariff.Offering{x.offering}, nil); err != nil {
+	if x.plan == nil {
+		if x.plan, err = whatif.Compile(&x.offering, nil, false); err != nil {
 			return nil, err
 		}
-		x.rated, x.fees = 0, map[int64][]charge{}
 	}
-	x.rated++
-	rated, err := x.trial.Rate(x.offering.ID, x.events(s, start), "")
-	if err != nil {
-		return nil, err
+	story := whatif.Story{
+		Subscribers: []whatif.Subscriber{{Start: time.Unix(start, 0)}},
+		Used:        slices.Values(x.usage(s, start)),
+		Last:        time.Unix(x.run.until-1, 0),
 	}
-	for i := range rated {
-		at, err := time.Parse(time.RFC3339, rated[i].Start)
+	for c, err := range x.plan.Price(story) {
 		if err != nil {
 			return nil, err
 		}
-		if at.Unix() >= x.run.from {
-			list = append(list, charge{at.Unix(), rated[i].Cost, rated[i].Event != ""})
+		if c.At.Unix() >= x.run.from {
+			list = append(list, charge{c.At.Unix(), c.Net(), c.Kind != ""})
 		}
 	}
-	if flat {
+	if flat && len(x.fees) < maxKept {
 		x.fees[start] = list
 	}
 	return list, nil
 }
 
-func (x *rater) events(s *subscription, start int64) []trial.Event {
-	id := strconv.Itoa(x.rated)
-	stamp := func(at int64) string { return time.Unix(at, 0).UTC().Format(time.RFC3339) }
-	events := []trial.Event{{Subscription: id, Event: "activate", Start: stamp(start)}}
+func (x *rater) usage(s *subscription, start int64) (used []whatif.Use) {
 	slices.SortFunc(s.sessions, func(a, b session) int { return cmp.Compare(a.at, b.at) })
 	for _, one := range s.sessions {
 		if one.at < start {
@@ -151,15 +144,15 @@ func (x *rater) events(s *subscription, start int64) []trial.Event {
 		}
 		for i := range x.metered {
 			u := &x.metered[i]
-			e := trial.Event{Subscription: id, Usage: u.Name, Start: stamp(one.at), Quantity: strconv.FormatInt(one.up+one.down, 10) + "B"}
+			e := whatif.Use{Component: u.Name, Start: time.Unix(one.at, 0), Quantity: strconv.FormatInt(one.up+one.down, 10) + "B"}
 			if u.Unit == tariff.Seconds { // its time of day may set its price
 				e.Quantity = strconv.FormatInt(one.seconds, 10) + "s"
 				if one.at >= x.run.from {
-					e.Start = stamp(max(one.at-one.seconds, x.run.from, start))
+					e.Start = time.Unix(max(one.at-one.seconds, x.run.from, start), 0)
 				}
 			}
-			events = append(events, e)
+			used = append(used, e)
 		}
 	}
-	return append(events, trial.Event{Subscription: id, Event: "renew", Start: stamp(x.run.until - 1)})
+	return used
 }

@@ -1,17 +1,17 @@
 // Package parity compares an old system's answer to a login with the one that Meridian would give after a wave.
 //
-// Fees fall due by package contract, with the same calls that a region makes for a migrated subscription.
+// Its fees come from package timeline.
 //
 //meridian:norace
 package parity
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
 
+	"meridian/central/office/customers/timeline"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
-	"meridian/internal/pure/rating"
 	"meridian/internal/pure/tariff"
 )
 
@@ -50,106 +50,72 @@ func (f *Funds) at(t int64) money.Amount {
 }
 
 // Forecaster keeps compiled offerings. The zero value is ready.
-type Forecaster struct {
-	plans map[*tariff.Offering]*contract.Plan
-}
+type Forecaster struct{ catalog timeline.Catalog }
 
 // running is a contract that still pays its fees.
 type running struct {
 	*Service
-	plan  *contract.Plan
-	state contract.State
-	due   int64
+	position contract.Position // after the bill
+	bill     timeline.Bill
 }
 
-func (f *Forecaster) start(s *Service, now int64) (*running, error) {
-	if f.plans[s.Offering] == nil {
-		compiled, err := rating.Compile(s.Offering, rating.Env{NoTables: true})
-		if err != nil {
-			return nil, fmt.Errorf("compile offering %s: %w", s.Offering.ID, err)
-		}
-		if f.plans == nil {
-			f.plans = map[*tariff.Offering]*contract.Plan{}
-		}
-		f.plans[s.Offering] = &contract.Plan{Offering: s.Offering, Rating: compiled}
-	}
-	r := &running{Service: s, plan: f.plans[s.Offering]}
-	r.plan.Activate(&r.state, now)
-	r.plan.TakeOver(&r.state, s.PaidUntil)
-	r.plan.Sync(&r.state, now)
-	return r, nil
-}
-
-// next finds the next fee, and reports whether the forecast goes on.
-func (r *running) next(now int64) (more bool) {
-	switch r.due, more = r.plan.Due(&r.state); {
-	case !more, r.EndsAt != 0 && r.due >= r.EndsAt:
-		return false
-	case r.due > now+horizon:
+// next finds the next bill, and reports whether the forecast goes on.
+func (r *running) next(now int64) (more bool, err error) {
+	r.position, r.bill, err = timeline.NextBill(r.position)
+	switch due := r.bill.At; {
+	case due == 0, r.EndsAt != 0 && due >= r.EndsAt:
+		return false, err
+	case due > now+horizon:
 		r.beyond = now + horizon
-		return false
+		return false, err
 	}
-	return true
-}
-
-// bill takes the charges that are due, which a region pays together or not at all.
-func (r *running) bill() (price money.Amount, _ error) {
-	facts := &contract.Facts{Discounts: r.Discounts}
-	for {
-		c, due, err := r.plan.Next(&r.state, facts, r.due)
-		if err != nil || !due {
-			return price, err
-		}
-		r.plan.Take(&r.state, &c)
-		facts.Take(&c)
-		price += c.Amount
-	}
+	return true, err
 }
 
 // Forecast cuts an account over at now, and pays its services' fees in the order in which they fall due.
 // Nothing is paid in, and nothing is used.
-func (f *Forecaster) Forecast(now int64, funds Funds, services []Service) error {
+func (f *Forecaster) Forecast(now int64, funds Funds, services []Service) (err error) {
 	var queue []*running
 	for i := range services {
 		s := &services[i]
 		if s.Barred || s.Suspended || !slices.ContainsFunc(s.Offering.Recurring, func(r tariff.Recurring) bool { return r.Price > 0 }) {
 			continue
 		}
-		r, err := f.start(s, max(now, s.StartsAt))
+		plan, err := f.catalog.Compile(s.Offering)
 		if err != nil {
 			return err
 		}
-		if r.next(now) {
+		sale := timeline.Sale{Plan: plan, At: max(now, s.StartsAt), Facts: contract.Facts{Discounts: s.Discounts}}
+		r := &running{Service: s, position: sale.TakenOver(s.PaidUntil)}
+		more, err := r.next(now)
+		if err != nil {
+			return err
+		}
+		if more {
 			queue = append(queue, r)
 		}
 	}
 	left := funds.at(now) // after the fees of the cut-over
 	for len(queue) > 0 {
-		first := 0
-		for i, r := range queue {
-			if r.due < queue[first].due {
-				first = i
-			}
-		}
-		r := queue[first]
-		price, err := r.bill()
-		switch {
-		case err != nil:
-			return err
-		case price <= funds.at(r.due):
-			if funds.Lasting -= price; r.due <= now {
+		r := slices.MinFunc(queue, func(a, b *running) int { return cmp.Compare(a.bill.At, b.bill.At) })
+		more := false
+		switch due := r.bill.At; {
+		case r.bill.Total <= funds.at(due):
+			funds.Lasting -= r.bill.Total
+			if due <= now {
 				left = funds.at(now)
 			}
-			if r.renews == 0 {
-				r.renews = r.due
+			r.renews = cmp.Or(r.renews, due)
+			if more, err = r.next(now); err != nil {
+				return err
 			}
-		case r.due <= now:
+		case due <= now:
 			r.stops = max(min(r.PaidUntil, now), 1)
 		default:
-			r.stops = r.due
+			r.stops = due
 		}
-		if r.stops != 0 || !r.next(now) {
-			queue = slices.Delete(queue, first, first+1)
+		if !more {
+			queue = slices.DeleteFunc(queue, func(x *running) bool { return x == r })
 		}
 	}
 	for i := range services {

@@ -1,4 +1,4 @@
-package fixedlimit
+package timeline
 
 import (
 	"testing"
@@ -7,7 +7,7 @@ import (
 	"meridian/internal/pure/tariff"
 )
 
-func TestNeeded(t *testing.T) {
+func TestMostOwed(t *testing.T) {
 	monthly := tariff.Period{Unit: tariff.Month, Count: 1}
 	for _, c := range []struct {
 		name string
@@ -21,7 +21,7 @@ func TestNeeded(t *testing.T) {
 		{"a day", tariff.Recurring{Every: tariff.Period{Unit: tariff.Day, Count: 1}}, 450},
 	} {
 		c.fee.Price = 10
-		if got := Needed([]tariff.Recurring{c.fee}); got != c.want {
+		if got := MostOwed([]tariff.Recurring{c.fee}); got != c.want {
 			t.Errorf("%s: %d, want %d", c.name, got, c.want)
 		}
 	}

@@ -1,10 +1,8 @@
-// Package sample rates a service's recent usage under any plan. A forecast and a mass plan change both judge a bill by it.
-package sample
+package whatif
 
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -13,33 +11,29 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
 	"meridian/central/core/statements/usage"
-	"meridian/central/office/billing/invoices"
-	"meridian/central/office/customers/offerings/replay"
 	"meridian/central/office/customers/timeline"
 	"meridian/central/office/kit/calendar"
 	"meridian/central/office/kit/feature"
-	"meridian/central/office/platform/projection"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
-	"meridian/internal/trial"
 )
 
 // DefaultMonths is the length of a sample, unless staff choose another.
 const DefaultMonths = 3
 
-// Usage is a service's usage in some whole months. Without Months, the usage is unknown.
-type Usage struct {
+// Sample is a service's usage in some whole months. Without Months, the usage is unknown.
+type Sample struct {
 	Months      int
-	TooLarge    bool // the account has more than replay.MaxEntries
+	TooLarge    bool // the account has more than MaxEntries
 	from, until time.Time
 	records     []*journal.Entry
 	catalog     *timeline.Catalog
 }
 
 // Len returns the number of usage records.
-func (s *Usage) Len() int { return len(s.records) }
+func (s *Sample) Len() int { return len(s.records) }
 
 // Midnight returns the start of an instant's day.
 func Midnight(t time.Time) time.Time {
@@ -76,20 +70,20 @@ func Needed(o *tariff.Offering) bool {
 }
 
 // Read returns a service's usage in a window.
-func Read(ctx context.Context, tx store.Tx, env *feature.Env, line *timeline.Line, w Window) (Usage, error) {
+func Read(ctx context.Context, tx store.Tx, env *feature.Env, line *timeline.Line, w Window) (Sample, error) {
 	if w.Months == 0 {
-		return Usage{}, nil
+		return Sample{}, nil
 	}
-	s := Usage{Months: w.Months, from: calendar.AddMonths(w.Until, -w.Months), until: w.Until, catalog: line.Catalog}
-	entries, complete, err := replay.Read(ctx, env.DB.Ledger(tx), line.Account, s.from, w.Known.Add(time.Microsecond))
+	s := Sample{Months: w.Months, from: calendar.AddMonths(w.Until, -w.Months), until: w.Until, catalog: line.Catalog}
+	entries, complete, err := Entries(ctx, env.DB.Ledger(tx), line.Account, s.from, w.Known.Add(time.Microsecond))
 	if archived := fault.Is(err, fault.Conflict); archived {
-		return Usage{}, nil
+		return Sample{}, nil
 	}
 	if err != nil {
-		return Usage{}, err
+		return Sample{}, err
 	}
 	if !complete {
-		return Usage{TooLarge: true}, nil
+		return Sample{TooLarge: true}, nil
 	}
 	var plans []string
 	for _, u := range entries {
@@ -119,7 +113,7 @@ func monthsLater(t time.Time, months int, keepWeekday bool) time.Time {
 
 // repeated returns the sample as a plan would meter it, again and again between two instants. It leaves out the packs and
 // services that the plan does not sell.
-func (s *Usage) repeated(p *Plan, from, until time.Time) (list []trial.Event) {
+func (s *Sample) repeated(p *Plan, from, until time.Time) (list []Use) {
 	byWeekday := slices.ContainsFunc(p.Windows, func(w tariff.Window) bool { return len(w.Days) > 0 })
 	for _, record := range s.records {
 		metered := s.catalog.Version(record.Usage.Offering, record.Usage.OfferingVersion)
@@ -127,70 +121,53 @@ func (s *Usage) repeated(p *Plan, from, until time.Time) (list []trial.Event) {
 			continue
 		}
 		used, _ := usage.EventsAs(p.Offering, metered, record)
-		for _, u := range used {
-			start, _ := time.Parse(time.RFC3339, u.Start) // EventsAs wrote both
-			end, _ := time.Parse(time.RFC3339, cmp.Or(u.End, u.Start))
-			if start.Before(s.from) || !start.Before(s.until) {
+		for _, u := range Recorded(used) {
+			if u.Start.Before(s.from) || !u.Start.Before(s.until) {
 				continue
 			}
 			for n := s.Months; ; n += s.Months {
-				at := monthsLater(start.In(p.Location), n, byWeekday)
+				at := monthsLater(u.Start.In(p.Location), n, byWeekday)
 				if !at.Before(until) {
 					break
 				}
 				if !at.Before(from) {
-					event := replay.Event(&u)
-					event.Session = fmt.Sprint(u.Session, " ", n)
-					event.Start, event.End = replay.Stamp(at), replay.Stamp(at.Add(end.Sub(start)))
-					if slices.ContainsFunc(p.Usage, func(c tariff.Usage) bool { return c.Name == u.Usage && p.Stops(&c) }) {
-						event.Event = "debit-max"
-					}
-					list = append(list, event)
+					list = append(list, u.Again(at, n))
 				}
 			}
 		}
 	}
-	slices.SortStableFunc(list, func(a, b trial.Event) int { return cmp.Compare(a.Start, b.Start) })
+	slices.SortStableFunc(list, func(a, b Use) int { return a.Start.Compare(b.Start) })
 	return list
 }
 
-// Speed makes the absence of a limit compare as the highest.
-func Speed(bitsPerSecond int64) int64 { return cmp.Or(bitsPerSecond, 1<<62) }
-
 // Rate returns the usage charges of a service that gets a plan at an instant, and the lowest download speed that this
 // usage leaves it. The speed is 0 if the service would stop.
-func (s *Usage) Rate(p *Plan, subscriber replay.Subscriber, until time.Time) (rows []projection.Unbilled, lowest int64, _ error) {
-	if lowest = Speed(p.Profile.DownBps); !Matters(p.Offering) {
+func (s *Sample) Rate(p *Plan, subscriber Subscriber, until time.Time) (list []Charge, lowest int64, _ error) {
+	lowest = Speed(p.Profile.DownBps)
+	if !Matters(p.Offering) {
 		return nil, lowest, nil
 	}
-	t, used := p.trial.Fresh(), s.repeated(p, subscriber.Start, until)
-	for step := range replay.Run(t, []replay.Subscriber{subscriber}, used, until) {
-		if step.Err != nil {
-			return nil, 0, step.Err
+	used := slices.Values(s.repeated(p, subscriber.Start, until))
+	for c, err := range p.Price(Story{Subscribers: []Subscriber{subscriber}, Used: used, Last: until}) {
+		if err != nil {
+			return nil, 0, err
 		}
-		for i := range step.Results {
-			if r := &step.Results[i]; r.Event != "fee" && r.Event != "one-time" {
-				rows, lowest = append(rows, invoices.RatedCharges(t, p.Offering, p.Location, r)...), min(lowest, p.speedAfter(r))
-			}
+		if c.Kind == Fee || c.Kind == OneTime {
+			continue
+		}
+		lowest = min(lowest, c.Speed)
+		if c.Stopped {
+			lowest = 0
+		}
+		if c.Usage != 0 {
+			list = append(list, c)
 		}
 	}
-	return rows, lowest, nil
-}
-
-func (p *Plan) speedAfter(r *trial.Rated) int64 {
-	profile := &p.Profile
-	if i := slices.IndexFunc(p.Profiles, func(n tariff.NamedProfile) bool { return n.Name == r.Profile }); i >= 0 {
-		profile = &p.Profiles[i].Profile
-	}
-	if r.Stopped() || profile.Garden != "" {
-		return 0
-	}
-	_, down := profile.SpeedsOver(&p.Profile)
-	return Speed(down)
+	return list, lowest, nil
 }
 
 // Monthly is Rate for an average month after the subscriber's start. It returns one charge for each component.
-func (s *Usage) Monthly(p *Plan, subscriber replay.Subscriber) (list []contract.Charge, lowest int64, _ error) {
+func (s *Sample) Monthly(p *Plan, subscriber Subscriber) (list []contract.Charge, lowest int64, _ error) {
 	months := max(s.Months, 1)
 	subscriber.Start = NextMonth(subscriber.Start.In(p.Location))
 	used, lowest, err := s.Rate(p, subscriber, subscriber.Start.AddDate(0, months, 0))
@@ -199,7 +176,7 @@ func (s *Usage) Monthly(p *Plan, subscriber replay.Subscriber) (list []contract.
 	}
 	sums := map[string]money.Amount{}
 	for i := range used {
-		sums[used[i].Component] += used[i].Amount
+		sums[used[i].Component] += used[i].Net()
 	}
 	for _, name := range slices.Sorted(maps.Keys(sums)) {
 		list = append(list, contract.Charge{Component: name, Amount: sums[name] / money.Amount(months)})
