@@ -15,7 +15,7 @@ import (
 func RatedCharges(plan *tariff.Offering, charges ...whatif.Charge) (rows []projection.Unbilled) {
 	for i := range charges {
 		x := &charges[i]
-		c := ForecastCharge(plan, projection.Usage, x.Component, x.Net(), x.At)
+		c := ForecastCharge(plan, projection.Usage, x.Component, x.Net, x.At)
 		c.Discount, c.PeriodStart, c.PeriodEnd = x.Discount, x.From, x.Until
 		if !x.From.IsZero() {
 			c.Kind = projection.Fee

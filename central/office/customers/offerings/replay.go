@@ -200,7 +200,7 @@ func (r *replayer) replay(versions []tariff.Offering, members []*member, g guess
 		}
 		sum := costs[c.Subscription]
 		rated, overflow := money.Add(sum.rated, c.Rated)
-		costs[c.Subscription] = monthCost{rated, sum.net + c.Net(), sum.failed || err != nil || overflow != nil}
+		costs[c.Subscription] = monthCost{rated, sum.net + c.Net, sum.failed || err != nil || overflow != nil}
 	}
 	return costs, nil
 }

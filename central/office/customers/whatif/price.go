@@ -18,7 +18,6 @@ type Story struct {
 	Subscribers []Subscriber
 	Used        iter.Seq[Use] // in order of time
 	Last        time.Time
-	Term        trial.Term // only the costs for this time count; without one, all do
 }
 
 // Subscriber is a service with the facts that a plan's promotions ask for.
@@ -51,24 +50,23 @@ type Use struct {
 const (
 	Fee     = "fee"
 	OneTime = "one-time"
+	Credit  = "credit"
 	Minimum = "minimum"
 )
 
 // Charge is what some usage costs, or something that falls due.
 type Charge struct {
-	trial.TermCost
-	Kind                              string
-	Subscription, Offering, Component string
-	From, Until                       time.Time    // the period of a fee or a minimum
-	Rated                             money.Amount // as in a usage record: with what an allowance of money has paid
-	WarmUp                            bool
+	Kind, Subscription, Component string
+	Plan                          *tariff.Offering // the version that has priced it
+	At                            time.Time
+	From, Until                   time.Time    // the period of a fee or a minimum
+	Net, Discount                 money.Amount // what the subscriber's own money pays, and what promotions have taken off
+	Rated                         money.Amount // as in a usage record: with what an allowance of money has paid
+	WarmUp                        bool
 
 	Stopped bool  // not all of the usage was served, or the subscriber is now in a walled garden
 	Speed   int64 // for downloads after the usage; see Speed
 }
-
-// Net is what the subscriber's own money pays.
-func (c *Charge) Net() money.Amount { return c.OneTime + c.Recurring + c.Usage - c.Discount }
 
 // Speed makes the absence of a limit compare as the highest.
 func Speed(bitsPerSecond int64) int64 { return cmp.Or(bitsPerSecond, 1<<62) }
@@ -76,9 +74,6 @@ func Speed(bitsPerSecond int64) int64 { return cmp.Or(bitsPerSecond, 1<<62) }
 // Price yields a story's charges. Where the plan cannot price something, it yields an error with a charge that names
 // the subscription and the component, and continues.
 func (p *Plan) Price(s Story) iter.Seq2[Charge, error] {
-	if s.Term.Until.IsZero() {
-		s.Term = trial.Term{From: time.Unix(0, 0), Until: time.Date(2500, 1, 1, 0, 0, 0, 0, time.UTC)}
-	}
 	return func(yield func(Charge, error) bool) {
 		t := p.trial.Fresh()
 		for e, warmUp := range p.events(&s) {
@@ -87,9 +82,7 @@ func (p *Plan) Price(s Story) iter.Seq2[Charge, error] {
 				return
 			}
 			for i := range results {
-				c := p.charge(&results[i])
-				c.TermCost, c.WarmUp = t.CostIn(s.Term, &results[i]), warmUp && c.Kind == ""
-				if !yield(c, nil) {
+				if !yield(p.charge(&results[i], warmUp), nil) {
 					return
 				}
 			}
@@ -151,20 +144,32 @@ func (s *Subscriber) joining(plan string) []trial.Event {
 	return []trial.Event{first, {Event: "change", Subscription: s.ID, Offering: plan, Start: stamp(s.Changes)}}
 }
 
-func (p *Plan) charge(r *trial.Rated) Charge {
+func (p *Plan) charge(r *trial.Rated, warmUp bool) Charge {
 	profile := &p.Profile
 	if i := slices.IndexFunc(p.Profiles, func(n tariff.NamedProfile) bool { return n.Name == r.Profile }); i >= 0 {
 		profile = &p.Profiles[i].Profile
 	}
 	_, down := profile.SpeedsOver(&p.Profile)
 	c := Charge{
-		Subscription: r.Subscription, Offering: r.Offering, Component: r.Usage,
-		From: instant(r.From), Until: instant(r.Until), Rated: r.Cost, Speed: Speed(down),
+		Subscription: r.Subscription, Component: r.Usage, Plan: p.trial.VersionOf(r), Rated: r.Cost, Speed: Speed(down),
+		At: instant(r.Start).In(p.Location), From: instant(r.From), Until: instant(r.Until),
 	}
-	if r.Event != upToTheLimit {
-		c.Kind = r.Event
+	for _, off := range r.Promotions {
+		if amount, err := money.Parse(off.Amount); err == nil && r.Event != Credit {
+			c.Discount += amount
+		}
 	}
-	c.Stopped = r.Stopped() || c.Kind == "" && profile.Garden != ""
+	if r.Event != "" && r.Event != upToTheLimit {
+		c.Kind, c.Net = r.Event, r.Cost
+		return c
+	}
+	for _, paid := range r.Payments {
+		if paid.Balance == tariff.MoneyBalance {
+			c.Net += money.Amount(paid.Counts)
+		}
+	}
+	c.WarmUp = warmUp
+	c.Stopped = r.Barred != "" || r.Overrun != "" || r.Paid != "" && r.Paid != r.Quantity || profile.Garden != ""
 	return c
 }
 

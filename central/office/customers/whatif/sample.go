@@ -159,7 +159,7 @@ func (s *Sample) Rate(p *Plan, subscriber Subscriber, until time.Time) (list []C
 		if c.Stopped {
 			lowest = 0
 		}
-		if c.Usage != 0 {
+		if c.Net != 0 || c.Discount != 0 {
 			list = append(list, c)
 		}
 	}
@@ -176,7 +176,7 @@ func (s *Sample) Monthly(p *Plan, subscriber Subscriber) (list []contract.Charge
 	}
 	sums := map[string]money.Amount{}
 	for i := range used {
-		sums[used[i].Component] += used[i].Net()
+		sums[used[i].Component] += used[i].Net
 	}
 	for _, name := range slices.Sorted(maps.Keys(sums)) {
 		list = append(list, contract.Charge{Component: name, Amount: sums[name] / money.Amount(months)})

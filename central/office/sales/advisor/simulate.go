@@ -1,6 +1,7 @@
 package advisor
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -14,7 +15,6 @@ import (
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
-	"meridian/internal/trial"
 )
 
 type cost struct {
@@ -28,6 +28,9 @@ func (c *cost) add(x cost) {
 }
 
 func (c *cost) total() money.Amount { return c.oneTime + c.recurring + c.usage - c.discount + c.tax }
+
+// term is the time over which offerings are compared.
+type term struct{ From, Until time.Time }
 
 // purchase is some subscriptions to one offering.
 type purchase struct {
@@ -56,26 +59,26 @@ func (q *comparison) simulate(ctx context.Context, p purchase) (sum cost, _ []Re
 	if start.Before(q.now) { // the offering's zone is ahead of the installation's
 		start = start.AddDate(0, 0, 1)
 	}
-	term := trial.Term{From: start, Until: calendar.AddMonths(start, q.Months), Leaves: p.replaces == nil}
+	term := term{start, calendar.AddMonths(start, q.Months)}
 	used, reasons := q.usage(&p, term)
 	if len(reasons) > 0 {
 		return sum, reasons
 	}
 	last := term.Until.AddDate(1, 0, 0) // by then the fees in arrears have fallen due
-	for c, err := range plan.Price(whatif.Story{Subscribers: q.subscribers(&p, start), Used: used, Last: last, Term: term}) {
+	for c, err := range plan.Price(whatif.Story{Subscribers: q.subscribers(&p, start), Used: used, Last: last}) {
 		q.rated++
 		switch {
 		case q.rated > maxEvents || ctx.Err() != nil:
 			return sum, nil
 		case err != nil:
 			return sum, notRated(err)
-		case p.replaces != nil && (c.Recurring != 0 || c.OneTime != 0):
+		case p.replaces != nil && c.Kind != "" && c.Kind != whatif.Minimum:
 			continue // see countFees
 		case c.Stopped && (!p.stays() || q.days == 0): // the real usage did fit the present plan
 			return sum, []Reason{{Code: "runs_out"}}
 		}
 		sum.slowed = sum.slowed || c.Speed < whatif.Speed(p.Profile.DownBps)
-		if reasons := q.count(&sum, &p, c.Offering, c.Component, c.TermCost); len(reasons) > 0 {
+		if reasons := q.count(&sum, &p, term, &c); len(reasons) > 0 {
 			return sum, reasons
 		}
 	}
@@ -86,7 +89,7 @@ func (q *comparison) simulate(ctx context.Context, p purchase) (sum cost, _ []Re
 }
 
 // countFees adds the fees of an existing service from its timeline, which knows what is paid and its discounts.
-func (q *comparison) countFees(sum *cost, p *purchase, term trial.Term) []Reason {
+func (q *comparison) countFees(sum *cost, p *purchase, term term) []Reason {
 	var to *contract.Plan
 	var err error
 	if !p.stays() {
@@ -100,51 +103,66 @@ func (q *comparison) countFees(sum *cost, p *purchase, term trial.Term) []Reason
 		return notRated(err)
 	}
 	for _, step := range slices.Repeat(steps, p.lines) {
-		if reasons := q.count(sum, p, step.Plan.ID, step.Component, costIn(term, &step)); len(reasons) > 0 {
+		c := whatif.Charge{Kind: whatif.OneTime, Component: step.Component, Plan: step.Plan, Net: step.Net()}
+		c.At = time.Unix(step.At, 0).In(term.From.Location())
+		if step.Kind != contract.OneTime {
+			c.Kind, c.From, c.Until = whatif.Fee, time.Unix(step.From, 0), time.Unix(step.To, 0)
+		}
+		if step.Kind == contract.OneTime || step.Kind == contract.Fee {
+			c.Discount = step.Discount()
+		}
+		if reasons := q.count(sum, p, term, &c); len(reasons) > 0 {
 			return reasons
 		}
 	}
 	return nil
 }
 
-// costIn returns the part of a charge or a refund that is for the term.
-func costIn(term trial.Term, step *contract.Step) (c trial.TermCost) {
-	c.At = time.Unix(step.At, 0).In(term.From.Location())
-	c.TaxCode, _ = step.Plan.Earning(step.Component)
-	inside, whole := term.Days(step.From, step.To)
-	if whole == 0 && !c.At.Before(term.From) && c.At.Before(term.Until) {
-		inside = 1
+// part returns the fraction of a charge that is for the term. A period counts by its days inside, so that fees for a
+// month and for 30 days compare. If the service leaves with the term, a longer fee counts in full, unless it is refunded.
+func (t term) part(c *whatif.Charge, leaves bool) (inside, whole int64) {
+	const longestMonth, day = 31, 86400
+	start, end, at := t.From.Unix(), t.Until.Unix(), c.At.Unix()
+	if !c.From.IsZero() {
+		offset := day/2 - start%day // both ends go to the nearest midnight, so that the parts of a period add up
+		days := func(from, until int64) int64 { return max((until+offset)/day-(from+offset)/day, 0) }
+		at = c.From.Unix()
+		inside, whole = days(max(at, start), min(c.Until.Unix(), end)), days(at, c.Until.Unix())
+		refunded := slices.ContainsFunc(c.Plan.Recurring, func(f tariff.Recurring) bool {
+			return f.Name == c.Component && (f.Cancel == tariff.PartCredit || f.Cancel == tariff.FullCredit)
+		})
+		if whole > 0 && (whole <= longestMonth || refunded || !leaves) {
+			return inside, whole
+		}
 	}
-	share := func(a money.Amount) money.Amount {
-		n, _ := money.MulDiv(int64(a), inside, max(whole, 1), money.HalfEven) // at most a
-		return money.Amount(n)
+	if at < start || at >= end {
+		return 0, 1
 	}
-	switch step.Kind {
-	case contract.OneTime:
-		c.Discount = share(step.Discount())
-		c.OneTime = share(step.Amount) + c.Discount
-	case contract.Fee:
-		c.Discount = share(step.Discount())
-		c.Recurring = share(step.Amount) + c.Discount
-	case contract.Credit:
-		c.Recurring = -share(step.Amount)
-	case contract.Carried:
-	}
-	return c
+	return 1, 1
 }
 
-// count adds a cost with its tax.
-func (q *comparison) count(sum *cost, p *purchase, offering, component string, c trial.TermCost) []Reason {
-	x := cost{oneTime: c.OneTime, recurring: c.Recurring, usage: c.Usage, discount: c.Discount}
-	for _, part := range p.Split(component, 0, x.total()) {
+// count adds the part of a charge that is for the term, with its tax.
+func (q *comparison) count(sum *cost, p *purchase, term term, c *whatif.Charge) []Reason {
+	inside, whole := term.part(c, p.replaces == nil)
+	share := func(a money.Amount) money.Amount {
+		n, _ := money.MulDiv(int64(max(a, -a)), inside, whole, money.HalfEven) // at most a
+		return money.Amount(n * int64(cmp.Compare(a, 0)))
+	}
+	x := cost{discount: share(c.Discount)}
+	switch price := share(c.Net) + x.discount; c.Kind {
+	case whatif.OneTime:
+		x.oneTime = price
+	case whatif.Fee, whatif.Credit:
+		x.recurring = price
+	default:
+		x.usage = price
+	}
+	for _, part := range c.Plan.Split(c.Component, 0, x.total()) {
 		if part.Amount == 0 {
 			continue
 		}
-		code := c.TaxCode
-		if part.Name != component {
-			code, _ = p.Earning(part.Name)
-		}
-		rate, err := q.tax.Rate(offering, code, c.At)
+		code, _ := c.Plan.Earning(part.Name)
+		rate, err := q.tax.Rate(c.Plan.ID, code, c.At)
 		if err != nil {
 			return notRated(err)
 		}

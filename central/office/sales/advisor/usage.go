@@ -12,7 +12,6 @@ import (
 	"meridian/central/office/kit/calendar"
 	"meridian/internal/format/sheet"
 	"meridian/internal/pure/tariff"
-	"meridian/internal/trial"
 )
 
 // monthlyBytes is the stated traffic, or the sample's in 30 days.
@@ -28,7 +27,7 @@ func (q *comparison) monthlyBytes() (n int64) {
 
 // usage returns a purchase's usage in order of time. On the present plan it starts a month before the term, so that
 // the running period's allowances are partly used.
-func (q *comparison) usage(p *purchase, term trial.Term) (iter.Seq[whatif.Use], []Reason) {
+func (q *comparison) usage(p *purchase, term term) (iter.Seq[whatif.Use], []Reason) {
 	from := term.From
 	if p.stays() {
 		if from = calendar.AddMonths(from, -1); from.Before(q.joined) {

@@ -127,7 +127,7 @@ func (x *rater) charges(s *subscription) (list []charge, err error) {
 			return nil, err
 		}
 		if c.At.Unix() >= x.run.from {
-			list = append(list, charge{c.At.Unix(), c.Net(), c.Kind != ""})
+			list = append(list, charge{c.At.Unix(), c.Net, c.Kind != ""})
 		}
 	}
 	if flat && len(x.fees) < maxKept {
