@@ -3,6 +3,7 @@
 //
 // A reader that is asked for one row's data reads that of all rows at once, and later rows get theirs from memory. A row
 // gets it only until it writes, and only if no other row has its customer. Outside a batch every reader works as usual.
+// Under Batch.Run the rows also share their writes, and their reads after those: see share.go.
 //
 // A batch must change neither the catalog nor settings, and a row must write only the data of its own customer.
 package readahead
@@ -29,23 +30,38 @@ const (
 // Row has the ids of one service, by Kind.
 type Row [3]string
 
-// writer is a transaction that counts its statements which may have written something.
-type writer interface{ Writes() int }
+// transaction is what a batch needs to know of an SQL transaction. The counts include queued statements.
+type transaction interface {
+	Sent() int        // statements
+	Writes() int      // statements that may have written something
+	Pipelining() bool // a read of store.Together is running
+}
 
 // Batch is the rows of one transaction, and what has been read for them.
 type Batch struct {
-	tx     writer
-	alone  map[Row]bool // the rows whose customer has no other
-	kept   map[any]any
-	row    Row
-	writes int // of the transaction, before that row
+	tx    transaction
+	alone map[Row]bool // the rows whose customer has no other; under Run, those of the present wave
+	kept  map[any]any
+	row   *turn
+
+	wave   int
+	steps  []waiting
+	failed error
+}
+
+// turn is the work on one row.
+type turn struct {
+	Row
+	sent, writes int                 // of the transaction, when the row last began to run
+	wrote        bool                // in a shared step
+	wait         func(struct{}) bool // lets the other rows run; nil outside Run
 }
 
 type batchKey struct{}
 
 // Begin returns a context in which tx reads ahead for some rows. tx must be an SQL transaction.
 func Begin(ctx context.Context, tx store.Tx, rows []Row) (context.Context, *Batch) {
-	b := &Batch{tx: tx.(writer), alone: map[Row]bool{}, kept: map[any]any{}} //nolint:errcheck // see above
+	b := &Batch{tx: tx.(transaction), alone: map[Row]bool{}, kept: map[any]any{}, row: &turn{}} //nolint:errcheck // see above
 	perCustomer := map[string]int{}
 	for _, r := range rows {
 		perCustomer[r[Customer]]++
@@ -59,13 +75,20 @@ func Begin(ctx context.Context, tx store.Tx, rows []Row) (context.Context, *Batc
 }
 
 // Enter begins the work on a row. Each row is entered once.
-func (b *Batch) Enter(r Row) { b.row, b.writes = r, b.tx.Writes() }
+func (b *Batch) Enter(r Row) { b.resume(&turn{Row: r}) }
+
+func (b *Batch) resume(t *turn) { b.row, t.sent, t.writes = t, b.tx.Sent(), b.tx.Writes() }
 
 // Alone reports whether the present row is the only one of its customer, so that no other row depends on it.
-func (b *Batch) Alone() bool { return b.alone[b.row] }
+func (b *Batch) Alone() bool { return b.alone[b.row.Row] }
 
 // Wrote reports whether the present row may have written something.
-func (b *Batch) Wrote() bool { return b.tx.Writes() != b.writes }
+func (b *Batch) Wrote() bool { return b.row.wrote || b.tx.Writes() != b.row.writes }
+
+// owns reports whether an id is of the present row, and no other row depends on it.
+func (b *Batch) owns(kind Kind, id string) bool {
+	return b != nil && b.row.Row[kind] == id && b.Alone()
+}
 
 func of(ctx context.Context, tx store.Tx) *Batch {
 	b, _ := ctx.Value(batchKey{}).(*Batch)
@@ -93,11 +116,21 @@ func Once[T any](ctx context.Context, tx store.Tx, name any, read func() (T, err
 	if value, ok := b.kept[name].(T); ok {
 		return value, nil
 	}
+	t := b.row
+	own, wait := b.tx.Sent()-t.sent, t.wait
+	t.wait = nil
 	value, err := read()
+	t.sent, t.wait = b.tx.Sent()-own, wait // the statements were the batch's, not the row's
 	if err == nil {
 		b.kept[name] = value
 	}
 	return value, err
+}
+
+// ofWave names what Get has read for the rows of one wave.
+type ofWave struct {
+	name any
+	wave int
 }
 
 // Get returns the value that readAll has for an id of the present row. If there is none, the caller must read it itself.
@@ -105,16 +138,25 @@ func Get[T any](
 	ctx context.Context, tx store.Tx, name any, kind Kind, id string, readAll func(ids []string) (map[string]T, error),
 ) (value T, found bool, _ error) {
 	b := of(ctx, tx)
-	if b == nil || b.row[kind] != id || !b.Alone() || b.Wrote() {
+	if !b.owns(kind, id) {
 		return value, false, nil
 	}
-	all, err := Once(ctx, tx, name, func() (map[string]T, error) {
-		all, err := readAll(b.ids(kind))
+	read := func(ids []string) (map[string]T, error) {
+		all, err := readAll(ids)
 		if len(fault.List(err)) > 0 { // it is about one row, which will meet it again by itself
 			return map[string]T{}, nil
 		}
 		return all, err
-	})
+	}
+	var all map[string]T
+	var err error
+	switch {
+	case !b.Wrote():
+		all, err = Once(ctx, tx, ofWave{name, b.wave}, func() (map[string]T, error) { return read(b.ids(kind)) })
+	case b.mayWait():
+		all, err = Share(ctx, tx, name, []string{id}, read)
+	default:
+	}
 	if err != nil {
 		return value, false, err
 	}

@@ -13,6 +13,7 @@ import (
 	"slices"
 
 	"meridian/central/base/fault"
+	"meridian/central/base/readahead"
 	"meridian/central/base/store"
 	"meridian/internal/pure/feed"
 )
@@ -65,6 +66,10 @@ func (a *Appender) Append(ctx context.Context, tx store.Tx, changes ...Change) e
 	if len(changes) == 0 {
 		return nil
 	}
+	return readahead.Write(ctx, tx, "feed", changes, func(all []Change) error { return a.append(ctx, tx, all) })
+}
+
+func (a *Appender) append(ctx context.Context, tx store.Tx, changes []Change) error {
 	if err := a.hasten(ctx, tx, changes); err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"meridian/central/base/observe"
+	"meridian/central/base/readahead"
 	"meridian/central/base/store"
 	"meridian/internal/pure/feed"
 )
@@ -26,6 +27,13 @@ func (o *Order) Resolved(a *Answer) observe.Change {
 		c.Kind = observe.OrderRefused
 	}
 	return c
+}
+
+// notifyPlaced notifies the observers of a new order. They get those of a batch together.
+func (s *Service) notifyPlaced(ctx context.Context, tx store.Tx, o Order) error {
+	return readahead.Write(ctx, tx, "placed orders", []Order{o}, func(all []Order) error {
+		return s.Changes.Notify(ctx, tx, func() []observe.Change { return observe.Each(all, (*Order).Placed) })
+	})
 }
 
 // notifyResolved notifies the observers of the results of orders.

@@ -185,7 +185,7 @@ func (s *Service) place(ctx context.Context, tx store.Tx, in feedrow.Order, term
 	if err := s.Feed.Append(ctx, tx, row); err != nil {
 		return Order{}, err
 	}
-	return o, s.Changes.Notify(ctx, tx, func() []observe.Change { return []observe.Change{o.Placed()} })
+	return o, s.notifyPlaced(ctx, tx, o)
 }
 
 // checkOffering tells why a subscription may not change to an offering: what is asked

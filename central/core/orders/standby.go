@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"meridian/central/base/fault"
-	"meridian/central/base/observe"
 	"meridian/central/base/store"
 )
 
@@ -52,7 +51,7 @@ func (s *Service) adopt(ctx context.Context, tx store.Tx, o Order) error {
 	if err := s.Feed.Append(ctx, tx, row); err != nil {
 		return err
 	}
-	err = s.Changes.Notify(ctx, tx, func() []observe.Change { return []observe.Change{o.Placed()} })
+	err = s.notifyPlaced(ctx, tx, o)
 	if refused := len(fault.List(err)) > 0; refused { // the order has happened, and a refusal would stop the ledger
 		return nil
 	}

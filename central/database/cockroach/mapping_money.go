@@ -141,10 +141,9 @@ func (t orderStore) Insert(ctx context.Context, o orders.Order) error {
 	if err != nil {
 		return fmt.Errorf("encode order %s: %w", o.ID, err)
 	}
-	_, err = t.exec(ctx, "insert order", `INSERT INTO orders (id, subscription, account, region, action, body, placed_at, status, detail, done_at, cause)
+	return Insert(ctx, t.tx, "insert order", `INSERT INTO orders (id, subscription, account, region, action, body, placed_at, status, detail, done_at, cause)
 		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)`,
 		o.ID, o.Subscription, o.Account, o.Region, string(o.Action), string(body), o.PlacedAt, o.Status, o.Detail, o.DoneAt, string(o.Cause))
-	return err
 }
 
 const orderColumns = `account, region, body, placed_at, status, detail, done_at, cause`

@@ -63,3 +63,9 @@ func (t *tx) noteWrite() {
 
 // Writes counts the statements that may change something, including the queued ones. See package readahead.
 func (t *tx) Writes() int { return t.writes + countWrites(t.queue) }
+
+// Sent counts all statements, including the queued ones.
+func (t *tx) Sent() int { return t.sent + len(t.queue) }
+
+// Pipelining reports whether a read of Together is running.
+func (t *tx) Pipelining() bool { return t.park != nil }

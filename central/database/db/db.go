@@ -84,6 +84,11 @@ func Exec(ctx context.Context, tx store.Tx, what, sql string, args ...any) (int6
 	return cockroach.Exec(ctx, tx, what, sql, args...)
 }
 
+// Insert runs an INSERT of one row of a customer. The rows of a mass change share the statement: see cockroach.Insert.
+func Insert(ctx context.Context, tx store.Tx, what, sql string, args ...any) error {
+	return cockroach.Insert(ctx, tx, what, sql, args...)
+}
+
 // Column takes one value from each row, as an array parameter for unnest or ANY.
 func Column[R, T any](rows []R, get func(R) T) []T {
 	out := make([]T, len(rows))

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"meridian/central/base/fault"
+	"meridian/central/base/readahead"
 	"meridian/central/base/store"
 	"meridian/central/database/corerows"
 	"meridian/central/database/db"
@@ -75,9 +76,11 @@ func readAccounts(ctx context.Context, tx store.Tx, condition string, args ...an
 	return out, err
 }
 
+const byIDs = `a.id = ANY($1::TEXT[]) ORDER BY a.id`
+
 // loadAccounts reads accounts in the order of their ids, and finds which share an invoice.
 func loadAccounts(ctx context.Context, tx store.Tx, ids []string) ([]*account, error) {
-	list, err := readAccounts(ctx, tx, `a.id = ANY($1::TEXT[]) ORDER BY a.id`, ids)
+	list, err := readAccounts(ctx, tx, byIDs, ids)
 	if err != nil {
 		return nil, err
 	}
@@ -85,14 +88,16 @@ func loadAccounts(ctx context.Context, tx store.Tx, ids []string) ([]*account, e
 }
 
 func loadAccount(ctx context.Context, tx store.Tx, id string) (*account, error) {
-	list, err := loadAccounts(ctx, tx, []string{id})
+	read := func(ids []string) ([]*account, error) { return readAccounts(ctx, tx, byIDs, ids) }
+	list, err := readahead.ShareOwn(ctx, tx, "billed accounts", readahead.Account, id, id, read)
 	if err != nil {
 		return nil, err
 	}
-	if len(list) == 0 {
+	i := slices.IndexFunc(list, func(a *account) bool { return a.ID == id })
+	if i < 0 {
 		return nil, fault.Missing("id", id, "the account", "check the account id")
 	}
-	return list[0], nil
+	return list[i], consolidate(ctx, tx, []*account{list[i]})
 }
 
 // loadPayer returns the account that takes an account's invoice.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"meridian/central/base/readahead"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/database/db"
@@ -27,9 +28,15 @@ func StandingWithout(ctx context.Context, tx store.Tx, id string, subscriptions 
 	if err != nil {
 		return Standing{}, err
 	}
-	served, err := db.Value[bool](ctx, tx, "look for other services", `SELECT EXISTS (SELECT 1 FROM published.subscriptions
-		WHERE account = ANY($1::TEXT[]) AND NOT terminated AND id <> ALL($2::TEXT[]))`,
-		db.Column(a.members(), func(a *account) string { return a.ID }), append([]string{}, subscriptions...))
+	const what = "look for other services"
+	type service struct{ ID, Account string }
+	read := func(ids []string) ([]service, error) {
+		return db.Rows[service](ctx, tx, what, `SELECT id, account FROM published.subscriptions
+			WHERE account = ANY($1::TEXT[]) AND NOT terminated`, ids)
+	}
+	members := db.Column(a.members(), func(a *account) string { return a.ID })
+	live, err := readahead.Rows(ctx, tx, what, readahead.Account, members, read, func(s *service) string { return s.Account })
+	served := slices.ContainsFunc(live, func(s service) bool { return !slices.Contains(subscriptions, s.ID) })
 	return Standing{Ended: !served, Consolidated: a.billedBy != "", Held: a.Held != ""}, err
 }
 

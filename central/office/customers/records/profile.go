@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"meridian/central/base/fault"
+	"meridian/central/base/readahead"
 	"meridian/central/base/store"
 	"meridian/central/database/db"
 )
@@ -88,7 +89,8 @@ func (s *Service) decode(p *profile, details string) error {
 
 // profile reads one customer, or returns a fault that names field.
 func (s *Service) profile(ctx context.Context, tx store.Tx, field, id string) (*profile, error) {
-	found, err := s.profiles(ctx, tx, []string{id})
+	read := func(ids []string) (map[string]*profile, error) { return s.profiles(ctx, tx, ids) }
+	found, err := readahead.ShareOwn(ctx, tx, "profiles", readahead.Customer, id, id, read)
 	if err != nil {
 		return nil, err
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"meridian/central/base/readahead"
 	"meridian/central/base/store"
 )
 
@@ -29,7 +30,7 @@ func (s *Service) SealText(ctx context.Context, tx store.Tx, customer, label, te
 	hadKey := p.wrappedKey != nil
 	aead, err := s.cipherOf(p)
 	if err == nil && !hadKey {
-		err = s.save(ctx, tx, editOf(p))
+		err = readahead.Write(ctx, tx, "new keys", []edit{editOf(p)}, func(all []edit) error { return s.save(ctx, tx, all...) })
 	}
 	if err != nil {
 		return nil, err

@@ -16,7 +16,8 @@ import (
 type Service interface {
 	// Preview returns a plan for each request, and writes nothing. It judges each request as if it were the only one.
 	Preview(ctx context.Context, tx store.Tx, requests []Request) ([]*Plan, error)
-	// Submit carries a request out, or schedules it. It refuses what Preview refuses.
+	// Submit carries a request out, or schedules it. It refuses what Preview refuses. The calls of the rows of a
+	// readahead.Batch share their statements, so a mass change makes this same call.
 	Submit(ctx context.Context, tx store.Tx, request Request) (Receipt, error)
 	// Withdraw cancels a sales order that Submit has scheduled.
 	Withdraw(ctx context.Context, tx store.Tx, salesOrder string) error

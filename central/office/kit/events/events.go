@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"meridian/central/base/observe"
+	"meridian/central/base/readahead"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/database/corerows"
@@ -120,6 +121,11 @@ func (l *Log) Emit(ctx context.Context, tx store.Tx, events ...Event) error {
 			e.Actor = user.Login
 		}
 	}
+	return readahead.Write(ctx, tx, "events", events, func(all []Event) error { return l.write(ctx, tx, all) })
+}
+
+// write stores events, and passes them to their consumers.
+func (l *Log) write(ctx context.Context, tx store.Tx, events []Event) error {
 	var consumers []consumer
 	var conditions []string
 	for _, c := range l.consumers {

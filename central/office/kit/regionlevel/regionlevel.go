@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"meridian/central/base/readahead"
 	"meridian/central/base/store"
 	"meridian/central/database/corerows"
 	"meridian/central/office/kit/feature"
@@ -30,6 +31,16 @@ const wait = 2 * time.Second
 // Reached reports whether a region is known to have a level. A level never falls, so it asks the region only if the
 // ledger's hourly watermark does not state enough.
 func Reached(ctx context.Context, tx store.Tx, env *feature.Env, region string, level uint64) (bool, error) {
+	// Each row of a batch would otherwise wait for a region that is offline.
+	return readahead.Once(ctx, tx, question{region, level}, func() (bool, error) { return ask(ctx, tx, env, region, level) })
+}
+
+type question struct {
+	region string
+	level  uint64
+}
+
+func ask(ctx context.Context, tx store.Tx, env *feature.Env, region string, level uint64) (bool, error) {
 	raw, err := corerows.LastEntry(ctx, tx, region, int16(journal.KindWatermark), int16(journal.KindEpoch))
 	if err != nil || len(raw) == 0 { // it has not started
 		return false, err

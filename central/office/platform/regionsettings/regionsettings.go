@@ -3,13 +3,14 @@
 package regionsettings
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
 
+	"meridian/central/base/readahead"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/core/feed"
@@ -143,30 +144,52 @@ func decode(r row, value any) error {
 
 // load returns a zero row for a setting that was never stored.
 func load(ctx context.Context, tx store.Tx, ref Ref) (row, error) {
-	r, err := db.Row[row](ctx, tx, "region setting", `SELECT kind, key, region, value, version FROM region_settings
-		WHERE kind = $1 AND key = $2 AND region = $3`, string(ref.Kind), ref.Key, ref.Region)
-	if errors.Is(err, store.ErrNotFound) {
-		return row{}, nil
+	read := func(keys []string) ([]row, error) {
+		return db.Rows[row](ctx, tx, "region setting", `SELECT kind, key, region, value, version FROM region_settings
+			WHERE kind = $1 AND key = ANY($2::TEXT[]) AND region = $3`, string(ref.Kind), keys, ref.Region)
 	}
-	return r, err
+	found, err := readahead.Rows(ctx, tx, Ref{Kind: ref.Kind, Region: ref.Region}, readahead.Subscription,
+		[]string{ref.Key}, read, func(r *row) string { return r.Key })
+	return cmp.Or(found...), err
+}
+
+// upsert stores settings, and returns their versions.
+func upsert(ctx context.Context, tx store.Tx, rows []row) (map[Ref]int64, error) {
+	saved, err := db.Rows[row](ctx, tx, "save region settings", `INSERT INTO region_settings (kind, key, region, value, version)
+		SELECT kind, key, region, value, version
+		FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::TEXT[], $5::INT8[]) AS t (kind, key, region, value, version)
+		ON CONFLICT (kind, key, region)
+		DO UPDATE SET value = excluded.value, version = greatest(excluded.version, region_settings.version + 1)
+		RETURNING kind, key, region, version`,
+		db.Column(rows, func(r row) string { return string(r.Kind) }), db.Column(rows, func(r row) string { return r.Key }),
+		db.Column(rows, func(r row) string { return r.Region }), db.Column(rows, func(r row) string { return r.Value }),
+		db.Column(rows, func(r row) int64 { return r.Version }))
+	versions := make(map[Ref]int64, len(saved))
+	for _, r := range saved {
+		versions[r.ref()] = r.Version
+	}
+	return versions, err
 }
 
 // save gives the setting a version above its last one and above after. Versions follow the clock, so that a change made
 // after a restore wins over those that the restore has lost.
-func save(ctx context.Context, env *feature.Env, tx store.Tx, ref Ref, value string, after int64) (err error) {
+func save(ctx context.Context, env *feature.Env, tx store.Tx, ref Ref, value string, after int64) error {
 	if ref.Region != "" {
-		if _, err := env.Core.Registry.GetTx(ctx, tx, "region", ref.Region); err != nil {
+		_, err := readahead.Once(ctx, tx, "region "+ref.Region, func() (bool, error) {
+			_, err := env.Core.Registry.GetTx(ctx, tx, "region", ref.Region)
+			return true, err
+		})
+		if err != nil {
 			return err
 		}
 	}
-	r := row{Kind: ref.Kind, Key: ref.Key, Region: ref.Region, Value: value}
-	r.Version, err = db.Value[int64](ctx, tx, "save region setting", `INSERT INTO region_settings (kind, key, region, value, version)
-		VALUES ($1, $2, $3, $4, $5) ON CONFLICT (kind, key, region)
-		DO UPDATE SET value = excluded.value, version = greatest(excluded.version, region_settings.version + 1) RETURNING version`,
-		string(r.Kind), r.Key, r.Region, r.Value, max(env.Now().UnixMilli(), after+1))
+	r := row{Kind: ref.Kind, Key: ref.Key, Region: ref.Region, Value: value, Version: max(env.Now().UnixMilli(), after+1)}
+	versions, err := readahead.ShareOwn(ctx, tx, "region settings", readahead.Subscription, ref.Key, r,
+		func(all []row) (map[Ref]int64, error) { return upsert(ctx, tx, all) })
 	if err != nil {
 		return err
 	}
+	r.Version = versions[r.ref()]
 	if givesAccess(r.Kind) {
 		if err := env.Revocations.Record(ctx, tx, revokedSetting, ref.ID(), r); err != nil {
 			return err

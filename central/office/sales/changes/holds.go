@@ -2,9 +2,11 @@ package changes
 
 import (
 	"context"
+	"slices"
 
 	"meridian/central/base/fault"
 	"meridian/central/base/observe"
+	"meridian/central/base/readahead"
 	"meridian/central/base/store"
 	"meridian/central/database/db"
 )
@@ -33,16 +35,29 @@ func errHeld(kind string) error {
 
 // hold reserves a value for an order, in place of its earlier one of that kind. An empty value reserves nothing.
 func hold(ctx context.Context, tx store.Tx, order, kind, value string) error {
-	_, err := db.Exec(ctx, tx, "end a reservation", `DELETE FROM sales_holds WHERE sales_order = $1 AND kind = $2`, order, kind)
-	if err != nil || value == "" {
-		return err
-	}
-	n, err := db.Exec(ctx, tx, "reserve", `INSERT INTO sales_holds (sales_order, kind, value) VALUES ($1, $2, $3)
-		ON CONFLICT (value, kind) DO NOTHING`, order, kind, value)
-	if err == nil && n == 0 {
+	holders, err := readahead.Share(ctx, tx, kind, []reservation{{order, value}}, func(all []reservation) ([]string, error) {
+		return holdAll(ctx, tx, kind, all)
+	})
+	if err == nil && value != "" && !slices.Contains(holders, order) {
 		return errHeld(kind)
 	}
 	return err
+}
+
+type reservation struct{ order, value string }
+
+// holdAll returns the orders that have got their values.
+func holdAll(ctx context.Context, tx store.Tx, kind string, list []reservation) ([]string, error) {
+	ids := db.Column(list, func(r reservation) string { return r.order })
+	_, err := db.Exec(ctx, tx, "end reservations",
+		`DELETE FROM sales_holds WHERE sales_order = ANY($1::TEXT[]) AND kind = $2`, ids, kind)
+	if err != nil {
+		return nil, err
+	}
+	return db.Values[string](ctx, tx, "reserve", `INSERT INTO sales_holds (sales_order, kind, value)
+		SELECT sales_order, $3::TEXT, value FROM unnest($1::TEXT[], $2::TEXT[]) AS t (sales_order, value) WHERE value <> ''
+		ON CONFLICT (value, kind) DO NOTHING RETURNING sales_order`,
+		ids, db.Column(list, func(r reservation) string { return r.value }), kind)
 }
 
 func release(ctx context.Context, tx store.Tx, order string) error {

@@ -76,7 +76,7 @@ func write(ctx context.Context, tx store.Tx, o *record, sealed []byte) error {
 		move = new(string(text))
 	}
 	o.Version++
-	_, err := db.Exec(ctx, tx, "save an order", `INSERT INTO sales_orders (`+columns+`, sealed, move)
+	return db.Insert(ctx, tx, "save an order", `INSERT INTO sales_orders (`+columns+`, sealed, move)
 		VALUES ($1, $2, $3, $4, $5::TEXT[], $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21, $22,
 			$23, $24, $25)
 		ON CONFLICT (id) DO UPDATE SET version = excluded.version, state = excluded.state, step = excluded.step, owner = excluded.owner,
@@ -86,5 +86,4 @@ func write(ctx context.Context, tx store.Tx, o *record, sealed []byte) error {
 			cause = excluded.cause`,
 		o.ID, o.Number, o.Version, o.Process, o.Steps, o.State, o.Step, o.Owner, o.Assignee, o.Customer, o.Account, o.Subscription, o.Region,
 		o.Lead, o.Offering, o.CreatedAt, o.DueAt, o.ActivatedAt, o.ClosedAt, o.ScheduledAt, o.Ticket, o.Cause, o.Problem, sealed, move)
-	return err
 }

@@ -51,7 +51,7 @@ func Actions() []Action {
 			required: "amount", optional: "currency tax_code force", estimate: (*worker).estimateAmount, apply: (*worker).charge},
 		{Name: CreditLimit, Permission: access.CreditWrite, unit: account, optional: "amount currency kind force",
 			estimate: (*worker).setLimit, tries: true, apply: (*worker).setLimit},
-		{Name: "pause", Permission: order, Opposite: "resume", unit: line, required: "until",
+		{Name: "pause", Permission: order, Opposite: "resume", unit: line, required: "until", readsAhead: true,
 			estimate: (*worker).estimatePause, apply: (*worker).pause, withdraw: (*worker).cancelPause},
 		{Name: "resume", Permission: order, Opposite: "pause", unit: line,
 			estimate: (*worker).estimateRestart, apply: (*worker).resume},
@@ -62,7 +62,7 @@ func Actions() []Action {
 		{Name: "untag", Permission: edit, Opposite: "tag", unit: customer, required: "tag", apply: (*worker).tag},
 		{Name: "message", Permission: edit, unit: customer, required: "channel text", optional: "subject",
 			apply: (*worker).message},
-		{Name: "terminate", Permission: order, unit: line, optional: "cause caused_by force",
+		{Name: "terminate", Permission: order, unit: line, optional: "cause caused_by force", readsAhead: true,
 			estimate: (*worker).estimateEnd, apply: (*worker).terminate, withdraw: (*worker).cancelOrder},
 	}
 }

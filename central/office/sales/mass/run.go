@@ -30,6 +30,7 @@ func (s *service) run(ctx context.Context, job *jobs.Run) error {
 			err = nil
 		} else {
 			clear(w.refused)
+			w.inTurn = false
 		}
 		w.rest(ctx, began)
 	}
@@ -71,23 +72,27 @@ func (w *worker) runNext(ctx context.Context) error {
 
 // place runs the action on rows. It holds those of silent regions, because a command cannot be taken back.
 func (w *worker) place(ctx context.Context, tx store.Tx, rows []row, silent []string) error {
+	commands := w.action.PerService() && (w.action.withdraw == nil || w.Terms.When == Now)
+	held := func(r *row) bool { return commands && slices.Contains(silent, r.Region) }
+	var open []*row
+	for i := range rows {
+		if r := &rows[i]; !held(r) && w.refused[r.Unit] == nil {
+			open = append(open, r)
+		}
+	}
 	ofRows, err := w.beginBatch(ctx, tx, rows)
 	if err != nil {
 		return err
 	}
-	commands := w.action.PerService() && (w.action.withdraw == nil || w.Terms.When == Now)
+	if err := w.placeRows(ofRows, tx, open); err != nil {
+		return err
+	}
 	var history []events.Event
 	data := map[string]string{"mass_change": w.ID, "number": strconv.FormatInt(w.Number, 10)}
 	for i := range rows {
 		r := &rows[i]
-		held := commands && slices.Contains(silent, r.Region)
-		if !held && w.refused[r.Unit] == nil {
-			if err := w.placeRow(ofRows, tx, r); err != nil {
-				return err
-			}
-		}
 		switch f := w.refused[r.Unit]; {
-		case held, f != nil && offline(f):
+		case held(r), f != nil && offline(f):
 			r.State, r.DueAt = Held, w.Now()
 		case f != nil:
 			r.State, r.Note = Failed, f.Message
@@ -102,9 +107,31 @@ func (w *worker) place(ctx context.Context, tx store.Tx, rows []row, silent []st
 	return saveRows(ctx, tx, rows)
 }
 
+// placeRows runs the rows side by side if the action allows it, so that they share their statements. If a refusal ends
+// that, the next attempt runs them in turn, which finds the row that has caused it.
+func (w *worker) placeRows(ctx context.Context, tx store.Tx, rows []*row) error {
+	if w.batch == nil || w.inTurn {
+		for _, r := range rows {
+			w.enter(r)
+			if err := w.placeRow(ctx, tx, r); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	err := w.batch.Run(db.Column(rows, (*row).ids), func(i int) error { return w.placeRow(ctx, tx, rows[i]) })
+	if err != nil {
+		clear(w.refused)
+	}
+	w.inTurn = errors.Is(err, errRefused) || refusal(err) != nil
+	if w.inTurn {
+		return errRefused
+	}
+	return err
+}
+
 // placeRow runs the action on a row, or notes its refusal. The batch goes on if the refused row has written nothing.
 func (w *worker) placeRow(ctx context.Context, tx store.Tx, r *row) error {
-	w.enter(r)
 	placed := *r
 	err := w.applyApproved(ctx, tx, &placed)
 	if err == nil {

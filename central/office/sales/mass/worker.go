@@ -36,6 +36,7 @@ type worker struct {
 	trial    bool                    // it checks a move for a forecast, and has no job or user
 	batch    *readahead.Batch        // of the present transaction, if the action reads ahead
 	refused  map[string]*fault.Error // the rows of the present batch that its next attempt leaves out
+	inTurn   bool                    // that attempt runs its rows one after the other
 	asked    string                  // why a row of the preview needs a second person
 }
 

@@ -65,11 +65,15 @@ func (w massWorld) rows(m mass.MassChange) string {
 
 // answer lets north execute its open commands.
 func (w massWorld) answer() {
+	var results []journal.Entry
 	for _, text := range w.Texts(`SELECT id || ' ' || account || ' ' || subscription FROM orders
 		WHERE status = 'open' AND region = 'north' AND id NOT LIKE '%/%'`) {
 		x := strings.Fields(text)
-		w.Settle("north", journal.Entry{Kind: journal.KindOrder, Ref: x[0], Account: x[1], Subscription: x[2],
+		results = append(results, journal.Entry{Kind: journal.KindOrder, Ref: x[0], Account: x[1], Subscription: x[2],
 			Detail: "executed"})
+	}
+	if len(results) > 0 {
+		w.Settle("north", results...)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/base/fault"
+	"meridian/central/base/readahead"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/core/accounts"
@@ -68,7 +69,11 @@ func idsOf(subs []accounts.Subscription) []string {
 }
 
 func beingEnded(ctx context.Context, tx store.Tx, ids []string) ([]string, error) {
-	return db.Values[string](ctx, tx, "find ending services", `SELECT subscription FROM terminated_services WHERE subscription = ANY($1::TEXT[])`, ids)
+	const what = "find ending services"
+	read := func(ids []string) ([]string, error) {
+		return db.Values[string](ctx, tx, what, `SELECT subscription FROM terminated_services WHERE subscription = ANY($1::TEXT[])`, ids)
+	}
+	return readahead.Rows(ctx, tx, what, readahead.Subscription, ids, read, func(id *string) string { return *id })
 }
 
 // CheckEndable refuses a service that has ended or is being ended.
@@ -144,11 +149,10 @@ func (s *Service) Start(ctx context.Context, tx store.Tx, in Request) (Terminati
 }
 
 func addService(ctx context.Context, tx store.Tx, t *Termination, sub *accounts.Subscription, command string) error {
-	_, err := db.Exec(ctx, tx, "store an ending service", `INSERT INTO terminated_services
+	return db.Insert(ctx, tx, "store an ending service", `INSERT INTO terminated_services
 		(subscription, termination, customer, account, region, offering, reason, command, requested_at)
 		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)`,
 		sub.ID, t.ID, t.Customer, t.Account, sub.Home, sub.Offering, t.Reason, command, t.RequestedAt)
-	return err
 }
 
 // command orders a subscription's region to end it, and returns the order's id. An empty id is chosen.
@@ -179,7 +183,7 @@ func (s *Service) insert(ctx context.Context, tx store.Tx, in *Request, first *a
 			return t, err
 		}
 	}
-	_, err = db.Exec(ctx, tx, "store a termination", `INSERT INTO terminations
+	err = db.Insert(ctx, tx, "store a termination", `INSERT INTO terminations
 		(id, sales_order, customer, account, region, reason, note, state, waiting, problem, final, invoice, requested_at, requested_by, next_at, as_of)
 		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, '', $10, '', $11, $12, $11, $13)`,
 		t.ID, t.Order, t.Customer, t.Account, t.Region, t.Reason, note, t.State, t.Waiting, t.Final, t.RequestedAt,

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"meridian/central/base/observe"
+	"meridian/central/base/readahead"
 	"meridian/central/base/store"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/warnings"
@@ -21,12 +22,24 @@ func WaiveForOrder(ctx context.Context, tx store.Tx, order string, subscriptions
 	if until.IsZero() {
 		return until, nil
 	}
-	_, err = db.Exec(ctx, tx, "waive fees after a price rise", `INSERT INTO exit_fee_waivers
-		(subscription, sales_order, source, waived_until)
-		SELECT subscription, sales_order, $2::TEXT, $3::TIMESTAMPTZ FROM exit_fees WHERE subscription = ANY($1::TEXT[])
-		ON CONFLICT (subscription, sales_order, source) DO UPDATE SET waived_until = excluded.waived_until`,
-		subscriptions, order, until)
-	return until, err
+	waivers := db.Column(subscriptions, func(id string) orderWaiver { return orderWaiver{id, order, until} })
+	return until, readahead.Write(ctx, tx, "waivers", waivers, func(all []orderWaiver) error {
+		_, err := db.Exec(ctx, tx, "waive fees after a price rise", `INSERT INTO exit_fee_waivers
+			(subscription, sales_order, source, waived_until)
+			SELECT DISTINCT f.subscription, f.sales_order, t.source, t.waived_until
+			FROM unnest($1::TEXT[], $2::TEXT[], $3::TIMESTAMPTZ[]) AS t (subscription, source, waived_until)
+			JOIN exit_fees AS f ON f.subscription = t.subscription
+			ON CONFLICT (subscription, sales_order, source) DO UPDATE SET waived_until = excluded.waived_until`,
+			db.Column(all, func(w orderWaiver) string { return w.subscription }),
+			db.Column(all, func(w orderWaiver) string { return w.order }),
+			db.Column(all, func(w orderWaiver) time.Time { return w.until }))
+		return err
+	})
+}
+
+type orderWaiver struct {
+	subscription, order string
+	until               time.Time
 }
 
 // WithdrawWaivers removes the waivers of an order that will not be carried out. A customer who has acted on them keeps
