@@ -91,6 +91,7 @@ type Node struct {
 
 	mu     sync.Mutex
 	modes  uplink.Standing // what follows from the link
+	linked bool            // the link has been up since the node started
 	led    uint64          // see ledTerm
 	jumped time.Duration   // how far the clocks run ahead of what is plausible, 0 when they do not
 	moved  time.Time       // when this leader moved region time last, or began to lead; zero while another leads

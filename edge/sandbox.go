@@ -59,11 +59,25 @@ func (n *Node) followSandbox(ctx context.Context) error {
 		} else if time.UnixMicro(before).Unix() >= now.Unix() {
 			return nil
 		}
+		if err := n.isolateBefore(ctx, n.now().Sub(time.UnixMicro(before))); err != nil {
+			return err
+		}
 		result, err := n.store.Do(ctx, &command.Tick{Meta: n.meta(), Clocks: []int64{now.UnixMicro()}})
 		if err != nil || result.Code != command.OK {
 			return errors.Join(err, errors.New("region time cannot be moved"))
 		}
 	}
+}
+
+// isolateBefore lets a region that has lost its link pass a jump of the clock as isolated, as if it had waited that long.
+func (n *Node) isolateBefore(ctx context.Context, jump time.Duration) error {
+	n.mu.Lock()
+	linked := n.linked
+	n.mu.Unlock()
+	if !linked || jump < max(n.cfg.IsolatedAfter, time.Minute) || n.link.State().Connected {
+		return nil
+	}
+	return n.uplink.SetMode(ctx, command.Isolated)
 }
 
 // tickSandbox takes the place of the members' clocks and of their plausibility check.

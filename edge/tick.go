@@ -169,6 +169,7 @@ func (n *Node) keepMode(ctx context.Context) {
 	n.store.View(func(s *fsm.State) { now = s.Mode })
 	up := n.link.State().Connected
 	n.mu.Lock()
+	n.linked = n.linked || up
 	mode := n.modes.Look(up, time.Since(n.started), n.cfg.IsolatedAfter, now)
 	n.mu.Unlock()
 	if err := n.uplink.SetMode(ctx, mode); err != nil && ctx.Err() == nil {

@@ -75,7 +75,10 @@ func (s *State) runStandby(sub *Subscription) {
 		return
 	}
 	c := s.standbyOf(sub)
-	if c == nil || c.At > s.seconds() || s.ModeSince/1_000_000 > c.At+standbyWindow || c.Offering == sub.Offering {
+	if c == nil || c.At > s.seconds() || c.Offering == sub.Offering {
+		return
+	}
+	if lost := s.ModeSince / 1_000_000; lost < c.At-feed.StandbyTrust || lost > c.At+standbyWindow {
 		return
 	}
 	o := c.Order(sub.ID)

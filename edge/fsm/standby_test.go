@@ -25,7 +25,13 @@ func TestAnOfflineRegionCarriesOutAScheduledOrder(t *testing.T) {
 	level := func(n uint64) func(*region) { return func(r *region) { r.s.Level = n } }
 	rise := func(r *region) { r.ok(&command.SetLevel{Level: command.LevelStandby}) }
 	centre := func(r *region) { r.feed(feed.KindOrder, change.ID, new(change.Order("sub"))) }
-	offline, due := mode(command.Isolated), until("2027-01-31T22:45:00Z")
+	isolated, due := mode(command.Isolated), until("2027-01-31T22:45:00Z")
+	offline := func(r *region) {
+		if r.s.seconds() < lastEvening-6*86400 {
+			r.until("2027-01-25T22:45:00Z")
+		}
+		isolated(r)
+	}
 	unknown, later := change, end
 	unknown.Offering, later.At = "unknown", lastEvening+28*86400
 
@@ -40,6 +46,7 @@ func TestAnOfflineRegionCarriesOutAScheduledOrder(t *testing.T) {
 		"online, the centre decides":   {steps{send(end), due}, "", 62 * eur},
 		"the link is lost just then":   {steps{send(end), due, mode(command.Degraded), until("2027-01-31T22:46:00Z")}, "order ", 0},
 		"a later outage":               {steps{send(end), until("2027-02-01T02:00:00Z"), offline}, "", 62 * eur},
+		"an outage of over a week":     {steps{send(end), until("2027-01-24T22:00:00Z"), isolated, due}, "", 62 * eur},
 		"withdrawn":                    {steps{send(end), withdraw, offline, due}, "", 62 * eur},
 		"postponed":                    {steps{send(end), send(later), offline, due}, "", 62 * eur},
 		"a copy that arrives late":     {steps{offline, due, send(end)}, "", 62 * eur},

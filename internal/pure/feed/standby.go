@@ -8,6 +8,11 @@ import (
 // StandbySetting is the kind of region setting whose value is a Standby. Its key is a subscription.
 const StandbySetting SettingKind = "scheduled-order"
 
+// StandbyTrust is how many seconds before a copy's time an outage may begin. A region that has been offline for longer
+// leaves the order to the centre, because it may have been withdrawn. The centre refuses a later withdrawal that it
+// cannot deliver.
+const StandbyTrust = 7 * 24 * 3600
+
 // Standby is a region's copy of a scheduled termination or plan change. The centre checks the order on its date, and
 // sends it under the same id. A region that is offline then carries out the copy, from feature level 10 on.
 //

@@ -55,13 +55,11 @@ func downgrade(date string) object {
 func TestAnOrderCountsFromItsDate(t *testing.T) {
 	t.Parallel()
 	w := newDated(t, "notice late-notice stays too-late late-pause missed-pause mass-notice mass-pause mass-end",
-		"downgrade late-downgrade blocked moved too-late-change")
+		"downgrade late-downgrade blocked moved")
 	cancel := func(order string) { w.post("/v1/service-changes/"+order+"/cancel", object{}) }
 	notice := w.order("notice", leaving("2028-04-30"))
 	changed := w.order("downgrade", downgrade(""))
 	cancel(w.order("stays", leaving("2028-04-30")))
-	tooLate := w.order("too-late", leaving("2028-04-30"))
-	tooLateChange := w.order("too-late-change", downgrade(""))
 	w.relocate("moved", otherRegion)
 	w.order("moved", downgrade(""))
 	w.relocate("moved", mainRegion)
@@ -78,23 +76,23 @@ func TestAnOrderCountsFromItsDate(t *testing.T) {
 	clerk.mass(object{"action": "pause", "when": "2028-04-11", "until": "2028-04-21"}, "subscriptions", "mass-pause")
 	w.must(clerk.err)
 	w.post("/v1/users/leaver/disable", object{})
+	c.post("/v1/users", object{"login": "last", "role": "admin", "new_token": true}, &made)
+	clerk = &client{url: c.url, token: made.Token}
+	clerk.mass(object{"action": "terminate", "when": "2028-04-30", "caused_by": "operator"}, "subscriptions", "too-late")
+	w.must(clerk.err)
 
 	w.moveTo(april(27, 12, 0))
-	w.goOffline()
-	cancel(tooLate)
-	cancel(tooLateChange)
+	w.setCut(true)
+	for _, order := range []string{notice, changed} {
+		c.wantRefused("/v1/service-changes/"+order+"/cancel", object{}, "the region is offline")
+	}
+	w.post("/v1/users/last/disable", object{})
 	w.post("/v1/subscriptions/late-pause/pauses", object{"from": "2028-04-28", "until": "2028-06-01"})
 	w.post("/v1/subscriptions/missed-pause/pauses", object{"from": "2028-04-28", "until": "2028-04-30"})
 	w.moveTo(april(29, 6, 0))
 	w.order("late-downgrade", downgrade(""))
 	w.moveTo(april(30, 20, 0))
 	w.order("late-notice", leaving(""))
-	w.await("the centre counts the region as offline", func() bool {
-		var regions struct{ Items []struct{ State string } }
-		c.get("/v1/network/regions", &regions)
-		return c.err != nil || regions.Items[0].State == "offline"
-	})
-	c.wantRefused("/v1/service-changes/"+notice+"/cancel", object{}, "the region is offline")
 	w.moveTo(april(30, 23, 45))
 	w.moveTo(april(31, 3, 0))
 	w.setCut(false)
@@ -102,12 +100,12 @@ func TestAnOrderCountsFromItsDate(t *testing.T) {
 
 	for id, want := range map[string]string{
 		"notice": "-30.00", "late-notice": "-30.00", "stays": "-60.00", "too-late": "-30.00",
-		"downgrade": "-90.00", "late-downgrade": "-90.00", "blocked": "-120.00", "moved": "-90.00", "too-late-change": "-90.00",
+		"downgrade": "-90.00", "late-downgrade": "-90.00", "blocked": "-120.00", "moved": "-90.00",
 		"missed-pause": "-58.00", "mass-notice": "-30.00", "mass-pause": "-50.00", "mass-end": "-60.00",
 	} {
 		c.want("the balance of "+id, c.balance(id), want)
 	}
-	for _, id := range []string{notice, changed, tooLate, tooLateChange} {
+	for _, id := range []string{notice, changed} {
 		var order struct{ State string }
 		c.get("/v1/sales-orders/"+id, &order)
 		c.want("the state of order "+id, order.State, "done")

@@ -16,7 +16,6 @@ import (
 	"meridian/central/core/orders"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/jobs"
-	"meridian/central/office/network/live"
 	"meridian/central/office/platform/regionsettings"
 	"meridian/central/office/sales/termination"
 	"meridian/internal/pure/contract/addon"
@@ -30,7 +29,7 @@ const (
 	standbyPrefix = "scheduled."
 	reviewJob     = "sales.review"
 
-	// lastCall is how long before its date the rules check a copy, and from when an offline region keeps it.
+	// lastCall is how long before its date the rules check a copy.
 	lastCall = 24 * time.Hour
 )
 
@@ -145,27 +144,31 @@ func (s *service) reviewStandby(ctx context.Context, job *jobs.Run) error {
 	})
 }
 
-// checkWithdrawal refuses to cancel or postpone an order that is due soon, if its region cannot be told.
+// checkWithdrawal refuses to cancel or postpone an order whose copy an offline region might still carry out.
 func (s *service) checkWithdrawal(ctx context.Context, tx store.Tx, o *record, due *time.Time) error {
-	if due == nil || o.standby == "" || o.State == Waiting || due.Sub(s.Now()) > lastCall {
+	if due == nil || o.standby == "" || o.State == Waiting || due.Sub(s.Now()) > feed.StandbyTrust*time.Second {
 		return nil
 	}
 	if o.ScheduledAt != nil && !o.ScheduledAt.After(*due) {
 		return nil
 	}
-	silent, err := live.Silent(ctx, tx)
-	if err != nil || len(silent) == 0 {
-		return err
-	}
 	sub, err := s.Core.Accounts.Subscription(ctx, tx, "subscription", o.Subscription)
-	if err != nil || !slices.Contains(silent, sub.Home) {
+	if err != nil {
 		return err
 	}
 	held, err := regionsettings.Get[feed.Standby](ctx, tx, standbyRef(sub.Home, sub.ID))
 	if held == nil {
 		return err
 	}
-	return conflict("the region is offline, and will carry this order out by itself", "try again when it is online")
+	known, err := db.Value[bool](ctx, tx, "find a region's last contact",
+		`SELECT EXISTS (SELECT 1 FROM published.region_contacts WHERE region = $1)`, sub.Home)
+	if !known {
+		return err
+	}
+	if offline := s.planner.Discounts.CheckRegion(ctx, sub.Home) != nil; offline {
+		return conflict("the region is offline, and will carry this order out by itself", "try again when it is online")
+	}
+	return nil
 }
 
 // watchStandbys sends copies after an account that moves, and makes the orders due that a region has carried out itself.
@@ -205,8 +208,8 @@ func (s *service) moveStandbys(ctx context.Context, tx store.Tx, move *observe.C
 	return nil
 }
 
-// standbyRan makes an order due that the centre has not sent. One whose cancellation came too late is opened again, and
-// costs no exit fee.
+// standbyRan makes an order due that the centre has not sent. One that was withdrawn without reaching the region, as when
+// its author was disabled, is opened again and costs no exit fee.
 func (s *service) standbyRan(ctx context.Context, tx store.Tx, id string, result *observe.Change) error {
 	states, err := db.Values[string](ctx, tx, "find an order that was not sent", `SELECT state FROM sales_orders
 		WHERE id = $1 AND state IN ('open', 'cancelled') AND activated_at IS NULL AND sealed IS NOT NULL`, id)
