@@ -67,7 +67,7 @@ type ChargebackRequest struct {
 type PlaceOrderRequest struct {
 	ID           string `json:"id,omitempty"`
 	Subscription string `json:"subscription"`
-	Action       string `flag:",required" help:"the {action}: bar, unbar, change_offering, terminate, move, debit or transfer" json:"action"`
+	Action       string `flag:",required" help:"the {action}: bar, unbar, change_offering, renew, terminate, move, debit or transfer" json:"action"`
 	NotBefore    string `json:"not_before,omitempty"`
 	Expires      string `json:"expires,omitempty"`
 	IfVersion    uint64 `json:"if_version,omitempty"`

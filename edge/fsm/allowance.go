@@ -139,7 +139,7 @@ func (s *State) feePeriod(sub *Subscription, o *version, a *tariff.Allowance, b 
 	case !ok || b == nil || b.Made.From == 0:
 	case b.Over(now) && from <= b.Made.From:
 		from = max(b.Expires, b.Made.From+1)
-	case !b.Over(now) && !renewed:
+	case !b.Over(now) && (!renewed || sub.Contract.Waits(now)):
 		from = b.Made.From
 	}
 	return from, until, ok

@@ -224,3 +224,66 @@ func TestCapGoesOnOverAPlanChange(t *testing.T) {
 	r.session(6 * megabyte)
 	r.want("charged", r.paidForUsage(), 10*eur)
 }
+
+func TestAPeriodThatRanOnIsFollowedByTheNewPlansVolume(t *testing.T) {
+	large, small := including("large", "data", 600), including("small", "data", 310)
+	large.Recurring[0].Proration, large.Recurring[0].Cancel = "", ""
+	small.Recurring[0].Price, small.Recurring[0].Anchor = 15*eur, tariff.Calendar
+	small.Recurring[0].Every, small.Allowances[0].Anchor = tariff.Period{Unit: tariff.Month, Count: 1}, tariff.Calendar
+	small.OneTime = []tariff.OneTime{{Name: "set-up", Price: 9 * eur}}
+	r := newRegion(t, 500*eur, large, small)
+	r.passTo(t0 + 25*86400)
+	r.switchTo("small")
+	r.session(310 * megabyte)
+	r.want("left of the paid period", r.megabytesOf("data"), int64(290))
+	r.passTo(t0 + 32*86400)
+	r.want("in the new plan's first period", r.megabytesOf("data"), int64(310))
+}
+
+// The fee of 30.00 is for 30 days with 300 MB. The pause begins on the third day.
+func TestAFeeInArrearsChargesPausedDaysWhoseVolumeIsUsed(t *testing.T) {
+	for _, c := range []struct {
+		name    string
+		used    uint64
+		days    int64
+		charged money.Amount
+	}{
+		{"no usage", 0, 10, 20 * eur},
+		{"all of it", 300, 10, 30 * eur},
+		{"four paused days have volume", 260, 10, 26 * eur},
+		{"a pause beyond the period", 150, 40, 15 * eur},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			o := including("after", "data", 300)
+			o.Recurring[0].Due, o.Recurring[0].Cancel = tariff.Arrears, ""
+			r := newRegion(t, 500*eur, o)
+			r.session(c.used * megabyte)
+			r.passTo(t0 + 2*86400 + 3600)
+			r.want("the pause", r.answer(feed.Order{Action: feed.ActionPause, To: feed.PauseHoliday}), "executed")
+			r.reloaded()
+			if c.days < 28 {
+				r.passTo(t0 + (2+c.days)*86400 + 3600)
+				r.want("its end", r.answer(feed.Order{Action: feed.ActionResume}), "executed")
+			}
+			r.passTo(t0 + 30*86400 - 600)
+			r.passTo(t0 + 31*86400)
+			r.want("charged", r.sum(journal.KindRecurring), c.charged)
+		})
+	}
+}
+
+func TestAMinimumIsDueWhenTheServiceEndsWithItsPeriod(t *testing.T) {
+	for end, want := range map[string]money.Amount{
+		"2027-01-31T23:45:00Z": 17 * eur, // from 15 January
+		"2027-01-31T12:00:00Z": 0,
+	} {
+		o := perGigabyte()
+		o.Recurring, o.Zone = nil, "UTC"
+		o.Usage[0].Counted, o.Usage[0].MinPeriod = tariff.ByPeriod, 31*eur
+		r := newRegion(t, 100*eur, o)
+		r.until(end)
+		r.want("the end", r.answer(feed.Order{Action: feed.ActionTerminate}), "executed")
+		r.until("2027-02-03T09:00:00Z")
+		r.want("the minimum after an end at "+end, r.sum(journal.KindRecurring), want)
+	}
+}

@@ -138,6 +138,7 @@ func (s *State) changeContract(sub *Subscription, to *version) {
 		return
 	}
 	s.minimums(sub, from, now)
+	s.lastMinimums(sub, from, to)
 	list, err := contract.Change(p, s.fees(to), &sub.Contract, s.facts(sub, p), now)
 	if err != nil {
 		s.Anomalies++
@@ -165,6 +166,7 @@ func (s *State) endContract(sub *Subscription) {
 		return
 	}
 	s.minimums(sub, o, now)
+	s.lastMinimums(sub, o, nil)
 	p := s.fees(o)
 	s.follow(sub, &sub.Contract, p)
 	list, err := p.Cancel(&sub.Contract, s.facts(sub, p), now)

@@ -295,6 +295,10 @@ func (s *State) tryOrder(o *feed.Order) (refused, rest string) {
 		if refused = s.tryBuy(sub, o); refused != "" {
 			return refused, ""
 		}
+	case feed.ActionRenew:
+		if refused = s.tryRenew(sub); refused != "" {
+			return refused, ""
+		}
 	case feed.ActionTerminate:
 		ending := s.closeAddOns(sub, nil)
 		s.terminate(sub)

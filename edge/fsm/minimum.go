@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"meridian/edge/command"
+	"meridian/internal/pure/contract"
 	"meridian/internal/pure/invariant"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
@@ -61,12 +62,38 @@ func (s *State) dropped(sub *Subscription, o *version, at int64) {
 			s.wakeRenewal(sub, max(have.until+s.Policy.StaleAfter, s.seconds()+1))
 			continue
 		}
-		s.cutCounted(&have)
-		s.beforeSubscription(sub)
-		sub.rare.counted = slices.Delete(slices.Clone(sub.rare.counted), k, k+1)
+		s.dropCount(sub, k)
 		k--
 		s.payLeast(sub, o, &have, least)
 	}
+}
+
+// lastMinimums charges the minimums of the periods that a service leaves just before their end, as a scheduled order
+// does. next is its next plan, or nil.
+func (s *State) lastMinimums(sub *Subscription, o, next *version) {
+	now := s.seconds()
+	for k := 0; k < len(sub.seldom().counted) && s.Level >= command.LevelSold; k++ {
+		have := sub.rare.counted[k]
+		goesOn := next != nil && next.Minimum(have.component, 1, 1) > 0
+		if have.offering != o.ID || goesOn || have.until <= now || have.until > now+contract.EndMargin {
+			continue
+		}
+		least := s.leastOf(sub, o, &have)
+		if least.Minimum == 0 {
+			continue
+		}
+		s.dropCount(sub, k)
+		k--
+		have.until = now
+		s.payLeast(sub, o, &have, least)
+	}
+}
+
+func (s *State) dropCount(sub *Subscription, k int) {
+	have := sub.rare.counted[k]
+	s.cutCounted(&have)
+	s.beforeSubscription(sub)
+	sub.rare.counted = slices.Delete(slices.Clone(sub.rare.counted), k, k+1)
 }
 
 // endPeriods charges, of each period of a component that is over by an instant, the

@@ -26,6 +26,8 @@ func (s *State) Quote(req feed.QuoteRequest) (q contract.Quote, ok bool) {
 	switch x := s.position(sub, o); req.Action {
 	case feed.ActionUnbar:
 		q, err = x.Resume()
+	case feed.ActionRenew:
+		q, err = x.RenewEarly()
 	case feed.ActionTerminate:
 		q, err = x.Cancel()
 	case feed.ActionChange:
@@ -96,7 +98,7 @@ func (s *State) standingView(sub *Subscription) *feed.Standing {
 		out.Blocked = s.profileCause(sub, o, name)
 	case !s.inService(sub) && !s.affordsLogin(sub, o):
 		out.Blocked = feed.BlockedNoMoney
-		if out.Resume.Money > 0 && s.allowanceUsedUp(sub, o) {
+		if s.allowanceUsedUp(sub, o, out.Resume.Money == 0) {
 			out.Blocked = feed.BlockedAllowance
 		}
 	case sub.capped(o, p).DownBps != p.DownBps:
@@ -149,15 +151,17 @@ func (s *State) profileCause(sub *Subscription, o *version, profile string) stri
 		}
 		return feed.BlockedByPlan
 	}
-	if s.allowanceUsedUp(sub, o) { // a threshold has chosen the profile
+	if s.allowanceUsedUp(sub, o, false) { // a threshold has chosen the profile
 		return feed.BlockedAllowance
 	}
 	return feed.BlockedByPlan
 }
 
-func (s *State) allowanceUsedUp(sub *Subscription, o *version) bool {
+// allowanceUsedUp reports whether an allowance is used up. With blocking, only one counts that no payment gets past.
+func (s *State) allowanceUsedUp(sub *Subscription, o *version, blocking bool) bool {
 	return slices.ContainsFunc(o.Allowances, func(a tariff.Allowance) bool {
-		return a.SoldBy == "" && s.holds(sub, o, tariff.Condition{Kind: tariff.AllowanceUsed, Allowance: a.Name})
+		used := tariff.Condition{Kind: tariff.AllowanceUsed, Allowance: a.Name}
+		return a.SoldBy == "" && (a.Blocking || !blocking) && s.holds(sub, o, used)
 	})
 }
 

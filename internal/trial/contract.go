@@ -124,6 +124,7 @@ func (t *Trial) life(e *Event, lang why.Language, out *[]Rated) {
 	case eventChange:
 		t.change(e, c, at, lang, out)
 	case eventCancel:
+		t.minimums(e, c, at+contract.EndMargin, lang, out)
 		list, err := c.plan().Cancel(c.state, c.withVolume(), at)
 		t.conclude(e, c, list, err, lang, out)
 	case eventPause:
@@ -188,6 +189,9 @@ func (t *Trial) change(e *Event, c *contracted, at int64, lang why.Language, out
 		return
 	}
 	to := validAt(versions, at)
+	if !slices.ContainsFunc(to.Usage, func(u tariff.Usage) bool { return u.MinPeriod > 0 }) {
+		t.minimums(e, c, at+contract.EndMargin, lang, out)
+	}
 	from := c.p
 	remainders, of := c.remainders(to, at)
 	list, err := contract.Change(c.plan(), to.contract(), c.state, c.withVolume(), at)

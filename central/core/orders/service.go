@@ -232,7 +232,8 @@ func (s *Service) promote(ctx context.Context, tx store.Tx, in *feedrow.Order, s
 func check(in feedrow.Order, sub accounts.Subscription) error {
 	var c fault.Collector
 	switch in.Action {
-	case feedrow.ActionBar, feedrow.ActionUnbar, feedrow.ActionTerminate, feedrow.ActionPause, feedrow.ActionResume:
+	case feedrow.ActionBar, feedrow.ActionUnbar, feedrow.ActionTerminate, feedrow.ActionPause, feedrow.ActionResume,
+		feedrow.ActionRenew:
 		c.Need(in.Offering == "", "offering", in.Offering, "this action does not take an offering", "omit the field")
 		c.Need(in.Amount == 0, "amount", in.Amount.String(), "this action does not take an amount", "omit the field")
 	case feedrow.ActionChange:
@@ -253,7 +254,7 @@ func check(in feedrow.Order, sub accounts.Subscription) error {
 	case feedrow.ActionTopUp, feedrow.ActionReferral, feedrow.ActionWelcome, feedrow.ActionTakeBack, feedrow.ActionForgo:
 		c.Need(in.Payment != "" && in.Amount > 0, "action", string(in.Action), "this action cannot be ordered directly", "record the payment or chargeback; the centre then creates the order")
 	default:
-		c.Need(false, "action", string(in.Action), "unknown action", "use bar, unbar, change_offering, terminate, move, debit or transfer")
+		c.Need(false, "action", string(in.Action), "unknown action", "use bar, unbar, change_offering, renew, terminate, move, debit or transfer")
 	}
 	c.Need(in.To == "" || in.Action == feedrow.ActionMove || in.Action == feedrow.ActionTransfer || in.Action == feedrow.ActionBuy || pauses(in.Action), "to", in.To, "this action does not take a destination", "omit the field")
 	c.Need(len(in.ID) <= maxID, "id", in.ID, "the id is too long", fmt.Sprintf("use at most %d characters", maxID))

@@ -60,11 +60,11 @@ func Change(from, to *Plan, s *State, f *Facts, at int64) ([]Charge, error) {
 	return slices.Concat(earlier, paused, closing, imported, whole, forfeited), nil
 }
 
-// endMargin is how many seconds before the end of a period a change counts as made at that end. The centre schedules a
+// EndMargin is how many seconds before the end of a period a change counts as made at that end. The centre schedules a
 // change a little early, so that the old plan is not renewed first.
-const endMargin = 30 * 60
+const EndMargin = 30 * 60
 
-// nearPeriodEnd returns the end of a period that is at most endMargin ahead, or else now.
+// nearPeriodEnd returns the end of a period that is at most EndMargin ahead, or else now.
 func (p *Plan) nearPeriodEnd(s *State, now int64) int64 {
 	for _, l := range p.terms(s) {
 		end := l.Next
@@ -72,7 +72,7 @@ func (p *Plan) nearPeriodEnd(s *State, now int64) int64 {
 			end = p.span(l.fee, l.Part).until
 		}
 		outlastsBar := !p.Before.RefundsLastBarredDay && !s.suspended() && l.fee.Due != tariff.Arrears
-		if (s.Paused == 0 || outlastsBar) && now < end && end <= now+endMargin {
+		if (s.Paused == 0 || outlastsBar) && now < end && end <= now+EndMargin {
 			return end
 		}
 	}

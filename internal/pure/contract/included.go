@@ -48,7 +48,7 @@ type Remainder struct {
 	Until     int64
 	Left      int64 // negative if more was used than an earlier change has left
 	Ahead     int64 // the share of the days from the change on
-	Settled   bool  // what was used beyond both plans' shares is taken from the refund, and so is not owed
+	Settled   bool  // what was used beyond both plans' shares is paid by the old fee, and so is not owed
 }
 
 // Remainder describes an allowance of which something is left until the end of its period, before a change to another plan.
@@ -58,7 +58,7 @@ func (p *Plan) Remainder(s *State, to *Plan, v Volume, first, at int64) Remainde
 	x := Remainder{Allowance: a, Until: v.Until, Left: v.Left, Ahead: p.shareOf(a, from, end, at, v.Until)}
 	if fee := p.PayerOf(a); fee != nil && p.Allowance(a.Name) == a && p.Measures(fee.Name, a) && p.Cheaper(to) {
 		part := s.part(fee.Name)
-		x.Settled = part != nil && part.Paid > 0 && refundable(fee)
+		x.Settled = part != nil && part.Paid > 0 && refundable(fee) || fee.Due == tariff.Arrears && prorates(fee)
 	}
 	return x
 }
@@ -135,4 +135,9 @@ func (p *Plan) Share(s *State, a *tariff.Allowance, first int64, old *Remainder,
 // RunsOn reports whether a period that was paid under an earlier offering holds an instant.
 func (s *State) RunsOn(offering string, at int64) bool {
 	return slices.ContainsFunc(s.Former, func(x Former) bool { return x.Offering == offering && at < x.end() })
+}
+
+// Waits reports whether the plan's fees wait at an instant for the end of a period that was paid on other terms.
+func (s *State) Waits(at int64) bool {
+	return s.Rest > at || slices.ContainsFunc(s.Former, func(x Former) bool { return at < x.end() })
 }

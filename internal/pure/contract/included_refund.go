@@ -7,7 +7,7 @@ import (
 	"meridian/internal/pure/tariff"
 )
 
-// Days whose volume has been used count as used, and are not refunded.
+// Days whose volume has been used count as used. They are not refunded, and a fee in arrears charges them.
 
 // Volume is what is left of an allowance's running period.
 type Volume struct {
@@ -21,7 +21,7 @@ type Volume struct {
 func (p *Plan) Measures(fee string, a *tariff.Allowance) bool {
 	ofFee := func(a *tariff.Allowance) bool {
 		r := p.PayerOf(a)
-		return r != nil && r.Name == fee && r.Every == *a.Every && r.Due != tariff.Arrears
+		return r != nil && r.Name == fee && r.Every == *a.Every
 	}
 	first := slices.IndexFunc(p.Allowances, func(x tariff.Allowance) bool { return ofFee(&x) })
 	return first >= 0 && ofFee(a) && a.Unit == p.Allowances[first].Unit

@@ -154,12 +154,11 @@ func (p *Plan) close(s *State, f *Facts, at int64, why closedBy) ([]Charge, erro
 			out = append(out, p.pauseDays(s, l, at)...)
 			continue
 		}
-		toEnd := !p.Before.ArrearsByUsedDays && !prorates(l.fee) && why != bySuspension && s.Paused == 0
 		for range maxOwed {
 			var c Charge
 			var err error
 			if r.Due == tariff.Arrears {
-				c, err = p.arrears(s, f, r, x, at, cancel, toEnd)
+				c, err = p.arrears(s, f, l, at, why)
 			} else {
 				c, err = p.credit(r, x, at, cancel)
 			}
@@ -182,11 +181,12 @@ func (p *Plan) close(s *State, f *Facts, at int64, why closedBy) ([]Charge, erro
 	return out, nil
 }
 
-// arrears is the charge for what was used of a period that is paid afterwards. With toEnd, a period that is charged by
-// days because it began late also costs its unused days.
-func (p *Plan) arrears(
-	s *State, f *Facts, r *tariff.Recurring, x *Part, at int64, cancel, toEnd bool,
-) (c Charge, err error) {
+// arrears is the charge for what was used of a period that is paid afterwards. At an end or a change, days whose volume
+// is used are charged too, and so are all days of a fee without proration.
+func (p *Plan) arrears(s *State, f *Facts, l term, at int64, why closedBy) (c Charge, err error) {
+	r, x, cancel := l.rule(l.fee), l.Part, why == byCancel
+	leaves := why != bySuspension && s.Paused == 0
+	toEnd := leaves && !p.Before.ArrearsByUsedDays && !prorates(l.fee)
 	if s.Paused != 0 {
 		at = min(at, s.Paused)
 	}
@@ -198,6 +198,9 @@ func (p *Plan) arrears(
 		w = p.cut(r, x, w, at, cancel)
 		if cancel && s.Paused == 0 {
 			w.to = max(min(p.clock(r, x.Anchor).used(at), w.next), w.from)
+		}
+		if leaves {
+			w.to = w.next - p.unusedDays(f, l, at, w.next-w.to)
 		}
 	}
 	if toEnd {

@@ -25,8 +25,8 @@ func (p *Plan) pauseDays(s *State, l term, at int64) []Charge {
 // PausedDaysDue returns when a pause that goes on has its next refund. It is not ok if no paid day is paused.
 func (s *State) PausedDaysDue() (at int64, ok bool) {
 	note := func(x *Part) {
-		if x.Interrupted.Since != 0 && (!ok || x.To-endMargin < at) {
-			at, ok = x.To-endMargin, true
+		if x.Interrupted.Since != 0 && (!ok || x.To-EndMargin < at) {
+			at, ok = x.To-EndMargin, true
 		}
 	}
 	for i := range s.Parts {
@@ -54,13 +54,13 @@ func (p *Plan) RefundPaused(s *State, f *Facts, now int64, ended bool) ([]Charge
 		case l.Interrupted.Since == 0:
 			continue
 		case ended:
-			l.Interrupted.ByDays = now >= l.To
-		case now >= l.To-endMargin:
+			l.Interrupted.ByDays = now >= l.To || l.fee.Due == tariff.Arrears
+		case now >= l.To-EndMargin:
 			until = l.To
 		default:
 			continue
 		}
-		back, err := p.giveBack(f, l, now, until)
+		back, err := p.endPausedDays(s, f, l, now, until)
 		if err != nil {
 			return nil, err
 		}
@@ -68,6 +68,13 @@ func (p *Plan) RefundPaused(s *State, f *Facts, now int64, ended bool) ([]Charge
 	}
 	s.addCarried(charges)
 	return charges, nil
+}
+
+func (p *Plan) endPausedDays(s *State, f *Facts, l term, now, until int64) ([]Charge, error) {
+	if l.fee.Due == tariff.Arrears {
+		return p.usedInPause(s, f, l, now, until)
+	}
+	return p.giveBack(f, l, now, until)
 }
 
 // closePaused gives back the paused days of the fees that a change or an end cuts short. A refundable fee also returns
@@ -79,10 +86,10 @@ func (p *Plan) closePaused(s *State, f *Facts, at, runsOn int64) (charges []Char
 		if since == 0 || s.Paused == 0 || p.Before.RefundsPauseAhead {
 			continue
 		}
-		if !refundable(l.fee) && at < l.To && l.To <= runsOn {
+		if l.paid(at) && !refundable(l.fee) && l.To <= runsOn {
 			continue
 		}
-		back, err := p.closePausedFee(f, l, since, at)
+		back, err := p.closePausedFee(s, f, l, since, at)
 		if err != nil {
 			return nil, err
 		}
@@ -91,7 +98,10 @@ func (p *Plan) closePaused(s *State, f *Facts, at, runsOn int64) (charges []Char
 	return charges, nil
 }
 
-func (p *Plan) closePausedFee(f *Facts, l term, since, at int64) ([]Charge, error) {
+func (p *Plan) closePausedFee(s *State, f *Facts, l term, since, at int64) ([]Charge, error) {
+	if l.fee.Due == tariff.Arrears {
+		return p.usedInPause(s, f, l, at, l.To)
+	}
 	if !refundable(l.fee) {
 		return p.giveBack(f, l, at, at)
 	}

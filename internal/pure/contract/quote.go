@@ -42,6 +42,8 @@ type Quote struct {
 	Owed  money.Amount `json:"owed,omitempty"`  // the part of Closing that becomes a debt
 
 	Carried money.Amount `json:"carried,omitempty"` // the value of unused days that counts towards the new plan's fees
+
+	Refusal string `json:"refusal,omitempty"` // of RenewEarly
 }
 
 // QuoteLine is one charge or refund of a quote.

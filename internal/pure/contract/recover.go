@@ -105,6 +105,7 @@ func (p *Plan) recoverPause(s *State, from *Recovery) {
 		if r.Due == tariff.Arrears {
 			if days := p.clock(r, x.Anchor); days.day(x.Next) == days.day(from.Paused) {
 				x.Next, x.To = max(x.Next, from.Paused), max(x.To, from.Paused)
+				p.pauseArrears(term{Part: x, fee: r}, from.Now)
 			}
 		} else if k := newestOf(from.History.Periods, p.ID, r.Name); k.Cut >= from.Paused && !prorates(r) {
 			c.Until = k.Until

@@ -56,7 +56,7 @@ func (p *Plan) beginAtOwnHour(s *State, r *tariff.Recurring, from *Recovery, end
 	if r.Due == tariff.Arrears || newestOf(from.History.Periods, p.ID, r.Name).Until >= end {
 		return false
 	}
-	s.setPart(p.beginAfter(p, r, begin(s, r, end), end-endMargin))
+	s.setPart(p.beginAfter(p, r, begin(s, r, end), end-EndMargin))
 	return true
 }
 
@@ -65,5 +65,24 @@ func (s *State) setPart(next Part) {
 		*x = next
 	} else {
 		s.Parts = append(s.Parts, next)
+	}
+}
+
+// ChangedInPause completes a recovered contract whose plan was taken during its running pause. The ledger has nothing
+// of that plan yet, or only the periods of an earlier time on it.
+func (p *Plan) ChangedInPause(s *State, from *Recovery) {
+	charged := slices.ContainsFunc(from.Charged, func(c Charged) bool { return c.Last >= from.Changed })
+	if from.Paused == 0 || from.Changed < from.Paused || charged || len(s.Former) > 0 {
+		return
+	}
+	if s.Activated == 0 {
+		p.Activate(s, from.Changed)
+	}
+	s.Bought, s.Once = from.Changed, 0
+	for i := range p.Recurring {
+		r := &p.Recurring[i]
+		if x := s.part(r.Name); x == nil || x.Next <= from.Changed {
+			s.setPart(begin(s, r, from.Changed))
+		}
 	}
 }

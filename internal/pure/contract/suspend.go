@@ -50,6 +50,7 @@ func (p *Plan) Suspend(s *State, f *Facts, at int64) ([]Charge, error) {
 	for i, x := range terms {
 		if x.fee.Due == tariff.Arrears && s.Paused == 0 {
 			x.Next = max(x.Next, at)
+			p.pauseArrears(x, at)
 		}
 		if back := before[i].Paid - x.Paid; back != 0 {
 			x.Next, x.Interrupted.Refunded, x.Interrupted.Until = at, back, before[i].To

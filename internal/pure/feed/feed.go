@@ -179,6 +179,7 @@ const (
 	ActionWelcome   Action = "welcome"     // and to himself
 	ActionForgo     Action = "forgo"       // do not give a bonus that waits: the newcomer has left
 	ActionMove      Action = "move"
+	ActionRenew     Action = "renew"  // begin the next period now, because the volume of this one is used
 	ActionPause     Action = "pause"  // stop service and fees; To is the cause, PauseHoliday or PauseDebt
 	ActionResume    Action = "resume" // end or cancel the pause whose order To names; without To, every running pause
 )
