@@ -33,12 +33,16 @@ func TestWhatFollowsFromAThingGoesWithIt(t *testing.T) {
 		speedPlan("credit", 10, "60.00, day: 27, "+calendarMonth, includedCredit),
 		speedPlan("daily", 10, "1.00, every: day, anchor: calendar", ""),
 		speedPlan("year", 10, "365.00, every: 365 days", ""), speedPlan("week", 10, "7.00, every: 7 days", ""),
+		speedPlan("bound", 10, "62.00, every: 30 days", "term: {months: 12, exit_fee: 120.00}"),
 		speedPlan("rising", 10, "31.00"+from27th, boundTerm), tv)
 	w.post("/v1/collections/calendar", object{"weekend": []string{}, "holidays": []string{}, "from_hour": 0, "until_hour": 24})
 	w.post("/v1/collections/policies", object{"class": "standard", "active": true, "minimum": "0", "steps": []object{
 		{"days": 2, "action": "late_fee", "fee": "5.00", "percent": "10"}, {"days": 6, "action": "suspend"},
 	}})
-	later := []func(){w.lateFees(), w.reratedInvoice(), w.callCredit(), w.twoUnpaidInvoices(), w.freeExit(), w.imposedEnds()}
+	w.post("/v1/collections/policies", object{"class": "trusted", "active": true, "minimum": "0", "steps": []object{
+		{"days": 3, "action": "terminate"},
+	}})
+	later := []func(){w.exitFees(), w.lateFees(), w.reratedInvoice(), w.callCredit(), w.twoUnpaidInvoices(), w.freeExit(), w.imposedEnds()}
 	w.advance(object{"to": "2028-01-07T09:00:00+01:00"})
 	for _, check := range later {
 		check()
@@ -92,6 +96,31 @@ func (w followers) lateFees() func() {
 		c.post("/v1/tickets/disputes", object{"invoice": c.invoice.ID, "line": 1, "amount": "5.00", "text": "too much"}, &ticket)
 		c.do("/v1/tickets/"+ticket.ID+"/dispute/credit", object{}, nil)
 		c.want("the fee on 26.00", c.lateFeeLeft(), "7.60")
+	}
+}
+
+func (w followers) exitFees() func() {
+	all := w.debtors("week", "wronged owing")
+	for id, c := range all {
+		c.changeService(object{"process": "plan_change", "offering": "bound", "date": "now"})
+		c.post("/v1/accounts/"+id+"/credit-limit", object{"class": "trusted"}, nil)
+		c.bill()
+	}
+	return func() {
+		for id, x := range map[string]struct{ credit, want string }{"wronged": {"", "[]"}, "owing": {"1.00", "[120.00]"}} {
+			c, request := all[id], object{"reason": "wrong"}
+			if x.credit != "" {
+				request["amount"] = x.credit
+			}
+			c.do("/v1/invoices/"+c.invoice.ID+"/credit-notes", request, nil)
+			var left []amount
+			for _, d := range c.documents(id) {
+				if d.Kind == "invoice" && d.ID != c.invoice.ID && d.Open > 0 {
+					left = append(left, d.Open)
+				}
+			}
+			c.want("what is open of the final invoice of "+id, left, x.want)
+		}
 	}
 }
 

@@ -12,7 +12,9 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/billing/postpaid"
+	"meridian/central/office/customers/addons"
 	"meridian/central/office/kit/calendar"
+	"meridian/central/office/kit/feature"
 	"meridian/internal/pure/money"
 )
 
@@ -97,7 +99,8 @@ type loader struct {
 	debts   map[string]*debt
 }
 
-// load reads the accounts that exist, in the order of their ids, with a fixed number of statements.
+// load reads the accounts that exist, in the order of their ids, with a fixed number of statements. A
+// debtor with both suspended and running services takes some more.
 func (s *Service) load(ctx context.Context, tx store.Tx, r rules, ids []string) ([]*debtor, error) {
 	rows, err := db.Rows[debtor](ctx, tx, "read debtors", `SELECT a.id AS account, coalesce(a.number::TEXT, '') AS number, a.customer, a.currency, c.name,
 			`+postpaid.ClassSQL+` AS class, coalesce(k.promised_until > $2::TIMESTAMPTZ, false) AS promised
@@ -127,6 +130,11 @@ func (s *Service) load(ctx context.Context, tx store.Tx, r rules, ids []string) 
 	}
 	for _, read := range []func(context.Context, store.Tx) error{l.readDebts, l.readSteps, l.readDebtServices, l.readHolds, l.readServices} {
 		if err := read(ctx, tx); err != nil {
+			return nil, err
+		}
+	}
+	for _, d := range l.debtors {
+		if err := d.readAddOns(ctx, tx, s.env); err != nil {
 			return nil, err
 		}
 	}
@@ -279,6 +287,28 @@ func (l *loader) readServices(ctx context.Context, tx store.Tx) error {
 		}
 	}
 	return err
+}
+
+// readAddOns notes the add-ons that stop with the plans which collections have suspended.
+func (d *debtor) readAddOns(ctx context.Context, tx store.Tx, env *feature.Env) error {
+	stopped := map[string]bool{}
+	for id, r := range d.restrictions {
+		if r.Pause != "" && d.live[id] {
+			stopped[id] = true
+		}
+	}
+	if len(stopped) == 0 || len(stopped) == len(d.live) {
+		return nil
+	}
+	account, err := addons.Read(ctx, tx, env, d.Account)
+	if err != nil {
+		return err
+	}
+	d.withPlan = map[string]bool{}
+	for _, sub := range account.Suspended(stopped) {
+		d.withPlan[sub.ID] = true
+	}
+	return nil
 }
 
 // Active reports whether any policy is turned on.

@@ -76,6 +76,7 @@ type debtor struct {
 	debts        []*debt // by due date
 	restrictions map[string]restriction
 	live         map[string]bool // subscriptions that are not terminated
+	withPlan     map[string]bool // add-ons that are suspended because their plan is
 	problem      string          // the error of the last run
 }
 
@@ -169,7 +170,7 @@ func (d *debtor) changesNothing(s CollectionStep, v *debt) bool {
 			return false
 		case s.Action == Terminate:
 			return true
-		case r.Pause != "" || !imported[id].none():
+		case r.Pause != "" || d.withPlan[id] || !imported[id].none():
 			return false
 		}
 		return s.Action == Suspend || r.SpeedKbps == 0 || s.SpeedKbps < r.SpeedKbps

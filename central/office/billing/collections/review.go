@@ -3,14 +3,17 @@ package collections
 import (
 	"context"
 	"maps"
+	"slices"
 	"time"
 
+	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/database/db"
 	"meridian/central/office/billing/entities"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/billing/invoices/valuedate"
+	"meridian/central/office/billing/postpaid"
 	"meridian/central/office/kit/feature"
 	"meridian/central/office/kit/jobs"
 	"meridian/internal/pure/money"
@@ -18,8 +21,8 @@ import (
 	"meridian/internal/web/lang"
 )
 
-// A late fee names its invoice in collection_steps. This file is the one place that prices it again when a payment or a
-// credit note shows that less was overdue.
+// A late fee and a termination for debt name their invoice in collection_steps. This file is the one place that prices
+// the late fee and the exit fee again when a payment or a credit note shows that less was overdue.
 
 // reviewJob credits the late fees of one account that have proved too high.
 const reviewJob = "collections.late-fees"
@@ -40,7 +43,7 @@ func ReviewLateFees(ctx context.Context, tx store.Tx, env *feature.Env, paid []s
 		return err
 	}
 	charged, err := db.Values[string](ctx, tx, "find recent late fees", `SELECT DISTINCT account FROM collection_steps
-		WHERE account = ANY($1::TEXT[]) AND action = 'late_fee' AND detail <> ''
+		WHERE account = ANY($1::TEXT[]) AND (action = 'late_fee' AND detail <> '' OR action = 'terminate')
 			AND at::DATE >= (SELECT min(received) - 1 FROM `+valuedate.Rows+` AS vd WHERE payment = ANY($2::TEXT[]))
 		ORDER BY account`, payers, paid)
 	if err != nil {
@@ -55,7 +58,7 @@ func (s *Service) reviewCorrected(ctx context.Context, tx store.Tx, accounts []s
 		return nil
 	}
 	charged, err := db.Values[string](ctx, tx, "find accounts with late fees", `SELECT DISTINCT account FROM collection_steps
-		WHERE account = ANY($1::TEXT[]) AND action = 'late_fee' AND detail <> '' ORDER BY account`, accounts)
+		WHERE account = ANY($1::TEXT[]) AND (action = 'late_fee' AND detail <> '' OR action = 'terminate') ORDER BY account`, accounts)
 	if err != nil {
 		return err
 	}
@@ -84,13 +87,84 @@ func (s *Service) reviewFees(ctx context.Context, tx store.Tx, job *jobs.Job, p 
 		return err
 	}
 	if !confirmed {
-		again := jobs.Request{Kind: reviewJob, Args: account, RunAt: s.env.Now().Add(reviewRetry)}
-		_, err := s.env.Jobs.Enqueue(ctx, tx, again)
+		return s.reviewLater(ctx, tx, account)
+	}
+	issue := func(note *invoices.Invoice) error {
+		return s.invoices.Issue(context.WithValue(ctx, reviewing{}, true), tx, []*invoices.Invoice{note})
+	}
+	if err := s.eachWrongFee(ctx, tx, account, time.Time{}, nil, issue); err != nil {
 		return err
 	}
-	return s.eachWrongFee(ctx, tx, account, time.Time{}, nil, func(note *invoices.Invoice) error {
-		return s.invoices.Issue(context.WithValue(ctx, reviewing{}, true), tx, []*invoices.Invoice{note})
-	})
+	return s.reviewExitFees(ctx, tx, account, issue)
+}
+
+func (s *Service) reviewLater(ctx context.Context, tx store.Tx, account string) error {
+	_, err := s.env.Jobs.Enqueue(ctx, tx, jobs.Request{Kind: reviewJob, Args: account, RunAt: s.env.Now().Add(reviewRetry)})
+	return err
+}
+
+// reviewExitFees credits the exit fees of terminations for a debt of which nothing was owed.
+func (s *Service) reviewExitFees(ctx context.Context, tx store.Tx, account string, issue func(*invoices.Invoice) error) error {
+	fees, err := postpaid.ChargesFor(ctx, tx, account, postpaid.EndedForDebt)
+	if err != nil {
+		return err
+	}
+	for _, fee := range fees {
+		debt, err := s.wronglyEndedFor(ctx, tx, account, fee.CreatedAt)
+		switch {
+		case err != nil:
+			return err
+		case debt == nil:
+			continue
+		case fee.Invoice == "":
+			return s.reviewLater(ctx, tx, account)
+		}
+		reason := lang.Of(debt.Language).Text("", web.Mark("Less was overdue on this invoice:")) + " " + debt.Number
+		if err := s.creditCharge(ctx, tx, fee, reason, issue); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// wronglyEndedFor returns an invoice of an account's last termination for debt up to an instant, or nil if any of that
+// debt was owed.
+func (s *Service) wronglyEndedFor(ctx context.Context, tx store.Tx, account string, until time.Time) (v *invoices.Invoice, _ error) {
+	steps, err := db.Rows[takenStep](ctx, tx, "read a termination for debt", `SELECT invoice, at FROM collection_steps
+		WHERE account = $1 AND action = 'terminate' AND at = (SELECT max(at) FROM collection_steps
+			WHERE account = $1 AND action = 'terminate' AND at <= $2)`, account, until)
+	if err != nil {
+		return nil, err
+	}
+	for _, step := range steps {
+		if v, err = s.invoices.Load(ctx, tx, step.Invoice); err != nil {
+			return nil, err
+		}
+		late, err := s.invoices.Lateness(ctx, tx, invoices.Hindsight{Invoice: v, At: step.At})
+		if err != nil || late.Owed > 0 || late.Open == 0 {
+			return nil, err
+		}
+	}
+	return v, nil
+}
+
+// creditCharge credits what is left of a charge's invoice line.
+func (s *Service) creditCharge(
+	ctx context.Context, tx store.Tx, fee postpaid.BookedCharge, reason string, issue func(*invoices.Invoice) error,
+) error {
+	v, err := s.invoices.Load(ctx, tx, fee.Invoice)
+	if err != nil {
+		return err
+	}
+	line := 1 + slices.IndexFunc(v.Lines, func(l invoices.Line) bool { return l.Ref == fee.ID })
+	note, err := invoices.CreditNote(ctx, tx, v, invoices.Credit{Reason: reason, Lines: []invoices.LineCredit{{Line: line}}})
+	if nothingLeft := len(fault.List(err)) > 0; nothingLeft {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return issue(note)
 }
 
 // LateFeesEffect returns the late fees that will be taken back when an end as of an earlier instant credits some

@@ -1,7 +1,9 @@
 package postpaid
 
 import (
+	"cmp"
 	"context"
+	"time"
 
 	"meridian/central/api"
 	"meridian/central/base/store"
@@ -21,13 +23,38 @@ func AssignClass(ctx context.Context, tx store.Tx, account, class string, replac
 	return n > 0, err
 }
 
-// BookCharge books a manual charge for the account's next invoice. An empty tax code is the default one. It
-// checks no permission.
-func BookCharge(ctx context.Context, tx store.Tx, env *feature.Env, account string, amount money.Amount, text, taxCode string) error {
+// Charge is a fee that another feature books.
+type Charge struct {
+	Account       string
+	Amount        money.Amount // with tax
+	Text, TaxCode string
+	Reason        string // for staff and for ChargesFor; the default is Text
+}
+
+// EndedForDebt is the reason of an exit fee after a termination for debt.
+const EndedForDebt = "left early, because the service was terminated for debt"
+
+// BookCharge books a manual charge, which goes on the account's next invoice.
+func BookCharge(ctx context.Context, tx store.Tx, env *feature.Env, c Charge) error {
 	user, _ := access.PrincipalFrom(ctx)
-	_, err := service{Env: env}.adjust(ctx, tx, &api.Call{User: user},
-		AdjustmentRequest{Account: account, Kind: string(payments.ManualCharge), Amount: amount.String(), Reason: text, TaxCode: taxCode})
+	_, err := service{Env: env}.adjust(ctx, tx, &api.Call{User: user}, AdjustmentRequest{
+		Account: c.Account, Kind: string(payments.ManualCharge), Amount: c.Amount.String(),
+		Reason: cmp.Or(c.Reason, c.Text), Description: c.Text, TaxCode: c.TaxCode,
+	})
 	return err
+}
+
+// BookedCharge is a charge with its invoice, which is empty until it is invoiced.
+type BookedCharge struct {
+	ID, Invoice string
+	CreatedAt   time.Time
+}
+
+// ChargesFor lists the charges with a reason that a payer and the accounts it pays for have got.
+func ChargesFor(ctx context.Context, tx store.Tx, payer, reason string) ([]BookedCharge, error) {
+	return db.Rows[BookedCharge](ctx, tx, "find charges by their reason", `SELECT id, invoice, created_at FROM adjustments
+		WHERE account IN (SELECT $1::TEXT UNION SELECT id FROM published.accounts WHERE payer = $1)
+			AND kind = 'manual_charge' AND reason = $2 ORDER BY created_at, id`, payer, reason)
 }
 
 // ParseSum reads a field with an amount of zero or more that can be paid in a currency.

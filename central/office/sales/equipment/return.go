@@ -98,7 +98,8 @@ func (s *Service) bookCharge(ctx context.Context, tx store.Tx, r *Rental, in *Re
 	if in.Condition == Lost {
 		text = web.T(theirs, "Lost equipment {serial}", r.Serial)
 	}
-	return postpaid.BookCharge(ctx, tx, s.env, r.Account, charge, web.Plain(text), in.TaxCode)
+	fee := postpaid.Charge{Account: r.Account, Amount: charge, Text: web.Plain(text), TaxCode: in.TaxCode}
+	return postpaid.BookCharge(ctx, tx, s.env, fee)
 }
 
 func (s *Service) takeBack(ctx context.Context, tx store.Tx, c *api.Call, in Return) (Rental, error) {

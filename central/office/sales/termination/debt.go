@@ -10,6 +10,8 @@ import (
 	"meridian/central/core/orders"
 )
 
+const nonPayment = "non_payment"
+
 // EndForDebt terminates the services of a debtor, which may be in several accounts. It skips those that are ending.
 func (s *Service) EndForDebt(ctx context.Context, tx store.Tx, subscriptions []string) error {
 	subs, err := s.env.DB.Accounts(tx).Subscriptions(ctx, subscriptions)
@@ -32,7 +34,7 @@ func (s *Service) EndForDebt(ctx context.Context, tx store.Tx, subscriptions []s
 			if len(ids) == 0 {
 				continue
 			}
-			_, err = s.Start(ctx, tx, Request{Subscriptions: ids, Reason: "non_payment", Cause: orders.ByCollections})
+			_, err = s.Start(ctx, tx, Request{Subscriptions: ids, Reason: nonPayment, Cause: orders.ByCollections})
 			if err != nil {
 				return err
 			}

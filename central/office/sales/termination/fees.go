@@ -111,14 +111,19 @@ func (s *Service) chargeFees(ctx context.Context) error {
 
 // chargeFee books the fee of a service that has ended, once.
 func (s *Service) chargeFee(ctx context.Context, tx store.Tx, subscription string) error {
-	ended, err := db.Values[time.Time](ctx, tx, "read when a service ended", `SELECT coalesce((SELECT
-			coalesce(t.as_of, least(t.requested_at, exit_fees.ended_at))
-			FROM terminated_services AS x JOIN terminations AS t ON t.id = x.termination WHERE x.subscription = $1), ended_at)
-		FROM exit_fees WHERE subscription = $1 AND ended_at IS NOT NULL`, subscription)
+	type end struct {
+		At     time.Time
+		Reason string
+	}
+	ended, err := db.Rows[end](ctx, tx, "read when a service ended", `SELECT coalesce(t.reason, '') AS reason,
+			coalesce(t.as_of, least(t.requested_at, f.ended_at)) AS at
+		FROM exit_fees AS f LEFT JOIN terminated_services AS x ON x.subscription = f.subscription
+			LEFT JOIN terminations AS t ON t.id = x.termination
+		WHERE f.subscription = $1 AND f.ended_at IS NOT NULL`, subscription)
 	if len(ended) == 0 {
 		return err
 	}
-	fee, err := ExitFeeAt(ctx, tx, subscription, ended[0])
+	fee, err := ExitFeeAt(ctx, tx, subscription, ended[0].At)
 	if err != nil {
 		return err
 	}
@@ -133,12 +138,15 @@ func (s *Service) chargeFee(ctx context.Context, tx store.Tx, subscription strin
 	if err != nil {
 		return err
 	}
-	var code string
-	if len(plan.Recurring) > 0 {
-		code = plan.Recurring[0].Tax
-	}
 	words := web.WithLocale(ctx, web.Locale{Language: fee.Language, Zone: time.UTC, Context: textContext})
-	return postpaid.BookCharge(ctx, tx, s.env, sub.Account, fee.Amount, web.T(words, "Fee for leaving early"), code)
+	charge := postpaid.Charge{Account: sub.Account, Amount: fee.Amount, Text: web.T(words, "Fee for leaving early")}
+	if len(plan.Recurring) > 0 {
+		charge.TaxCode = plan.Recurring[0].Tax
+	}
+	if ended[0].Reason == nonPayment {
+		charge.Reason = postpaid.EndedForDebt
+	}
+	return postpaid.BookCharge(ctx, tx, s.env, charge)
 }
 
 func dropFees(ctx context.Context, tx store.Tx, subscription string) error {
