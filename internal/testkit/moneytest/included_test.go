@@ -13,6 +13,8 @@ func TestVolumeFollowsItsFee(t *testing.T) {
 	s := retirementSandbox(t,
 		speedPlan("small", 10, "6.20"+from27th, meteredAt("10.00", 620)),
 		speedPlan("large", 10, "31.00"+from27th, meteredAt("10.00", 3100)),
+		speedPlan("after", 10, "31.00, every: month, anchor: calendar, day: 27, proration: actual-days, due: arrears",
+			meteredAt("10.00", 3100)),
 		speedPlan("one", 10, "31.00"+from27th, capped),
 		speedPlan("two", 10, "31.00"+from27th, capped))
 	cases := []struct {
@@ -25,6 +27,7 @@ func TestVolumeFollowsItsFee(t *testing.T) {
 		{"down", "large", []uint32{3100}, []string{"small"}, "30.20"},    // the smaller plan covers a part of the seventh day
 		{"gone", "large", []uint32{3100}, []string{""}, "31.00"},         // no day has any volume left
 		{"half", "large", []uint32{1500}, []string{""}, "15.00"},         // 16 days have
+		{"later", "after", []uint32{1500}, []string{""}, "15.00"},        // the same in arrears
 		{"away", "large", []uint32{3100}, []string{"pause"}, "31.00"},
 		{"short", "large", []uint32{2900}, []string{"pause"}, "29.00"},           // two of the four paused days have volume
 		{"cap", "one", []uint32{400, 400, 600}, []string{"two", "one"}, "41.00"}, // one cap

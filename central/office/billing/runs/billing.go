@@ -46,7 +46,7 @@ func Register(env *feature.Env, documents *invoices.Service) *Service {
 	documents.OnOpen(s.issueGoodwill)
 	env.Core.Payments.LimitPayout = s.limitPayout
 	env.Core.Revenue.LoadDefaultTax = loadDefaultTax
-	env.TaxOfChange = s.taxOfChange
+	env.AddedTax = s.taxOfPlans
 	env.Core.Changes.Subscribe(s.checkNetSales)
 	env.Core.Changes.Subscribe(s.checkCreditChanges)
 	env.Core.Changes.Subscribe(s.watchTerminations)

@@ -24,13 +24,14 @@ func (s *Service) TaxOf(ctx context.Context, tx store.Tx, sub *accounts.Subscrip
 	return tax.on, err
 }
 
-// taxOfChange is feature.Env.TaxOfChange.
-func (s *Service) taxOfChange(ctx context.Context, tx store.Tx, sub *accounts.Subscription, from, to string) (change.Tax, error) {
+// taxOfPlans is feature.Env.AddedTax.
+func (s *Service) taxOfPlans(ctx context.Context, tx store.Tx, account, region, from, to string) (change.Tax, bool, error) {
 	net, err := NetOfferings(ctx, tx)
-	if slices.Contains(net, from) == slices.Contains(net, to) {
-		return nil, err
+	if !slices.Contains(net, from) && !slices.Contains(net, to) {
+		return nil, false, err
 	}
-	return s.TaxOf(ctx, tx, sub)
+	tax, err := s.AddedTax(ctx, tx, account, region)
+	return tax.on, slices.Contains(net, from) != slices.Contains(net, to), err
 }
 
 // on taxes a previewed line as an invoice would.

@@ -1,6 +1,7 @@
 package care
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -99,9 +100,17 @@ func (s *service) sale(
 		out.preview = out.preview.on(how.at, 0)
 	}
 	out.preview.warnOfLimit(q, out.offering, f, others, now)
-	if err == nil {
-		out.preview.Plan.Parts, err = bundles.Parts(ctx, tx, s.Env, out.offering)
+	if err != nil {
+		return out, err
 	}
+	if in.Account != "" {
+		tax, err := s.netTaxOf(ctx, tx, in.Account, in.Region, out.offering, out.offering)
+		if err := cmp.Or(err, tax.addTo(&q)); err != nil {
+			return out, err
+		}
+		out.preview.Tax = unlessZero(tax.apart())
+	}
+	out.preview.Plan.Parts, err = bundles.Parts(ctx, tx, s.Env, out.offering)
 	return out, err
 }
 

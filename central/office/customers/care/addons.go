@@ -94,6 +94,7 @@ func (s *service) previewWithAddOns(ctx context.Context, c *api.Call, in orderPr
 		return out, err
 	}
 	var sum money.Amount
+	tax, _ := money.Parse(out.Tax) // absent if there is none
 	for i := range ending {
 		sub := &ending[i]
 		p, err := s.previewOrder(ctx, c, orderPreviewRequest{Subscription: sub.ID,
@@ -102,11 +103,13 @@ func (s *service) previewWithAddOns(ctx context.Context, c *api.Call, in orderPr
 			return out, err
 		}
 		total, _ := money.Parse(p.Total) // previewOf has written it
-		sum, out.Exact = sum+total, out.Exact && p.Exact
+		added, _ := money.Parse(p.Tax)
+		sum, tax, out.Exact = sum+total, tax+added, out.Exact && p.Exact
 		out.AddOns = append(out.AddOns, addons.EndingAddOn{Subscription: sub.ID, Login: sub.Login,
 			Plan: p.Plan.Name, Total: p.Total, FeesUntil: p.FeesUntil})
 		out.Warnings = append(out.Warnings, addOnWarning(sub, &p))
 	}
+	out.Tax = unlessZero(tax)
 	out.countAddOns(sum)
 	return out, nil
 }

@@ -15,6 +15,7 @@ import (
 	"meridian/central/office/customers/offerings/minterm"
 	"meridian/central/office/customers/offerings/naming"
 	"meridian/central/office/customers/timeline"
+	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 )
@@ -34,7 +35,7 @@ func planOf(o *tariff.Offering) status.Plan {
 		NeedsUsageMoney: needsUsageMoney(o),
 	}
 	out.Fees, out.Burstable = status.FeesOf(o), o.Burst() != nil
-	out.Term = minterm.Of(o.Term)
+	out.Term, out.RenewsEarly = minterm.Of(o.Term), contract.RenewsEarly(o)
 	out.Metered = out.Metered || out.Burstable
 	return out
 }

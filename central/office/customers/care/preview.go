@@ -43,6 +43,9 @@ type Preview struct {
 
 	PastDays string `doc:"The part of the total that is for days before today." json:"past_days,omitempty" needs:"money:read"`
 
+	Tax  string                  `doc:"What the invoice adds to net prices. It is not in the total." json:"tax,omitempty" needs:"money:read"`
+	Ends []status.EndingDiscount `doc:"The discounts that end with a plan change." json:"ends,omitempty" needs:"money:read"`
+
 	Promotions []status.Promotion `doc:"The promotions that reduce the first or the next fee." json:"promotions,omitempty"`
 	Promotion  string             `doc:"The id of the promotion that comes with the sale." json:"promotion,omitempty"`
 
@@ -125,7 +128,7 @@ func previewLine(l contract.QuoteLine, o *tariff.Offering) PreviewLine {
 
 type orderPreviewRequest struct {
 	Subscription string    `json:"-" path:"id"`
-	Action       string    `default:"change_offering" enum:"change_offering,unbar,terminate" json:"-" query:"action"`
+	Action       string    `default:"change_offering" enum:"change_offering,unbar,terminate,renew" json:"-" query:"action"`
 	Offering     string    `doc:"The new plan of a change." json:"-" query:"offering"`
 	Channel      string    `default:"office" doc:"The sales channel of a change." json:"-" query:"channel"`
 	At           time.Time `doc:"When the order will be carried out. The default is now." json:"-" query:"at"`
@@ -140,7 +143,7 @@ func (in *orderPreviewRequest) request(at int64) change.Request {
 		return change.Request{Order: order, Cause: orders.Direct}
 	}
 	order.Offering = in.Offering
-	return change.Request{Order: order, Cause: orders.Direct, Channel: in.Channel}
+	return change.Request{Order: order, Cause: orders.Direct, Channel: in.Channel, Priced: true}
 }
 
 // orderFacts is what the centre knows about an order before it is placed.
@@ -153,7 +156,8 @@ type orderFacts struct {
 	estimate contract.Quote
 	sold     string // the promotion of a change
 
-	tax       *mixedTax      // nil unless only one of the two plans has net prices
+	ends      []change.Loss
+	tax       *netTax        // nil unless one of the plans has net prices
 	following *timeline.Bill // see timeline.Estimate
 	feesUntil money.Amount   // of an order for later
 	otherFees money.Amount   // the part of a fixed limit that the account's other services need
@@ -175,6 +179,14 @@ func (f *orderFacts) preview(q contract.Quote) Preview {
 	if f.action == feed.ActionChange {
 		out.warnOfLimit(q, f.to, f.funds, f.otherFees, max(f.now, f.at))
 	}
+	out.Tax = unlessZero(f.tax.apart())
+	for _, x := range f.ends {
+		if x.Kind == change.Discount {
+			out.Ends = append(out.Ends, status.EndingDiscount{Name: x.Name, Amount: x.Value.String()})
+			out.Warnings = append(out.Warnings,
+				fmt.Sprintf("the discount %s ends: it is worth %s %s over the next year", x.Name, x.Value, out.Currency))
+		}
+	}
 	return out
 }
 
@@ -192,8 +204,12 @@ func (s *service) previewOrder(ctx context.Context, _ *api.Call, in orderPreview
 		if err != nil {
 			return facts, err
 		}
-		_, err = change.Check(ctx, tx, s.Door, in.request(at))
-		return facts, err
+		plans, err := s.Door.Preview(ctx, tx, []change.Request{in.request(at)})
+		if err != nil {
+			return facts, err
+		}
+		facts.ends = plans[0].Ends
+		return facts, plans[0].Refusal
 	})
 	if err != nil {
 		return Preview{}, err
@@ -260,10 +276,8 @@ func (s *service) orderFacts(ctx context.Context, tx store.Tx, req feed.QuoteReq
 		return f, err
 	}
 	f.estimate, f.from, f.to, f.feesUntil, f.following = e.Quote, e.From, e.To, e.FeesUntil, e.Following
-	if req.Action == feed.ActionChange {
-		if err := s.addTax(ctx, tx, &f, line.With(order)); err != nil {
-			return f, err
-		}
+	if err := s.addTax(ctx, tx, &f, line.With(order)); err != nil {
+		return f, err
 	}
 	f.parts, err = bundles.Parts(ctx, tx, s.Env, f.to)
 	return f, err

@@ -99,15 +99,17 @@ type Estimate struct {
 	Following *Bill
 }
 
-// Estimate prices a plan change, a termination or an unbar. available is the account's money now. An order for later
-// is priced as if there were enough.
+// Estimate prices a plan change, a termination, an unbar or an early renewal. available is the account's money now. An
+// order for later is priced as if there were enough.
 func (l *Line) Estimate(o Order, available money.Amount) (e Estimate, _ error) {
-	l = l.With(o)
+	if o.Action != feed.ActionRenew {
+		l = l.With(o)
+	}
 	x, err := l.Position()
 	if err != nil {
 		return e, err
 	}
-	if len(x.Events)+len(x.Pauses) > 1 && o.Action != feed.ActionTerminate {
+	if len(x.Events)+len(x.Pauses) > 1 && o.Action != feed.ActionTerminate && o.Action != feed.ActionRenew {
 		bills, err := l.Walk(l.Horizon(1))
 		if err != nil {
 			return e, err
@@ -127,6 +129,8 @@ func (l *Line) Estimate(o Order, available money.Amount) (e Estimate, _ error) {
 	case x.State.Ended != 0:
 	case o.Action == feed.ActionTerminate:
 		e.Quote, err = x.Cancel()
+	case o.Action == feed.ActionRenew:
+		e.Quote, err = x.RenewEarly()
 	case o.Action == feed.ActionChange:
 		var to *contract.Plan
 		if to, err = l.Catalog.Sold(o.Offering, x.Now); err != nil {

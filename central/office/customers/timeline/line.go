@@ -56,6 +56,7 @@ func (l *Line) recoverContract() error {
 		plan.Activate(&state, l.now)
 		plan.TakeOver(&state, l.PaidUntil)
 	}
+	plan.ChangedInPause(&state, &from)
 	state.Since, state.Promotion = l.Since, l.Promotion
 	if over := state.Over(plan); l.Barred && over != 0 {
 		state.Pause(min(over, l.stoppedSince()))

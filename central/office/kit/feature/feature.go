@@ -113,8 +113,9 @@ type Env struct {
 
 	// Door changes services. It is set once all features have registered.
 	Door change.Service
-	// TaxOfChange returns a service's tax if exactly one of two plans has net prices, and otherwise nil. Billing sets it.
-	TaxOfChange func(ctx context.Context, tx store.Tx, sub *accounts.Subscription, from, to string) (change.Tax, error)
+	// AddedTax returns an account's tax if one of two plans has net prices, and otherwise nil. mixed says that the other
+	// has not. Billing sets it.
+	AddedTax func(ctx context.Context, tx store.Tx, account, region, from, to string) (_ change.Tax, mixed bool, _ error)
 
 	API     *api.API
 	Console *console.Console

@@ -149,7 +149,7 @@ func (s *service) place(ctx context.Context, tx store.Tx, r *change.Request) (or
 // PlaceDirect places an order of POST /v1/orders. The core alone decides on those that change no service.
 func (f *Flows) PlaceDirect(ctx context.Context, tx store.Tx, o feed.Order, terms orders.Terms) (orders.Order, error) {
 	switch o.Action {
-	case feed.ActionChange, feed.ActionTerminate, feed.ActionBar, feed.ActionUnbar, feed.ActionMove:
+	case feed.ActionChange, feed.ActionTerminate, feed.ActionBar, feed.ActionUnbar, feed.ActionMove, feed.ActionRenew:
 		request := change.Request{Order: o, Cause: orders.Direct, Channel: terms.Channel, PromoCode: terms.PromoCode}
 		made, err := f.Submit(ctx, tx, request)
 		return made.Command, err

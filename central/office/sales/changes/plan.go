@@ -62,7 +62,7 @@ func (s *service) withRequest(
 	switch r.Action {
 	case feed.ActionPause:
 		return line.WithPause(contract.Pause{From: r.NotBefore, Until: r.Expires}), nil
-	case feed.ActionResume, feed.ActionMove:
+	case feed.ActionResume, feed.ActionMove, feed.ActionRenew:
 		return line, nil
 	case feed.ActionChange:
 		c := &candidate{Request: *r, account: line.Account, region: line.Home, service: line.Subscription}

@@ -10,6 +10,7 @@ import (
 	"meridian/central/core/accounts"
 	"meridian/central/core/orders"
 	"meridian/central/database/db"
+	"meridian/central/office/customers/care"
 	"meridian/central/office/customers/timeline"
 	"meridian/central/office/kit/change"
 	"meridian/internal/pure/feed"
@@ -58,6 +59,7 @@ func (s *service) check(ctx context.Context, tx store.Tx, c *candidate) error {
 		connects = c.Action == connect
 		changes  = c.Action == feed.ActionChange
 		ends     = c.Action == feed.ActionTerminate
+		renews   = c.Action == feed.ActionRenew
 		sells    = connects || changes
 		ordered  = c.order != ""
 		dated    = c.stage != undated
@@ -66,9 +68,10 @@ func (s *service) check(ctx context.Context, tx store.Tx, c *candidate) error {
 	for _, r := range []rule{
 		{ordered && changes && open, s.checkOtherPlan},
 		{ordered && !ends, s.checkBlocklist},
-		{ordered && !connects && open, s.checkRunningOrders},
+		{ordered && !connects && open || renews, s.checkRunningOrders},
 		{ordered && ends && open, s.checkEndable},
 		{!connects && c.Action != relocate, s.checkCommand},
+		{renews, s.checkRenewal},
 		{connects, s.checkConnection},
 		{sells && !c.continues, s.checkInForce},
 		{ordered && sells && !c.at.IsZero(), s.checkSoldThen},
@@ -164,6 +167,14 @@ func (s *service) checkCommand(ctx context.Context, tx store.Tx, c *candidate) (
 	c.service, err = s.Core.Orders.CheckTx(ctx, tx, c.Order, orders.Terms{Channel: c.Channel, Cause: c.Cause})
 	c.account, c.region = c.service.Account, c.service.Home
 	return err
+}
+
+// checkRenewal refuses to begin the next period now, unless the volume of this one is used.
+func (s *service) checkRenewal(ctx context.Context, tx store.Tx, c *candidate) error {
+	if !c.at.IsZero() {
+		return fault.Bad("not_before", "", "this action takes no date", "omit the field")
+	}
+	return care.CheckRenewal(ctx, tx, s.Env, &c.service)
 }
 
 func (s *service) checkNetPrices(ctx context.Context, tx store.Tx, c *candidate) error {

@@ -75,7 +75,8 @@ func (s *service) line(ctx context.Context, tx store.Tx, id string) (_ *line, er
 	}](ctx, tx, "read a service", `SELECT
 		(SELECT coalesce(max(done_at), 0) FROM published.orders WHERE subscription = $1 AND action = 'change_offering' AND status = 'executed'
 			AND body::JSONB ->> 'reason' = $5::TEXT) AS changed_here,
-		(SELECT count(*) FROM published.orders WHERE subscription = $1 AND action IN ('change_offering', 'buy', 'pause') AND placed_at > $2) AS ordered,
+		(SELECT count(*) FROM published.orders WHERE subscription = $1 AND action IN ('change_offering', 'buy', 'renew', 'pause')
+			AND placed_at > $2) AS ordered,
 		(SELECT a.customer FROM published.accounts AS a WHERE a.id = $6) AS customer,
 		EXISTS (SELECT 1 FROM published.region_contacts WHERE region = $3 AND heard_at > $4) AS online`,
 		id, now.Add(-24*time.Hour).UnixMicro(), l.Home, s.Wall().Add(-offlineAfter), orderReason, l.Account)

@@ -26,11 +26,11 @@ const (
 	Refused = "refused"
 )
 
-// ServiceOrder is a plan change or a purchase.
+// ServiceOrder is a plan change, a purchase or an early renewal.
 type ServiceOrder struct {
 	ID           string    `json:"id"`
 	Subscription string    `json:"subscription"`
-	Kind         string    `enum:"plan,purchase" json:"kind"`
+	Kind         string    `enum:"plan,purchase,renewal" json:"kind"`
 	Name         string    `doc:"Of the new plan, or of what is bought." json:"name"`
 	State        string    `doc:"It is waiting until the region has reported its result." enum:"waiting,done,refused" json:"state"`
 	Refusal      string    `enum:"no_money,not_active,offer_changed,expired,other" json:"refusal,omitempty"`
@@ -44,6 +44,9 @@ func orderOf(o *orders.Order, plan string) ServiceOrder {
 	if o.Action == feed.ActionBuy {
 		out.Kind = "purchase"
 		out.Name, _ = o.Purchased()
+	}
+	if o.Action == feed.ActionRenew {
+		out.Kind = "renewal"
 	}
 	if o.NotBefore != 0 {
 		out.StartsAt = time.Unix(o.NotBefore, 0).UTC()
@@ -81,7 +84,8 @@ func (s *service) readOrders(ctx context.Context, tx store.Tx, ids []string) ([]
 	if err != nil {
 		return nil, err
 	}
-	found = slices.DeleteFunc(found, func(o orders.Order) bool { return o.Action != feed.ActionChange && o.Action != feed.ActionBuy })
+	shown := []feed.Action{feed.ActionChange, feed.ActionBuy, feed.ActionRenew}
+	found = slices.DeleteFunc(found, func(o orders.Order) bool { return !slices.Contains(shown, o.Action) })
 	slices.SortFunc(found, func(a, b orders.Order) int { return cmp.Compare(b.PlacedAt, a.PlacedAt) })
 	plans, err := s.latest(ctx, tx, db.Column(found, func(o orders.Order) string { return o.Offering }))
 	return db.Column(found, func(o orders.Order) ServiceOrder {
@@ -96,7 +100,7 @@ func (s *service) readOrders(ctx context.Context, tx store.Tx, ids []string) ([]
 
 func (s *service) newestOrders(ctx context.Context, tx store.Tx, subscription string) ([]ServiceOrder, error) {
 	ids, err := db.Values[string](ctx, tx, "list a service's orders", `
-		SELECT id FROM published.orders WHERE subscription = $1 AND action IN ('change_offering', 'buy')
+		SELECT id FROM published.orders WHERE subscription = $1 AND action IN ('change_offering', 'buy', 'renew')
 		ORDER BY placed_at DESC LIMIT $2`, subscription, listed)
 	if err != nil {
 		return nil, err

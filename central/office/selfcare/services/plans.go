@@ -280,6 +280,9 @@ type PlanPreview struct {
 	Promotions []status.Promotion `doc:"The promotions that reduce the first or the next fee." json:"promotions,omitempty"`
 	Promotion  string             `doc:"The id of the promotion that comes with the change." json:"promotion,omitempty"`
 
+	Tax  string                  `doc:"What the invoice adds to net prices. It is not in the total." json:"tax,omitempty"`
+	Ends []status.EndingDiscount `doc:"The discounts that end with the change." json:"ends,omitempty"`
+
 	ChargedAgain string `doc:"Debited beside the total, for unused days that were already credited." json:"charged_again,omitempty"`
 }
 
@@ -318,7 +321,7 @@ func (s *service) previewPlan(ctx context.Context, c *portal.Call, in previewReq
 	err = c.Get(ctx, web.URL(web.Path("/v1/subscriptions", in.Subscription, "order-preview"), "offering", in.Offering, "channel", Channel, "at", at,
 		"promo_code", in.PromoCode), &p)
 	out.Plan.Promotions, out.Promotion, out.Carried = p.Promotions, p.Promotion, p.Carried
-	out.Plan.Term, out.ChargedAgain = p.Plan.Term, p.ChargedAgain
+	out.Plan.Term, out.ChargedAgain, out.Tax, out.Ends = p.Plan.Term, p.ChargedAgain, p.Tax, p.Ends
 	out.Exact, out.Total, out.Left, out.ToPay, out.Owed = p.Exact, p.Total, p.Left, p.ToPay, p.Owed
 	out.NoUsageMoney, out.NextFee, out.NextFeeAt, out.Promotions = p.NoUsageMoney && out.Plan.Metered, p.NextFee, p.NextFeeAt, p.Promotions
 	out.Lines = db.Column(p.Lines, func(l care.PreviewLine) PlanPreviewLine { return PlanPreviewLine{l.Kind, l.Plan, l.To, l.Amount} })

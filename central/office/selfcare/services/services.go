@@ -20,6 +20,7 @@ import (
 	"meridian/central/office/kit/feature"
 	"meridian/central/office/sales/changes"
 	"meridian/central/office/selfcare/portal"
+	"meridian/internal/pure/contract"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
@@ -64,6 +65,8 @@ func Register(env *feature.Env, p *portal.Portal, holidays *pauses.Service, flow
 
 	portal.Get(p, op(one+"/packs", "list-packs", "List the packs on sale", portal.Packs), s.listExtras(packs))
 	portal.Write(p, op(one+"/packs", "buy-pack", "Buy a pack", portal.Packs), s.buy(packs))
+	portal.Get(p, op(one+"/renewal", "preview-renewal", "Preview beginning the next period now", portal.Packs), s.previewRenewal)
+	portal.Write(p, op(one+"/renewal", "renew-early", "Begin the next period now", portal.Packs), s.renew)
 	portal.Get(p, op(one+"/turbo", "list-turbo", "List the turbo times on sale", portal.Turbo), s.listExtras(turbo))
 	portal.Write(p, op(one+"/turbo", "buy-turbo", "Buy turbo time", portal.Turbo), s.buy(turbo))
 
@@ -122,6 +125,8 @@ type ServiceDetails struct {
 	Pauses   []HolidayPause `doc:"Running or scheduled." json:"pauses,omitempty"`
 	Orders   []ServiceOrder `doc:"The newest plan changes and purchases." json:"orders,omitempty"`
 
+	RenewsEarly bool `doc:"When the included volume is used, the next period can begin at once." json:"renews_early,omitempty"`
+
 	NextChangeAt time.Time `doc:"After a plan change in self-care, or in a contract's minimum term: when the plan can be changed." json:"next_change_at,omitzero"`
 	TermEndsAt   time.Time `doc:"The end of a running minimum term." json:"term_ends_at,omitzero"`
 	ExitFee      string    `doc:"For leaving within that term, with tax." json:"exit_fee,omitempty"`
@@ -137,6 +142,7 @@ func (s *service) get(ctx context.Context, _ *portal.Call, in serviceRef) (Servi
 	return readLine(ctx, s, in.Subscription, func(ctx context.Context, tx store.Tx, l *line) (out ServiceDetails, err error) {
 		out = ServiceDetails{ID: l.ID, Account: l.Account, Login: l.Login, Obstacle: l.obstacle(), Offline: l.offline,
 			HasPacks: len(extras(l.plan, packs)) > 0, HasTurbo: len(extras(l.plan, turbo)) > 0,
+			RenewsEarly:  contract.RenewsEarly(l.plan),
 			NextChangeAt: l.nextChange, TermEndsAt: l.term.EndsAt, ExitFee: l.term.ExitFee,
 			Pauses: slices.DeleteFunc(l.holidays(), func(p HolidayPause) bool { return !p.live() })}
 		if out.Plan, err = s.describe(ctx, tx, l, l.plan); err != nil {

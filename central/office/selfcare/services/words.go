@@ -112,6 +112,9 @@ func orderItem(ctx context.Context, o *ServiceOrder) portal.Item {
 	if o.Kind == "plan" {
 		title = web.T(ctx, "New plan: {name}", o.Name)
 	}
+	if o.Kind == "renewal" {
+		title = web.T(ctx, "Early renewal")
+	}
 	return portal.Item{Title: title, Note: web.DateTime(ctx, o.PlacedAt), Href: web.Path(orderPath, o.ID), Tag: map[string]web.Cell{
 		Waiting: web.Tag(web.Warn, web.T(ctx, "Not confirmed yet")), Done: web.Tag(web.OK, web.T(ctx, "Done")),
 		Refused: web.Tag(web.Bad, web.T(ctx, "Refused")),
@@ -177,6 +180,7 @@ func totalItems(ctx context.Context, p *PlanPreview) (items []portal.Item) {
 	} else {
 		add(charged, "", p.Total)
 	}
+	add(web.T(ctx, "Tax that the invoice adds"), "", p.Tax)
 	add(web.T(ctx, "Unused days"), web.T(ctx, "They count towards the new plan's fees, and are not refunded."), p.Carried)
 	add(web.T(ctx, "Charged again"), web.T(ctx, "These unused days were already credited."), p.ChargedAgain)
 	add(web.T(ctx, "Available afterwards"), "", p.Left)

@@ -60,6 +60,7 @@ func ServiceActions(r *console.Request, o *status.Overview, s *status.Service) [
 	}
 	return []web.Action{
 		action(web.T(r, "Change plan"), "change-plan", write),
+		action(web.T(r, "Begin the next period now"), "renew", write && renewsEarly(o, s)),
 		action(web.T(r, "Reset password"), "password", write),
 		action(web.T(r, "Device and line"), "devices", write),
 		action(web.T(r, "Disconnect"), "disconnect", r.Can(access.SessionsDisconnect)),
@@ -80,4 +81,12 @@ func hasBundle(o *status.Overview, s *status.Service) bool {
 		return len(s.Plan.Parts) > 0
 	}
 	return slices.ContainsFunc(o.Active(), func(x status.Service) bool { return len(x.Plan.Parts) > 0 })
+}
+
+// renewsEarly reports whether a service's next period can begin early. Without one, any of the customer's counts.
+func renewsEarly(o *status.Overview, s *status.Service) bool {
+	if s != nil {
+		return s.Plan.RenewsEarly
+	}
+	return slices.ContainsFunc(o.Services, func(s status.Service) bool { return s.Plan.RenewsEarly })
 }

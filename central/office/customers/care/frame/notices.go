@@ -157,6 +157,9 @@ func diagnosis(r *console.Request, o *status.Overview, s *status.Service) (text 
 	case feed.BlockedOverLimit:
 		return web.T(r, "a fee has exceeded the credit limit. Service resumes when a payment or a higher limit covers it."), pay
 	case feed.BlockedAllowance:
+		if s.Plan.RenewsEarly {
+			return allowanceText(r, s), on(web.T(r, "Begin the next period now"), "renew", access.ServicesWrite)
+		}
 		return allowanceText(r, s), on(web.T(r, "Change plan"), "change-plan", access.ServicesWrite)
 	case feed.BlockedByPlan:
 		return web.T(r, "a rule of the plan applies at present, such as its hours."), on(web.T(r, "Change plan"), "change-plan", access.ServicesWrite)

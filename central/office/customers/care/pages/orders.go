@@ -135,11 +135,12 @@ func Costs(r *console.Request, customer, account string, p *care.Preview) templ.
 			{Title: web.T(r, "Item"), Cell: func(l care.PreviewLine) web.Cell { return previewItem(r, l, p.Currency) }},
 			{Title: web.T(r, "Amount"), Numeric: true, Cell: func(l care.PreviewLine) web.Cell { return web.AmountCell(r, l.Amount, p.Currency) }},
 		}, p.Lines, "")),
-		web.Facts(fact(web.T(r, "Fees until then"), p.FeesUntil), total,
+		web.Facts(fact(web.T(r, "Fees until then"), p.FeesUntil), total, fact(web.T(r, "Tax that the invoice adds"), p.Tax),
 			fact(web.T(r, "Deposit for equipment"), p.Deposit), fact(web.T(r, "Available now"), p.Available), fact(web.T(r, "Available afterwards"), p.Left),
 			fact(web.T(r, "Next fee, on {date}", web.Date(r, p.NextFeeAt)), p.NextFee), promotionFact(r, p.Promotions)),
 		when(p.Carried != "", web.Notice(web.Info, "",
 			web.T(r, "Unused days worth {amount} count towards the new plan's fees. They are not refunded.", web.Money(r, p.Carried, p.Currency)))),
+		frame.EndingDiscounts(r, p.Ends, p.Currency),
 		when(p.Short, web.Notice(web.Bad, web.T(r, "The balance does not cover this."),
 			web.T(r, "Logins will be refused until {amount} is paid.", web.Money(r, p.ToPay, p.Currency)), pay)),
 		limitNotice(r, customer, account, p),
@@ -203,4 +204,24 @@ func unbarPage(r *console.Request, o *status.Overview, s *status.Service) error 
 	title := web.T(r, "Lift the bar")
 	return renderAction(r, o, s, title, inside(r.Form.Post(""), paragraph(web.T(r, "Logins are accepted again, and fees resume.")),
 		Costs(r, o.ID, s.Account, &p), web.Submit(title, frame.Link(o.ID, ""))))
+}
+
+func renewPage(r *console.Request, o *status.Overview, s *status.Service) error {
+	if r.Submitted() {
+		if done, err := place(r, o, s, order{Action: feed.ActionRenew}, web.T(r, "The next period has begun.")); done {
+			return err
+		}
+	}
+	var p care.Preview
+	title := web.T(r, "Begin the next period now")
+	err := r.Get(web.URL(web.Path("/v1/subscriptions", s.ID, "order-preview"), "action", string(feed.ActionRenew)), &p)
+	if fault.Is(err, fault.Conflict) {
+		return renderAction(r, o, s, title, web.Notice(web.Warn, "", r.Explain(err)))
+	}
+	if err != nil {
+		return err
+	}
+	why := paragraph(web.T(r, "The fee is charged, and brings new volume. The days that are left of this period are not refunded."))
+	return renderAction(r, o, s, title, inside(r.Form.Post(""), why, Costs(r, o.ID, s.Account, &p),
+		when(!p.Short, web.Submit(title, frame.Link(o.ID, "")))))
 }

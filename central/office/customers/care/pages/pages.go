@@ -32,6 +32,7 @@ func Register(c *console.Console) {
 	p.Form(customer+"/reverse-payment", access.PaymentsReverse, reversePage)
 	p.Form(customer+"/discount", access.BalancesAdjust, onService(discountPage))
 	p.Form(customer+"/bar", access.ServicesWrite, onService(barPage))
+	p.Form(customer+"/renew", access.ServicesWrite, onService(renewPage))
 	p.Form(customer+"/unbar", access.ServicesWrite, onService(unbarPage))
 	p.Form(customer+"/password", access.ServicesWrite, onService(passwordPage))
 	p.Form(customer+"/disconnect", access.SessionsDisconnect, onService(disconnectPage))

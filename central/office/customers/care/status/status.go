@@ -146,6 +146,8 @@ type Plan struct {
 
 	Burstable bool `doc:"The 95th percentile above a committed rate is charged." json:"burstable,omitempty"`
 
+	RenewsEarly bool `doc:"When its included volume is used, the next period can begin at once." json:"renews_early,omitempty"`
+
 	Parts []BundlePart `doc:"Of a bundle." json:"parts,omitempty"`
 
 	NeedsUsageMoney bool `doc:"It has no allowance, so a login needs money beside the fee." json:"needs_usage_money"`
@@ -229,4 +231,10 @@ func TermOf(plan minterm.MinimumTerm, promotions []Promotion) minterm.MinimumTer
 		plan = cmp.Or(p.Term, plan)
 	}
 	return plan
+}
+
+// EndingDiscount is a promotion or a personal discount that ends with a plan change.
+type EndingDiscount struct {
+	Name   string `json:"name"`
+	Amount string `doc:"What it would have taken off the fees of the following year." json:"amount"`
 }

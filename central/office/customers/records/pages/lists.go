@@ -150,7 +150,7 @@ func ordersPage(r *console.Request) error {
 	var actions []web.Option
 	for _, a := range []feed.Action{
 		feed.ActionChange, feed.ActionBar, feed.ActionUnbar, feed.ActionPause, feed.ActionResume, feed.ActionTerminate,
-		feed.ActionMove, feed.ActionDebit, feed.ActionTransfer, feed.ActionBuy,
+		feed.ActionMove, feed.ActionDebit, feed.ActionTransfer, feed.ActionBuy, feed.ActionRenew,
 	} {
 		actions = append(actions, web.Option{Value: string(a), Label: frame.OrderName(r, string(a))})
 	}
