@@ -156,7 +156,7 @@ soak: ## many simulated runs of each world, and for each mutation of the rules t
 	RAPID_CHECKS=$(SEEDS) $(GO) test -count=1 -p 1 -timeout 600m $$(grep -rl --include='*_test.go' pgregory.net/rapid $(GO_DIRS) | xargs -n1 dirname | sort -u | sed 's|^|./|')
 	$(GO) test ./internal/testkit/moneytest -count=1 -v -timeout 600m -run '^TestRandomSequences$$' -days 365 -seeds $(SEEDS) -after $(AFTER)
 	$(GO) test ./internal/testkit/moneytest -count=1 -v -timeout 600m -run '^TestPairs$$' -all-variants
-	$(GO) test ./internal/testkit/moneytest -count=1 -timeout 600m -run '^TestLaws$$' -laws all -stories $(SEEDS) -after $(AFTER)
+	$(GO) test ./internal/testkit/moneytest -count=1 -timeout 600m -run '^TestLaws$$' -stories $(SEEDS) -after $(AFTER)
 	$(GO) test ./internal/testkit/moneytest -count=1 -timeout 60m -run ForecastOfMany -accounts 1000
 	$(GO) test ./internal/testkit/sim/mutation -count=1 -v -timeout 60m -search 500
 

@@ -21,6 +21,11 @@ type storyAction struct {
 
 func storyActions() []*storyAction {
 	sellsPacks := func(s *story) bool { return s.plans[s.sold].packs }
+	// Whether an early renewal is possible depends on the volume that is left, in which a twin may differ.
+	renews := func(s *story) bool {
+		p := s.plans[s.sold]
+		return p.data.allowance != "" && p.fee.days == p.fee.volumeDays && p.fee.days < 31 && s.twinLaw() < 0
+	}
 	return []*storyAction{
 		{name: "use", weight: 8, do: (*storyLine).download, usage: true},
 		{name: "pack", weight: 5, do: (*storyLine).buyPack, usage: true, fits: sellsPacks},
@@ -39,6 +44,7 @@ func storyActions() []*storyAction {
 		// An add-on requires one plan, so for its holder no other plan is equal.
 		{name: "add-on", weight: 2, do: (*storyLine).addTelevision, fits: func(s *story) bool { return s.twist != withoutMove }},
 		{name: "payment", weight: 7, do: (*storyLine).payPeriod, fits: func(s *story) bool { return s.account == shortOfIt }},
+		{name: "renew", weight: 4, do: (*storyLine).renewEarly, fits: renews},
 		{name: "move", do: (*storyLine).beMoved},
 	}
 }
@@ -87,6 +93,12 @@ func (l *storyLine) buyPack(x storyStep) string {
 		l.packs = append(l.packs, volumeAt{at: l.world.now, bytes: packVolume})
 	}
 	return fmt.Sprintf("Buy a pack of %d MB.", packVolume/megabyte)
+}
+
+func (l *storyLine) renewEarly(storyStep) string {
+	previewed := func() { l.get("/v1/subscriptions/"+l.service+"/order-preview?action=renew", nil) }
+	l.submit(previewed, "/v1/orders", object{"subscription": l.service, "action": "renew"}, nil)
+	return "Begin the next period now."
 }
 
 func (l *storyLine) buyExtra(x storyStep) string {
@@ -164,7 +176,7 @@ func (l *storyLine) changePlan(x storyStep) string {
 		l.expectFees("the change's preview", until, total)
 		return text
 	}
-	total := shown.Cost.Total + shown.ChargedAgain
+	total := shown.Cost.Total + shown.Cost.Tax + shown.ChargedAgain
 	for _, addOn := range shown.AddOns {
 		total += addOn.Total
 	}
@@ -287,7 +299,7 @@ func (l *storyLine) raisePrices(x storyStep) string {
 func (l *storyLine) addTelevision(x storyStep) string {
 	shown, done := l.submitChange(l.connection(l.s.id+"-tv", fmt.Sprint(l.login, "-tv", x.number)))
 	if done && !l.paused(x.day) { // otherwise it is first charged when the plan resumes
-		l.expectCost("the add-on's preview", shown.Cost.Total)
+		l.expectCost("the add-on's preview", shown.Cost.Total+shown.Cost.Tax)
 	}
 	return "Add an add-on of 31.00 a month, which is refundable and requires the first plan."
 }

@@ -26,7 +26,7 @@ func (l *storyLine) costBefore(x storyStep) {
 // expectCost wants the step to cost what its preview shows.
 //
 // Exception: with little money, a change may stay unpaid, and a refund may pay for another service.
-// Exception: with net prices, a preview may show all its amounts without tax. Each document rounds its tax.
+// Exception: a pause's preview has net prices without tax. Each document rounds its tax.
 func (l *storyLine) expectCost(what string, shown amount) {
 	if !l.s.ample() {
 		return
@@ -39,7 +39,8 @@ func (l *storyLine) expectCost(what string, shown amount) {
 			return
 		}
 		cost := l.cost() - l.before
-		same := cost == shown || l.s.hasNetPrices() && (withinCents(cost, shown, 2) || withinCents(cost, shown*119/100, 2))
+		untaxed := strings.Contains(what, "pause") && withinCents(cost, shown*119/100, 2)
+		same := cost == shown || l.s.hasNetPrices() && (withinCents(cost, shown, 2) || untaxed)
 		l.law(1, same, "%s shows %s, and the step has cost %s", what, shown, cost)
 	})
 }
@@ -73,13 +74,23 @@ func (l *storyLine) expectBills() {
 	}
 }
 
-// checkForecasts compares them with the statement, which has net prices without their tax.
+// checkForecasts compares them with the statement, which has net prices without their tax, and does not say which are.
 func (l *storyLine) checkForecasts() {
 	for _, f := range l.forecasts {
-		sum := l.feesOf(l.service, f.from, f.until)
-		// Exception: a preview may add the tax on net prices, to some or all of its fees.
-		taxed := l.s.hasNetPrices() && f.what != "the timeline"
-		same := sum == f.sum || taxed && withinCents(sum*119/100, f.sum, 2)
+		fees := l.feeLines(l.service, f.from, f.until)
+		sums := []amount{0} // with and without the tax of each fee
+		for _, fee := range fees {
+			for i := range sums {
+				if l.s.hasNetPrices() && f.what != "the timeline" {
+					sums = append(sums, sums[i]+fee*119/100)
+				}
+				sums[i] += fee
+			}
+		}
+		sum, cents := sums[0], amount(2*count(len(sums) > 1))
+		// A termination's preview knows what a credit note has already returned of its refund.
+		reduced := amount(count(strings.Contains(f.what, "termination"))) * l.reducedRefunds(f.from, f.until)
+		same := slices.ContainsFunc(sums, func(s amount) bool { return withinCents(s+reduced, f.sum, cents) })
 		l.law(1, same, "%s of %s shows %s until %s, and the fees were %s", f.what, f.from.Format("2 Jan 15:04"), f.sum,
 			f.until.In(storyZone()).Format("2 Jan 15:04"), sum)
 	}

@@ -98,12 +98,28 @@ type statementLine struct {
 	Amount, Owed             amount
 }
 
-// feesOf adds up a service's fees less their refunds in the statement. A minimum is charged like a fee, and is left out.
-func (l *storyLine) feesOf(service string, from, until time.Time) (sum amount) {
+// feeLines returns a service's fees and refunds in the statement. A minimum is charged like a fee, and is left out.
+func (l *storyLine) feeLines(service string, from, until time.Time) (fees []amount) {
 	for _, x := range l.statement {
 		fee := slices.Contains([]string{"recurring", "one_time", "credit", "owed"}, x.Kind) && !strings.Contains(x.Text, "/data/")
 		if fee && x.Subscription == service && !x.At.Before(from) && x.At.Before(until) {
-			sum += x.Owed - x.Amount
+			fees = append(fees, x.Owed-x.Amount)
+		}
+	}
+	return fees
+}
+
+func (l *storyLine) feesOf(service string, from, until time.Time) (sum amount) {
+	for _, fee := range l.feeLines(service, from, until) {
+		sum += fee
+	}
+	return sum
+}
+
+func (l *storyLine) reducedRefunds(from, until time.Time) (sum amount) {
+	for _, x := range l.statement {
+		if x.Kind == "refund_reduced" && !x.At.Before(from) && x.At.Before(until) {
+			sum -= x.Amount
 		}
 	}
 	return sum

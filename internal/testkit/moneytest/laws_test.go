@@ -11,7 +11,7 @@ import (
 
 var (
 	storyCount = flag.Int("stories", 16, "how many stories TestLaws plays, from the seed after -after")
-	chosenLaws = flag.String("laws", "1,2,4,5,7", "the `numbers` of the laws that must hold, or all")
+	chosenLaws = flag.String("laws", "all", "the `numbers` of the laws that must hold, or all")
 	omitParts  = flag.String("omit", "", "the `steps and features` that each story leaves out, such as 2,3,term")
 )
 

@@ -145,9 +145,14 @@ func (l *storyLine) checkFreeVolume() {
 // Exception: the first period has a whole allowance, although it may be charged by days.
 // Exception: a refund is for whole days, so a day whose volume is used in part may still be refunded.
 func (l *storyLine) volumePaidBy(p storyPeriod) int {
+	const cent = whole / 100
 	plan := l.planOfPeriod(p)
 	fee := l.s.plans[plan].fee
 	bytes := l.s.included(plan) * p.days() / max(fee.volumeDays, 1)
+	if fee.name == "arrears" { // it also charges the later days whose volume is used
+		bytes = max(bytes, l.s.included(plan)*int((p.Amount+p.Discount+p.Counted)/cent)/int(l.s.price(plan)/cent))
+		bytes += l.s.included(plan) / fee.volumeDays
+	}
 	var gift int
 	if localDay(p.From) == l.s.saleDay {
 		gift = max(l.s.included(plan)-bytes, 0)
@@ -162,13 +167,13 @@ func (l *storyLine) volumePaidBy(p storyPeriod) int {
 	if kept == paid {
 		return gift + bytes
 	}
-	const cent = whole / 100
 	return gift + bytes*int(kept/cent)/int(paid/cent) + bytes/max(p.days(), 1)
 }
 
 // checkVolumeIsPaid takes the periods around each download, and wants all that was used in them to be paid for.
 //
 // Exception: data is free on a flat plan and beyond a cap, and overage that is carried is written off at the end.
+// Exception: the volume of paused days can be used after the pause. Taking it away would break law 2.
 func (l *storyLine) checkVolumeIsPaid() {
 	if l.s.hasData("flat", "overage") || l.s.hasData("capped") && l.dataCharged() >= dataCap {
 		return
@@ -180,14 +185,21 @@ func (l *storyLine) checkVolumeIsPaid() {
 	for _, d := range l.downloads {
 		from, until := d.at, d.at.Add(time.Second)
 		for _, p := range l.periods {
-			if p.holds(d.at) && p.From.Before(from) {
+			if (p.holds(d.at) || localDay(p.Until) == localDay(d.at)) && p.From.Before(from) {
 				from = p.From
 			}
-			if p.holds(d.at) {
+			if p.holds(d.at) || l.s.plans[l.planOfPeriod(p)].fee.name == "arrears" && p.From.After(d.at) {
 				until = laterOf(until, p.Until)
 			}
 		}
+		for _, p := range slices.Backward(l.periods) { // a change or a pause cuts a period in arrears short
+			inArrears := l.s.plans[l.planOfPeriod(p)].fee.name == "arrears"
+			if inArrears && p.From.Before(from) && p.From.In(storyZone()).Month() == from.In(storyZone()).Month() {
+				from = p.From
+			}
+		}
 		paid := int(l.dataCharged()*megabyte/price) + volumeBetween(l.packs, time.Time{}, until)
+		paid += l.pausedVolume(until)
 		if l.s.hasData("rollover") {
 			paid += 50 * megabyte // the most that a period inherits
 		}
@@ -200,4 +212,16 @@ func (l *storyLine) checkVolumeIsPaid() {
 		l.law(4, used <= paid+megabyte, "%d MB were used from %s until %s, and only %d MB are paid for",
 			used/megabyte, localDay(from), localDay(until), paid/megabyte)
 	}
+}
+
+// pausedVolume is the most that the days can include which were paused before the last download up to an instant.
+func (l *storyLine) pausedVolume(until time.Time) (bytes int) {
+	var most int
+	l.s.eachPlan(func(plan int, _ bool) { most = max(most, (plan+1)*includedPerDay) })
+	for _, p := range l.pauses {
+		if volumeBetween(l.downloads, p[1].at(0, 0), until) > 0 {
+			bytes += int(p[1]-p[0]) * most
+		}
+	}
+	return bytes
 }

@@ -55,11 +55,11 @@ func (l *pairLine) expectCharge(what string, sum amount) {
 type shownChange struct {
 	At   time.Time
 	Cost struct {
-		Total     amount
-		FeesUntil amount `json:"fees_until"`
-		Short     bool
-		NextFee   amount    `json:"next_fee"`
-		NextFeeAt time.Time `json:"next_fee_at"`
+		Total, Tax amount
+		FeesUntil  amount `json:"fees_until"`
+		Short      bool
+		NextFee    amount    `json:"next_fee"`
+		NextFeeAt  time.Time `json:"next_fee_at"`
 	}
 	Termination struct{ Refund, Debt, Bonuses amount }
 	AddOns      []struct{ Total amount } `json:"add_ons"`
