@@ -291,7 +291,8 @@ var correctedIn050 = regexp.MustCompile(strings.Join([]string{
 // correctedIn060 matches the differences that the changelog announces for 0.6.0.
 var correctedIn060 = regexp.MustCompile(strings.Join([]string{
 	`^/v1/assurance \.rules had (2[068]|34) items and has 38$`,
-	`^/v1/taxes/report \.taxes had 0 items and has [12]$`, // it reads the invoices, which have the default tax
+	`^/v1/taxes/report \.taxes had 0 items and has [12]$`,                        // it reads the invoices, which have the default tax
+	`^/v1/notification-topics \.items\[0\]\.placeholders had 7 items and has 8$`, // {earlier}
 
 	// A rise of a price always sends its notice. The demo has just published one.
 	`^/v1/offerings/prepaid-volume/launch \.notice\.state was "not_sent" and is "sent"$`,

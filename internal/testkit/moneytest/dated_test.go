@@ -43,11 +43,6 @@ func (w dated) relocate(id, region string) {
 	w.advance(object{"by": "1hour"})
 }
 
-func (w dated) goOffline() {
-	w.setCut(true)
-	w.awaitOutage(w.node(mainRegion))
-}
-
 func downgrade(date string) object {
 	return object{"process": "plan_change", "offering": "home", "date": date}
 }

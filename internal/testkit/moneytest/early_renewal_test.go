@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"meridian/internal/web/webtest"
 )
 
 func TestTheNextPeriodBeginsWhenTheVolumeIsGone(t *testing.T) {
@@ -45,14 +47,28 @@ func TestTheNextPeriodBeginsWhenTheVolumeIsGone(t *testing.T) {
 	}
 	desk.get("/v1/subscriptions/desk/order-preview?action=renew", &shown)
 	desk.want("the preview", shown.Total+" "+dayOf(shown.NextFeeAt).String(), "30.00 2028-02-04")
-	desk.do("/v1/orders", renew("desk"), nil)
+	b := signedInBrowser(desk)
+	b.Open("/console/customers/desk")
+	b.See("the allowance is used up until")
+	b.Open("/console/customers/desk/renew?service=desk")
+	b.Check("renew")
+	b.Click("Begin the next period now")
+	b.See("The next period has begun.")
+	s.settle()
 	desk.wantRefused("/v1/orders", renew("desk"), "not used up")
 	poor.do("/v1/orders", renew("poor"), nil)
 	portal := own.signInToSelfCare()
 	portal.get("/my/api/services/own/renewal", &shown)
 	own.want("the preview in self-care", shown.Total, "30.00")
-	portal.post("/my/api/services/own/renewal", object{}, nil)
 	s.must(portal.err)
+	b.SetCookie("meridian_customer", portal.token)
+	b.Resize(375, 740)
+	b.Open("/my/services/own")
+	b.Click("Begin the next period now")
+	b.Check("my-renew")
+	b.Click("Buy for 30.00 EUR")
+	b.See("The next period has begun.")
+	b.Close()
 	s.settle()
 
 	for _, step := range []struct{ at, renewed string }{
@@ -74,4 +90,16 @@ func TestTheNextPeriodBeginsWhenTheVolumeIsGone(t *testing.T) {
 	desk.want("the error of an invoice", desk.err, "<nil>")
 	s.wantNoWrongFees()
 	s.verify()
+}
+
+func signedInBrowser(c *customer) *webtest.Browser {
+	const password = "a long enough password"
+	c.site.post("/v1/users", object{"login": "olga", "role": "admin"})
+	c.site.post("/v1/users/olga/sign-in/password", object{"password": password})
+	b := webtest.New(c.t, c.url)
+	b.Open("/console/sign-in")
+	b.Fill("Login", "olga")
+	b.Fill("Password", password)
+	b.Click("Sign in")
+	return b
 }

@@ -6,8 +6,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"meridian/internal/web/webtest"
 )
 
 // comingBills returns a service's next bills as text, and the sum of those before an instant.
@@ -151,16 +149,9 @@ func TestTheTimelineShowsWhatRegionsWillCharge(t *testing.T) {
 }
 
 func (c *customer) looksAtTheTimeline() {
-	const password = "a long enough password"
 	c.bill()
 	changeOn("2027-03-22", "big")(c)
-	c.site.post("/v1/users", object{"login": "olga", "role": "admin"})
-	c.site.post("/v1/users/olga/sign-in/password", object{"password": password})
-	b := webtest.New(c.t, c.url)
-	b.Open("/console/sign-in")
-	b.Fill("Login", "olga")
-	b.Fill("Password", password)
-	b.Click("Sign in")
+	b := signedInBrowser(c)
 	b.Open("/console/customers/" + c.id + "/service?service=" + c.id)
 	rows := []string{"Paused", "Refund of unused days", c.invoice.Number, "New plan: big", "20.00", "62.00"}
 	b.See(rows...)

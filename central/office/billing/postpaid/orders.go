@@ -53,7 +53,7 @@ type BookedCharge struct {
 // ChargesFor lists the charges with a reason that a payer and the accounts it pays for have got.
 func ChargesFor(ctx context.Context, tx store.Tx, payer, reason string) ([]BookedCharge, error) {
 	return db.Rows[BookedCharge](ctx, tx, "find charges by their reason", `SELECT id, invoice, created_at FROM adjustments
-		WHERE account IN (SELECT $1::TEXT UNION SELECT id FROM published.accounts WHERE payer = $1)
+		WHERE account IN (SELECT $1::TEXT UNION SELECT id FROM published.accounts WHERE payer = $1::TEXT)
 			AND kind = 'manual_charge' AND reason = $2 ORDER BY created_at, id`, payer, reason)
 }
 

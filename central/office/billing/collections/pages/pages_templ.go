@@ -6,13 +6,13 @@ package pages
 
 //lint:file-ignore SA4006 This context is only used if a nested component is present.
 
+import "github.com/a-h/templ"
+import templruntime "github.com/a-h/templ/runtime"
+
 import (
 	"meridian/central/core/access"
 	"meridian/central/office/billing/collections"
 	"meridian/internal/web"
-
-	"github.com/a-h/templ"
-	templruntime "github.com/a-h/templ/runtime"
 )
 
 func tableCard[T any](title string, columns []web.Column[T], rows []T, empty string) templ.Component {
