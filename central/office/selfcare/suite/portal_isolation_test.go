@@ -262,6 +262,9 @@ func (w walk) readOnly() {
 	for _, r := range w.routes {
 		if !r.Public && !endsSession(r.Path) {
 			got := w.call(agent, r, w.owner.ids, nil)
+			if rule := refusedByRule[r.ID]; rule != "" && strings.Contains(got.Body, rule) { // as for the owner
+				got.Status = 200
+			}
 			check(r.Pattern(), r.Changes || r.Private, got.Status, got.Body)
 		}
 	}

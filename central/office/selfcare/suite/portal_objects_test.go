@@ -24,6 +24,8 @@ var refusedByRule = map[string]string{
 	"redeem-voucher":   "no voucher has this code",
 	"rate-ticket":      "after it is closed",
 	"buy-turbo":        "a plan change is under way",
+	"renew-early":      "a plan change is under way",
+	"preview-renewal":  "no paid period that can end early",
 	"link-telegram":    "Telegram cannot be connected",
 	"cancel-scheduled": "not a change that you can cancel",
 	"buy-pack":         "your last purchase is still under way",
@@ -73,7 +75,9 @@ usage:
   - {name: data, unit: bytes, rates: [{price: 0.10 per GB}]}
   - {name: speed pack, unit: events, rates: [{price: "3.00"}]}
   - {name: turbo time, service: turbo, unit: seconds, counted: period, every: day, max_period: "2.00", rates: [{price: 0.50 per 30m, next: 30m}]}
-allowances: [{name: full speed, unit: bytes, amount: 5GB, sold_by: speed pack, valid_for: 30 days}]
+allowances:
+  - {name: included, unit: bytes, amount: 5GB, every: 30 days}
+  - {name: full speed, unit: bytes, amount: 5GB, sold_by: speed pack, valid_for: 30 days}
 profile: {up: 20Mbit, down: 200Mbit, session_limit: 1, interim: 60s}
 profiles: [{name: fast, up: 40Mbit, down: 500Mbit}]
 switches: [{when: [{kind: turbo}], profile: fast}]
