@@ -162,7 +162,7 @@ func (s *State) followPlans(sub *Subscription, wanted map[string]feed.Pause) (re
 		s.suspendAddOn(sub, want)
 	default:
 		s.beforeSubscription(sub)
-		sub.keeps().pauses = sub.orderedPauses()
+		s.keepPauses(sub, sub.orderedPauses())
 		if sub.Version++; !sub.stopped() && sub.Contract.Activated != 0 {
 			sub.Lapsed = true // until what begins now is paid
 		}

@@ -143,6 +143,22 @@ func (s *State) volumeOf(sub *Subscription, p *contract.Plan) (list []contract.V
 	return list
 }
 
+// arriveWithVolume finds the allowances that have their fee's days, which a move does not send: see balance.Made.Moving.
+func (s *State) arriveWithVolume(sub *Subscription) {
+	o := s.inForce(sub, s.seconds())
+	for i := 0; s.Level >= command.LevelIncluded && o != nil && i < len(o.Allowances); i++ {
+		a := &o.Allowances[i]
+		b := s.allowanceBucket(sub, a)
+		if b == nil || b.Made.From == 0 {
+			continue
+		}
+		if _, until, ok := s.fees(o).Included(&sub.Contract, a, b.Made.From); ok && until == b.Expires {
+			s.beforeBucket(b)
+			b.Made.ByFee = true
+		}
+	}
+}
+
 // sellerOf finds the terms of a bucket whose allowance the version in force lacks: those of the plan before, or
 // those of a pack in another version. It returns nil if there are none.
 func (s *State) sellerOf(sub *Subscription, b *balance.Bucket) (*version, *tariff.Allowance) {

@@ -90,6 +90,17 @@ func TestPlanChangeGivesEachPlansShare(t *testing.T) {
 }
 
 // Each order is on the first of 30 days, and the old plan costs 1.00 a day.
+func TestUsedVolumeCutsARefundAfterAMove(t *testing.T) {
+	plan := including("large", "data", 100)
+	r := newRegion(t, 100*eur, plan)
+	r.session(50 * megabyte)
+	r.moveTo("south")
+	r.settled()
+	to := arrive(t, r, 70*eur, 50*megabyte, plan)
+	to.executesAsQuoted(feed.ActionTerminate, "")
+	to.want("refunded", to.sum(journal.KindCredit), 15*eur)
+}
+
 func TestUsedVolumeCutsARefund(t *testing.T) {
 	for _, c := range []struct {
 		name     string

@@ -26,6 +26,7 @@ type counted struct {
 	by        journal.SessionKey // session that was rated last
 	fired     []string           // thresholds that were crossed
 	owed      bool               // nobody has paid what was charged last, a step that goes on maybe
+	paused    int64              // days of the period in pauses that have ended, where it has a minimum
 }
 
 // byPeriod tells whether the i-th meter is counted by period.
@@ -264,6 +265,7 @@ func (v *version) lasting(fired []string) (kept []string) {
 const (
 	hasLedger = 1 << 32 // there is one behind it
 	isOwed    = 1 << 33
+	hasPaused = 1 << 34
 )
 
 func appendCounted(w *canon.Writer, list []counted) {
@@ -278,6 +280,9 @@ func appendCounted(w *canon.Writer, list []counted) {
 		if c.owed {
 			version |= isOwed
 		}
+		if c.paused > 0 {
+			version |= hasPaused
+		}
 		w.Uvarint(version)
 		w.String(c.component)
 		w.Varint(c.from)
@@ -291,6 +296,9 @@ func appendCounted(w *canon.Writer, list []counted) {
 		}
 		if !c.bears.Empty() {
 			appendLedger(w, &c.bears)
+		}
+		if c.paused > 0 {
+			w.Uvarint(uint64(c.paused))
 		}
 	}
 }
@@ -308,7 +316,10 @@ func readCounted(r *canon.Reader, t *texts) (list []counted) {
 		if version&hasLedger != 0 {
 			c.bears = readLedger(r)
 		}
-		if version >= isOwed<<1 || version&hasLedger != 0 && c.bears.Empty() {
+		if version&hasPaused != 0 {
+			c.paused = int64(r.Uint32())
+		}
+		if version >= hasPaused<<1 || version&hasLedger != 0 && c.bears.Empty() || version&hasPaused != 0 && c.paused == 0 {
 			r.Fail("version %d of what %s has counted is above 32 bits", version, c.component)
 		}
 		list = append(list, c)

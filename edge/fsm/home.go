@@ -346,6 +346,7 @@ func (s *State) applyHome(e *feed.Home, ver uint64) {
 	for _, sub := range subs {
 		if sub != nil {
 			s.arriveOverLimit(sub)
+			s.arriveWithVolume(sub)
 			s.renewSoon(sub)
 		}
 	}

@@ -37,6 +37,7 @@ func (s *State) minimums(sub *Subscription, o *version, at int64) {
 		have := sub.countedOf(o, o.Usage[i].Name)
 		if have == nil && o.Usage[i].MinPeriod > 0 {
 			k, next := s.countOf(sub, o, i, s.seconds())
+			next.paused = sub.pausedIn(&next)
 			s.keepCount(sub, k, next, s.seconds())
 			have = sub.countedOf(o, next.component)
 		}
@@ -131,6 +132,7 @@ func (s *State) leastOf(sub *Subscription, o *version, c *counted) journal.Least
 	}
 	if s.Level >= command.LevelSold {
 		l.Days, l.Of = v.plan.DaysSince(s.minimumSince(sub, c.component), c.from, c.until)
+		l.Days = max(l.Days-c.paused-s.daysPaused(sub, v, c, c.until), 0)
 	}
 	l.Minimum = v.Minimum(c.component, l.Days, l.Of)
 	return l
@@ -176,10 +178,10 @@ func (s *State) minimumLag() int64 {
 }
 
 // payLeast charges what an ended period lacks of its minimum. It was used up: what no money
-// pays is owed. Who is not served at its end owes nothing.
+// pays is owed. Who is barred or unpaid at its end owes nothing, and below level 10 neither does who is paused.
 func (s *State) payLeast(sub *Subscription, o *version, c *counted, l journal.Least) {
 	short := int64(l.Minimum - l.Usage)
-	if short <= 0 || sub.stopped() || sub.unpaid(o) {
+	if short <= 0 || sub.Barred || sub.stopped() && s.Level < command.LevelSold || sub.unpaid(o) {
 		return
 	}
 	unit := journal.Unit(o.Currency)

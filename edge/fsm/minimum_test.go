@@ -207,3 +207,37 @@ func TestAMinimumCountsTheDaysOfThePlansThatHaveIt(t *testing.T) {
 		r.want(c.name, r.least(), c.want)
 	}
 }
+
+// The minimum is 2.00 a month, of which the 17 days of January cost 1.10. February has 28 days, and March 31.
+func TestAMinimumIsDueForTheDaysThatAreNotPaused(t *testing.T) {
+	const day = 86400
+	for _, c := range []struct {
+		name        string
+		from, until int64
+		meanwhile   feed.Order // on 10 February
+		want        money.Amount
+	}{
+		{"half of February", february + 7*day, february + 21*day, feed.Order{}, 1_000_000 + 2*eur},
+		{"all of February", february, march, feed.Order{}, 2 * eur},
+		{"over the end of February", february + 21*day, march + 9*day, feed.Order{}, 1_500_000 + 1_420_000},
+		{"before a plan change", february, february + 7*day,
+			feed.Order{Action: feed.ActionChange, Offering: "next"}, 1_500_000 + 2*eur},
+		{"with a plan change", february + 7*day, february + 21*day,
+			feed.Order{Action: feed.ActionChange, Offering: "next"}, 1_000_000 + 2*eur},
+		{"into a suspension that lasts", february + 7*day, february + 21*day,
+			feed.Order{Action: feed.ActionPause, To: feed.PauseDebt}, 500_000},
+	} {
+		next := atLeast()
+		next.ID = "next"
+		r := newRegion(t, 100*eur, atLeast(), next)
+		r.pause("trip", c.from, c.until)
+		r.reach(february + 9*day)
+		if c.meanwhile.Action != "" {
+			r.want(c.name, r.answer(c.meanwhile), "executed")
+		}
+		r.reach(february + 22*day)
+		r.reloaded()
+		r.reach(april + 3600)
+		r.want(c.name, 100*eur-1_100_000-r.available(), c.want)
+	}
+}

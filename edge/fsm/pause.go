@@ -167,7 +167,7 @@ func (s *State) endPause(sub *Subscription, o *feed.Order) (refused string) {
 	for _, p := range ended {
 		s.withdraw(sub, feed.PauseEnd(p.Order))
 	}
-	sub.keeps().pauses = left
+	s.keepPauses(sub, left)
 	s.refundPaused(sub)
 	s.resume(sub)
 	return ""

@@ -20,7 +20,11 @@ const maxBill = 64
 func (s *State) renewFees(sub *Subscription) {
 	now := s.seconds()
 	s.refundPaused(sub)
-	if sub.Terminated || sub.stopped() || now == 0 {
+	if sub.Terminated || now == 0 {
+		return
+	}
+	if sub.stopped() {
+		s.minimumsInPause(sub)
 		return
 	}
 	s.beforeSubscription(sub)

@@ -53,6 +53,7 @@ type contracted struct {
 	retry  int64 // of a lapsed one: when its money will be enough; 0 = never
 
 	minimumSince map[string]int64 // by component: see beginMinimums
+	pauses       []contract.Pause // oldest first; the last one has no end while it runs
 }
 
 // plan is the version in force, linked to the one before while the contract is still on that.
@@ -128,10 +129,12 @@ func (t *Trial) life(e *Event, lang why.Language, out *[]Rated) {
 		list, err := c.plan().Cancel(c.state, c.withVolume(), at)
 		t.conclude(e, c, list, err, lang, out)
 	case eventPause:
+		c.beginPause(at)
 		list, err := c.plan().Suspend(c.state, &c.facts, at)
 		c.lapsed, c.retry = false, 0 // no money restarts it before the pause ends
 		t.conclude(e, c, list, err, lang, out)
 	case eventResume:
+		c.endPause(at)
 		list, err := c.plan().RefundPaused(c.state, c.withVolume(), at, true)
 		t.conclude(e, c, list, err, lang, out)
 		c.lapsed = c.lapsed || c.state.Paused != 0

@@ -110,6 +110,9 @@ func TestLife(t *testing.T) {
 				"fee fee 13.33, 10 of 30 days; referral 0.00; referral 0.00"},
 		{"a newcomer brings something once, and was brought himself", "activate,basic,2026-03-31T00:00:00Z\nreferral,,2026-03-31T00:00:00Z,5.00\nreferral,,2026-03-31T00:00:00Z,5.00\nwelcome,,2026-03-31T00:00:00Z,9.99\nwelcome,,2026-03-31T00:00:00Z,20.00\n", "",
 			"one-time set-up 5.00; fee fee 1.00, 1 of 31 days; referral 0.00 (friend 3.00); referral 0.00; welcome 0.00; welcome 0.00 (hello 2.00)"},
+		{"a minimum for the days before a pause",
+			"activate,basic,2026-03-01T00:00:00Z\npause,,2026-03-11T00:00:00Z\nrenew,,2026-04-05T00:00:00Z\n", "",
+			"one-time set-up 5.00; fee fee 31.00; credit fee -21.00, 21 of 31 days; minimum data 0.65"},
 		{"a pause is not owed", "activate,large,2026-03-30T00:00:00Z\npause,,2026-03-31T00:00:00Z\nrenew,,2026-04-05T00:00:00Z\n,,2026-04-05T00:00:00Z,1GB\nresume,,2026-04-30T00:00:00Z\n", "",
 			"fee access 4.00, 2 of 31 days; credit access -2.00, 1 of 2 days; data 0.00, the subscription is paused; fee access 2.07, 1 of 30 days"},
 	} {

@@ -1,10 +1,12 @@
 package trial
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"meridian/internal/pure/charging"
+	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/rating"
 	"meridian/internal/pure/tariff"
@@ -38,6 +40,33 @@ func (c *contracted) beginMinimums(from, to *version, at int64) {
 	}
 }
 
+func (c *contracted) paused() bool { return len(c.pauses) > 0 && c.pauses[len(c.pauses)-1].Until == 0 }
+
+func (c *contracted) beginPause(at int64) {
+	if !c.paused() {
+		c.pauses = append(c.pauses, contract.Pause{From: at})
+	}
+}
+
+func (c *contracted) endPause(at int64) {
+	if c.paused() {
+		c.pauses[len(c.pauses)-1].Until = at
+	}
+}
+
+// daysPaused counts the paused days of a period.
+func (c *contracted) daysPaused(from, until int64) (days int64) {
+	for _, p := range c.pauses {
+		days += c.p.v.plan.DaysOff(p.From, cmp.Or(p.Until, until), from, until)
+	}
+	return days
+}
+
+// owesMinimum reports whether the service is served, or was until its pause began.
+func (c *contracted) owesMinimum() bool {
+	return c.served() || c.paused() && c.state.Ended == 0 && c.state.Paused >= c.pauses[len(c.pauses)-1].From
+}
+
 // byPeriod are the components that are counted by period, those of versions before among them:
 // the last period of one that is left out is charged once it is over.
 func (p *person) byPeriod() (list []*tariff.Usage) {
@@ -68,11 +97,12 @@ func (t *Trial) minimums(e *Event, c *contracted, at int64, lang why.Language, o
 			begin, until := c.p.v.within(u.CountedEvery(), tariff.Calendar, c.p.began, k.until.Add(-time.Second))
 			since := max(c.state.Activated, c.minimumSince[u.Name])
 			days, of := c.p.v.plan.DaysSince(since, begin.Unix(), until.Unix())
+			days -= c.daysPaused(max(since, begin.Unix()), until.Unix())
 			least := t.least(c.p, u.Name, begin, days, of)
 			if least == 0 && u.MinPeriod == 0 {
 				break // the next usage begins anew
 			}
-			if short := least - k.session.State.Charged; short > 0 && c.served() {
+			if short := least - k.session.State.Charged; short > 0 && c.owesMinimum() {
 				r := t.row(e, c, ratedMinimum, u.Name, k.until.Unix())
 				r.From, r.Until = begin.Format(time.RFC3339), until.Format(time.RFC3339)
 				t.pay(c.p, &r, short)

@@ -9,6 +9,7 @@ import (
 
 	"meridian/central/base/store"
 	"meridian/central/core/ledger"
+	"meridian/central/core/orders"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/replay"
@@ -57,7 +58,16 @@ func (l *least) countDays(x *run) {
 		since = cmp.Or(k.FirstDay, since)
 	}
 	l.days, l.of = x.new.plan.DaysSince(since, l.from, l.until)
+	counted := max(since, l.from) // pauses can overlap
+	for _, p := range slices.SortedFunc(slices.Values(k.pauses), byStart) {
+		if ends := cmp.Or(p.EndedAt/1_000_000, l.until); p.StartedAt != 0 {
+			l.days -= x.new.plan.DaysOff(p.StartedAt/1_000_000, ends, counted, l.until)
+			counted = max(counted, ends)
+		}
+	}
 }
+
+func byStart(a, b orders.Pause) int { return cmp.Compare(a.StartedAt, b.StartedAt) }
 
 // minima finds the periods of an account that cost something at least.
 func (s *Service) minima(ctx context.Context, tx store.Tx, x *run, entries []ledger.Record) error {

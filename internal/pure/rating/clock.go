@@ -21,6 +21,13 @@ func (p *Plan) DaysSince(since, from, until int64) (days, of int64) {
 	return max(last-start+1, 0), last - first + 1
 }
 
+// DaysOff returns how many days of a calendar period a pause takes: its first day, and not the day on which it ends.
+func (p *Plan) DaysOff(begins, ends, from, until int64) int64 {
+	first, _ := p.Local(max(begins, from))
+	next, _ := p.Local(min(ends, until))
+	return max(next-first, 0)
+}
+
 // Instant is when the offering's zone shows a second of a day: the first of two
 // when the clocks are put back, and as long after the change as it would have been
 // when they are put forward.
