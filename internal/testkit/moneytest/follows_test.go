@@ -28,12 +28,15 @@ func TestWhatFollowsFromAThingGoesWithIt(t *testing.T) {
 	t.Parallel()
 	tv := "{id: tv, name: tv, currency: EUR, zone: " + zone + ", services: [tv], requires: [rising], " +
 		"term: {months: 12, exit_fee: 48.00}, recurring: [{name: fee, tax: STD, price: 31.00" + from27th + "}]}\n"
+	films := "{id: films, name: films, currency: EUR, zone: " + zone + ", services: [tv], requires: [old], " +
+		"recurring: [{name: fee, tax: STD, price: 365.00, every: 365 days}]}\n"
 	w := followers{start: time.Date(2027, time.December, 27, 14, 0, 0, 0, berlin())}
 	w.sandbox = retirementSandbox(t, speedPlan("home", 10, "31.00"+from27th, ""), fmt.Sprintf(dataPlan, "20.00"),
 		speedPlan("credit", 10, "60.00, day: 27, "+calendarMonth, includedCredit),
 		speedPlan("daily", 10, "1.00, every: day, anchor: calendar", ""),
 		speedPlan("year", 10, "365.00, every: 365 days", ""), speedPlan("week", 10, "7.00, every: 7 days", ""),
 		speedPlan("bound", 10, "62.00, every: 30 days", "term: {months: 12, exit_fee: 120.00}"),
+		speedPlan("dear", 10, "62.00"+from27th, ""), speedPlan("old", 10, "31.00"+from27th, ""), films,
 		speedPlan("rising", 10, "31.00"+from27th, boundTerm), tv)
 	w.post("/v1/collections/calendar", object{"weekend": []string{}, "holidays": []string{}, "from_hour": 0, "until_hour": 24})
 	w.post("/v1/collections/policies", object{"class": "standard", "active": true, "minimum": "0", "steps": []object{
@@ -42,7 +45,8 @@ func TestWhatFollowsFromAThingGoesWithIt(t *testing.T) {
 	w.post("/v1/collections/policies", object{"class": "trusted", "active": true, "minimum": "0", "steps": []object{
 		{"days": 3, "action": "terminate"},
 	}})
-	later := []func(){w.exitFees(), w.lateFees(), w.reratedInvoice(), w.callCredit(), w.twoUnpaidInvoices(), w.freeExit(), w.imposedEnds()}
+	later := []func(){w.exitFees(), w.lateFees(), w.reratedInvoice(), w.callCredit(), w.twoUnpaidInvoices(), w.freeExit(), w.imposedEnds(),
+		w.imposedEndOfCarriedDays(), w.addOnEndedByAMove()}
 	w.advance(object{"to": "2028-01-07T09:00:00+01:00"})
 	for _, check := range later {
 		check()
@@ -231,4 +235,23 @@ func (w followers) imposedEnds() func() {
 			c.want("the unused days of "+id, []amount{c.balance(id), c.payable(id)}, want)
 		}
 	}
+}
+
+// The whole year is carried over to a plan of 2.00 a day.
+func (w followers) imposedEndOfCarriedDays() func() {
+	c := w.subscribers("year", "upgraded")["upgraded"]
+	c.bill()
+	c.pay("365.00", "")
+	c.changeService(object{"process": "plan_change", "offering": "dear", "date": "now"})
+	m := c.impose(object{"action": "terminate", "caused_by": "operator", "when": "2028-01-06"})
+	c.want("the preview of an end after eleven days", c.massTotal(m).Amount, "-343.00")
+	return func() { c.want("the carried days", []amount{c.balance(c.id), c.payable(c.id)}, "[343.00 343.00]") }
+}
+
+func (w followers) addOnEndedByAMove() func() {
+	c := w.subscribers("old", "moved")["moved"]
+	c.do("/v1/subscriptions", object{"account": c.id, "home": "main", "login": "moved-films", "password": "secret",
+		"offering": "films"}, nil)
+	c.moveTo("home", "2028-01-06")
+	return func() { c.want("a month of the plan, and ten days of the add-on's year", c.balance(c.id), "-41.00") }
 }

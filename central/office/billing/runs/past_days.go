@@ -56,10 +56,16 @@ type difference struct {
 func differenceTo(
 	ctx context.Context, tx store.Tx, sub *accounts.Subscription, periods []*timeline.Period, end charged.End,
 ) (difference, error) {
+	var carried []timeline.Overcharge
 	if end.Imposed {
+		var err error
+		if carried, err = timeline.UnusedCarried(periods, end.At); err != nil {
+			return difference{}, err
+		}
 		periods = asRefundable(periods, end)
 	}
 	fees, surplus, err := timeline.Overcharges(periods, end.At)
+	fees = append(fees, carried...)
 	if err != nil || !end.Backdated {
 		return difference{fees: fees}, err
 	}
@@ -78,9 +84,7 @@ func asRefundable(periods []*timeline.Period, end charged.End) (out []*timeline.
 	for _, p := range periods {
 		switch {
 		case p.Fee.Due != tariff.Arrears && !contract.Refundable(p.Fee) && p.Until.After(end.At):
-			period, fee := *p, *p.Fee
-			fee.Cancel, period.Fee = tariff.PartCredit, &fee
-			out = append(out, &period)
+			out = append(out, p.AsRefundable())
 		case end.Backdated:
 			out = append(out, p)
 		}

@@ -3,7 +3,10 @@ package timeline
 import (
 	"time"
 
+	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
+	"meridian/internal/pure/region/uptime"
+	"meridian/internal/pure/tariff"
 )
 
 // creditable returns what is left of one of the period's invoiced lines after its credits and the money that was
@@ -74,4 +77,50 @@ func CreditLimit(periods []*Period, invoice string, line int, now time.Time) (mo
 		}
 	}
 	return most, limited
+}
+
+// UnusedCarried returns the money that was carried away from each period, and that has paid for no day up to a second.
+func UnusedCarried(periods []*Period, lastSecond time.Time) (out []Overcharge, _ error) {
+	at := lastSecond.Unix()
+	spent := map[*Period]money.Amount{}
+	for _, p := range periods {
+		used, err := p.valueUsedBy(at)
+		if err != nil {
+			return nil, err
+		}
+		for _, s := range p.Sources { // carried value pays for a period's first days
+			spent[s.Period] += min(s.Amount, used)
+			used = max(used-s.Amount, 0)
+		}
+	}
+	for _, p := range periods {
+		cut := &p.entry.Cut
+		unused := min(cut.Carried, p.Paid-cut.Refunded) - spent[p]
+		if unused > 0 && p.Origin == Charged && cut.At <= at {
+			out = append(out, Overcharge{p, unused, uptime.Span{From: p.Stop.Unix(), To: p.Until.Unix()}})
+		}
+	}
+	return out, nil
+}
+
+// valueUsedBy returns the part of the period's value that is for the days up to a second.
+func (p *Period) valueUsedBy(at int64) (money.Amount, error) {
+	switch {
+	case p.entry.From > at:
+		return 0, nil
+	case p.Fee.Due == tariff.Arrears || p.entry.Until <= at:
+		return p.Value, nil
+	}
+	unused, err := p.AsRefundable().returnedBy(at)
+	return max(p.Value-unused, 0), err
+}
+
+// AsRefundable returns the period with the rule that refunds unused days, unless its fee has a refund rule.
+func (p *Period) AsRefundable() *Period {
+	if contract.Refundable(p.Fee) {
+		return p
+	}
+	period, fee := *p, *p.Fee
+	fee.Cancel, period.Fee = tariff.PartCredit, &fee
+	return &period
 }

@@ -26,9 +26,9 @@ type Overcharge struct {
 // Overcharges compares what an ended service stands charged with what an end in an earlier second would have left. It
 // takes the difference from the newest periods first, and never charges more.
 //
-// Compensation for an outage after that second, also as goodwill, has returned some of the difference already. Other
-// credits are kept, so the caller must limit each amount to what is left of its line. surplus is what the service has got
-// back beyond the difference.
+// Credits for particular days after that second have returned some of the difference already. They are for an outage,
+// also as goodwill, or for an order that came late. Credits for whole lines are kept, so the caller must limit each amount
+// to what is left of its line. surplus is what the service has got back beyond the difference.
 func Overcharges(periods []*Period, lastSecond time.Time) (out []Overcharge, surplus money.Amount, _ error) {
 	at := lastSecond.Unix()
 	var total money.Amount
@@ -116,16 +116,29 @@ func Forfeit(ctx context.Context, tx store.Tx, env *feature.Env, account string)
 	return sum, nil
 }
 
-// compensatedFrom returns the compensation for the outages from an instant on, and their time.
+// compensatedFrom returns the credits for particular days from an instant on, and their time.
 func (p *Period) compensatedFrom(from int64) (sum money.Amount, lost []uptime.Span) {
 	given := slices.Concat(p.Reductions, p.Goodwill)
 	for i := range given {
 		r := &given[i]
-		later := r.Lost.Within(from, math.MaxInt64)
-		sum += p.Plan.Currency.Round(fractionOf(r.Amount, later.Seconds(), r.Lost.Seconds()))
+		all := p.timeOf(r)
+		later := all.Within(from, math.MaxInt64)
+		sum += p.Plan.Currency.Round(fractionOf(r.Amount, later.Seconds(), all.Seconds()))
 		lost = append(lost, later...)
 	}
 	return sum, lost
+}
+
+// timeOf returns the time that a credit is for, unless that is all of its line's.
+func (p *Period) timeOf(r *Reduction) uptime.Spans {
+	if r.Lost != nil || r.line == nil {
+		return r.Lost
+	}
+	line := p.spanOf(r.line.First, r.line.Last)
+	if r.From.Unix() <= max(line.From, p.From.Unix()) && r.Until.Unix() >= min(line.To, p.Until.Unix()) {
+		return nil
+	}
+	return uptime.Spans{{From: r.From.Unix(), To: r.Until.Unix()}}
 }
 
 // daysAfter returns the time that an earlier end gives back, without outages at its start and its end.

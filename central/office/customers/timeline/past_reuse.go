@@ -57,7 +57,7 @@ func closingCharges(
 ) ([]contract.Charge, error) {
 	from, second := x.Plan.At(x.Now), max(at.Unix(), x.Now)
 	if offering == "" {
-		return from.Cancel(x.State.Clone(), nil, second)
+		return from.Cancel(x.State.Clone(), x.Facts(from), second)
 	}
 	to, err := OnSale(ctx, tx, offering, at)
 	if err != nil {
@@ -67,7 +67,7 @@ func closingCharges(
 	if err != nil {
 		return nil, err
 	}
-	return contract.Change(from, next, x.State.Clone(), nil, second)
+	return contract.Change(from, next, x.State.Clone(), x.Facts(from), second)
 }
 
 func reuseOf(periods []*Period) Reuse {

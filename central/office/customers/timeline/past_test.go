@@ -158,3 +158,40 @@ func compareEnds(t *testing.T, plans pastPlans, steps []string) error {
 	}
 	return nil
 }
+
+// The month of 31.00 is refundable. The service ends on the 25th, as of the 15th: ten days are to be credited.
+func TestABackdatedEndGivesNoDayBackTwice(t *testing.T) {
+	fee := tariff.Recurring{
+		Name: "fee", Price: 31 * money.Micro, Every: tariff.Period{Unit: tariff.Month, Count: 1},
+		Anchor: tariff.Calendar, Proration: tariff.ActualDays, Cancel: tariff.PartCredit,
+	}
+	o := &tariff.Offering{ID: "first", Version: 1, Currency: "EUR", Zone: "UTC", Recurring: []tariff.Recurring{fee}}
+	o.Name, o.Service, o.Overrun = o.ID, "internet", tariff.Owed
+	o.Profile = tariff.Profile{SessionLimit: 1, InterimSeconds: 60}
+	plans := newPastPlans(&Catalog{versions: map[string][]*tariff.Offering{"first": {o}}})
+	date := func(day int) time.Time { return time.Unix(january(day, 0), 0) }
+	for _, c := range []struct {
+		name        string
+		first, last int
+		want        money.Amount
+	}{
+		{"a late pause before the end", 10, 13, 10},
+		{"a late pause around the end", 14, 17, 8},
+		{"a late pause after the end", 20, 23, 6},
+		{"goodwill on the whole line", 3, 31, 10},
+	} {
+		var s pastService
+		s.charged, s.elsewhere = feed.PeriodsOf(playLedger(t, plans, nil, january(25, 12)).entries)
+		periods, err := s.periods(plans)
+		if err != nil {
+			t.Fatal(err)
+		}
+		p := periods[0]
+		credit := Reduction{Amount: 4 * money.Micro, line: &PeriodLine{First: p.Date(date(3)), Last: p.Date(date(31))}}
+		p.addCredit(credit, p.spanOf(p.Date(date(c.first)), p.Date(date(c.last))))
+		found, _, err := Overcharges(periods, date(16).Add(-time.Second))
+		if err != nil || len(found) != 1 || found[0].Amount != c.want*money.Micro {
+			t.Errorf("%s: %v, %v, want %d.00", c.name, found, err, c.want)
+		}
+	}
+}
