@@ -60,37 +60,6 @@ func PeriodEnd(ctx context.Context, tx store.Tx, env *feature.Env, sub *accounts
 	}), nil
 }
 
-// PausePreview is what a pause will refund and charge, by the centre's records.
-type PausePreview struct {
-	Currency string `json:"currency"`
-	AtStart  string `doc:"Charges less refunds when the pause starts." json:"at_start" needs:"money:read"`
-	AtEnd    string `doc:"Charges less refunds after that, up to the end of the pause." json:"at_end,omitempty" needs:"money:read"`
-}
-
-// Total adds up both amounts.
-func (p PausePreview) Total() (money.Amount, error) {
-	start, err := money.Parse(p.AtStart)
-	if err != nil || p.AtEnd == "" {
-		return start, err
-	}
-	end, err := money.Parse(p.AtEnd)
-	return start + end, err
-}
-
-// PreviewPause estimates a pause. from and until are Unix seconds; 0 is now, and no end.
-func PreviewPause(ctx context.Context, tx store.Tx, env *feature.Env, sub *accounts.Subscription, from, until int64) (PausePreview, error) {
-	line, err := timeline.LoadOne(ctx, tx, env, sub)
-	if err != nil {
-		return PausePreview{}, err
-	}
-	atStart, atEnd, err := line.EstimatePause(ctx, tx, env, contract.Pause{From: from, Until: until})
-	out := PausePreview{Currency: string(line.Held().Currency), AtStart: atStart.String()}
-	if until != 0 {
-		out.AtEnd = atEnd.String()
-	}
-	return out, err
-}
-
 // checkAhead bounds the work of a forecast.
 func (s *service) checkAhead(at time.Time) error {
 	if at.After(s.Now().AddDate(2, 0, 0)) {

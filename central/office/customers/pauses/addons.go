@@ -45,6 +45,7 @@ func (s *Service) PreviewAll(ctx context.Context, tx store.Tx, in Request) (out 
 		if err != nil {
 			return out, err
 		}
+		out.AddTaxOf(cost)
 		o := account.Offering(list[i].ID)
 		out.AddOns = append(out.AddOns, addons.PausedAddOn{Subscription: list[i].ID, Plan: naming.Of(ctx, o.Name,
 			o.Names), AtStart: cost.AtStart, AtEnd: cost.AtEnd})

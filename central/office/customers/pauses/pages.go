@@ -104,7 +104,7 @@ func costFacts(ctx context.Context, from, until string, cost PreviewWithAddOns) 
 		title, amounts := addons.PauseText(ctx, x, cost.Currency)
 		facts = append(facts, web.Fact{Label: web.T(ctx, "Add-on"), Value: web.Text(title).WithNote(amounts)})
 	}
-	return facts
+	return append(facts, money(web.T(ctx, "Tax that the invoice adds"), cost.Tax))
 }
 
 // finish waits briefly for an order that is due at once, and leads to the customer's page with its outcome.

@@ -10,8 +10,12 @@ import (
 )
 
 // Charges returns the lines of Walk, without tax. Carried value is no line, because it moves no money.
-func (l *Line) Charges(until int64) (lines []change.Line, _ error) {
+func (l *Line) Charges(until int64) ([]change.Line, error) {
 	bills, err := l.Walk(until)
+	return l.linesOf(bills), err
+}
+
+func (l *Line) linesOf(bills []Bill) (lines []change.Line) {
 	began := map[string]int64{} // the start of each fee's running period
 	for _, f := range l.present.State.Former {
 		began[f.Component] = f.From
@@ -39,7 +43,7 @@ func (l *Line) Charges(until int64) (lines []change.Line, _ error) {
 			})
 		}
 	}
-	return lines, err
+	return lines
 }
 
 // KindOf names the kind of a charge for a change.Line.

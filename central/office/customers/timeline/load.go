@@ -144,7 +144,7 @@ func (l *loader) readPauses(ctx context.Context) error {
 			s.LivePauses = append(s.LivePauses, *p)
 		}
 		if p.State == orders.PauseActive {
-			s.pauses = append(s.pauses, contract.Pause{From: min(time.UnixMicro(p.StartedAt).Unix(), l.now), Until: p.Until})
+			s.pauses = append(s.pauses, runningPause(p, l.now))
 		} else if p.Live() && !p.Ending {
 			s.pauses = append(s.pauses, contract.Pause{From: max(p.From, l.now+1), Until: p.Until})
 		}

@@ -2,8 +2,12 @@ package timeline
 
 import (
 	"context"
+	"slices"
+	"time"
 
 	"meridian/central/base/store"
+	"meridian/central/core/orders"
+	"meridian/central/office/kit/change"
 	"meridian/central/office/kit/feature"
 	"meridian/central/office/kit/regionlevel"
 	"meridian/internal/pure/contract"
@@ -11,33 +15,58 @@ import (
 	"meridian/internal/pure/rating"
 )
 
-// EstimatePause returns the charges less refunds of one more pause: at its start, and from then up to its end. From is 0
-// for now.
+// EstimatePause returns the charges and refunds of one more pause: those of its start, and those from then up to its end.
+// From is 0 for now.
 func (l *Line) EstimatePause(
 	ctx context.Context, tx store.Tx, env *feature.Env, p contract.Pause,
-) (atStart, atEnd money.Amount, _ error) {
+) (atStart, later []change.Line, _ error) {
 	staysPaid, err := regionlevel.Reached(ctx, tx, env, l.Home, regionlevel.PaidPause)
 	if err != nil {
-		return 0, 0, err
-	}
-	credited, err := creditedPeriods(ctx, tx, env, l.ID)
-	if err != nil {
-		return 0, 0, err
+		return nil, nil, err
 	}
 	p.From = max(p.From, l.now+1)
 	paused := l.WithPause(p)
 	if !staysPaid {
 		paused.present.Plan = l.present.Plan.Under(rating.Before{RefundsPauseAhead: true, DaysByHour: true})
 	}
-	bills, err := paused.Walk(max(p.From, p.Until))
-	for _, b := range bills {
-		if b.At == p.From {
-			atStart = b.Total
-		} else if b.At > p.From {
-			atEnd += b.Total + creditedPart(credited, b.Steps)
+	lines, err := paused.chargesAfterCredits(ctx, tx, env, max(p.From, p.Until))
+	for _, x := range lines {
+		if due := x.Due.Unix(); due == p.From {
+			atStart = append(atStart, x)
+		} else if due > p.From {
+			later = append(later, x)
 		}
 	}
-	return atStart, atEnd, err
+	return atStart, later, err
+}
+
+// EstimateResume returns the charges and refunds of ending a running pause now.
+func (l *Line) EstimateResume(ctx context.Context, tx store.Tx, env *feature.Env, p *orders.Pause) ([]change.Line, error) {
+	resumed := *l
+	resumed.pauses = slices.Clone(l.pauses)
+	if i := slices.Index(l.pauses, runningPause(p, l.now)); i >= 0 {
+		resumed.pauses[i].Until = l.now + 1
+	}
+	return resumed.chargesAfterCredits(ctx, tx, env, l.now+1)
+}
+
+func runningPause(p *orders.Pause, now int64) contract.Pause {
+	return contract.Pause{From: min(time.UnixMicro(p.StartedAt).Unix(), now), Until: p.Until}
+}
+
+// chargesAfterCredits is as Charges, but refunds paused days at the price that credit notes have left of them.
+func (l *Line) chargesAfterCredits(ctx context.Context, tx store.Tx, env *feature.Env, until int64) ([]change.Line, error) {
+	credited, err := creditedPeriods(ctx, tx, env, l.ID)
+	if err != nil {
+		return nil, err
+	}
+	bills, err := l.Walk(until)
+	for _, b := range bills {
+		for i := range b.Steps {
+			b.Steps[i].Amount -= creditedPart(credited, &b.Steps[i])
+		}
+	}
+	return l.linesOf(bills), err
 }
 
 // creditedPeriods returns a service's periods, unless it has never had a credit note.
@@ -49,17 +78,14 @@ func creditedPeriods(ctx context.Context, tx store.Tx, env *feature.Env, subscri
 	return past[subscription], err
 }
 
-// creditedPart returns how much of the refunds of paused days has been given back by credit notes for whole periods.
-func creditedPart(periods []*Period, steps []contract.Step) (sum money.Amount) {
-	for i := range steps {
-		refund := &steps[i]
-		if refund.Kind != contract.Credit || !refund.Paused {
-			continue
-		}
-		for _, p := range periods {
-			if p.Component == refund.Component && p.entry.From <= refund.From && refund.From < p.Stop.Unix() {
-				sum += p.Plan.Currency.Round(fractionOf(refund.Amount, int64(p.creditedForAllDays()), int64(p.Paid)))
-			}
+// creditedPart returns how much of a refund of paused days has been given back by credit notes for whole periods.
+func creditedPart(periods []*Period, refund *contract.Step) (sum money.Amount) {
+	if refund.Kind != contract.Credit || !refund.Paused {
+		return 0
+	}
+	for _, p := range periods {
+		if p.Component == refund.Component && p.entry.From <= refund.From && refund.From < p.Stop.Unix() {
+			sum += p.Plan.Currency.Round(fractionOf(refund.Amount, int64(p.creditedForAllDays()), int64(p.Paid)))
 		}
 	}
 	return sum

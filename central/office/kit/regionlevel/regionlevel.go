@@ -25,14 +25,36 @@ const Sold = 10
 // PaidPause is the level from which a pause leaves its period paid.
 const PaidPause = 10
 
+// Moves is the level whose service states a region of a lower level cannot take whole.
+const Moves = 10
+
 // wait bounds a question to a region.
 const wait = 2 * time.Second
 
 // Reached reports whether a region is known to have a level. A level never falls, so it asks the region only if the
 // ledger's hourly watermark does not state enough.
 func Reached(ctx context.Context, tx store.Tx, env *feature.Env, region string, level uint64) (bool, error) {
+	found, err := find(ctx, tx, env, region, level)
+	return found == reached, err
+}
+
+// Lacks reports whether a region has started, and is not known to have a level.
+func Lacks(ctx context.Context, tx store.Tx, env *feature.Env, region string, level uint64) (bool, error) {
+	found, err := find(ctx, tx, env, region, level)
+	return found == below, err
+}
+
+type standing int
+
+const (
+	notStarted standing = iota
+	below
+	reached
+)
+
+func find(ctx context.Context, tx store.Tx, env *feature.Env, region string, level uint64) (standing, error) {
 	// Each row of a batch would otherwise wait for a region that is offline.
-	return readahead.Once(ctx, tx, question{region, level}, func() (bool, error) { return ask(ctx, tx, env, region, level) })
+	return readahead.Once(ctx, tx, question{region, level}, func() (standing, error) { return ask(ctx, tx, env, region, level) })
 }
 
 type question struct {
@@ -40,20 +62,23 @@ type question struct {
 	level  uint64
 }
 
-func ask(ctx context.Context, tx store.Tx, env *feature.Env, region string, level uint64) (bool, error) {
+func ask(ctx context.Context, tx store.Tx, env *feature.Env, region string, level uint64) (standing, error) {
 	raw, err := corerows.LastEntry(ctx, tx, region, int16(journal.KindWatermark), int16(journal.KindEpoch))
-	if err != nil || len(raw) == 0 { // it has not started
-		return false, err
+	if err != nil || len(raw) == 0 {
+		return notStarted, err
 	}
 	stated, err := journal.DecodeEntry(raw)
 	if err != nil {
-		return false, fmt.Errorf("read the last watermark of region %s: %w", region, err)
+		return notStarted, fmt.Errorf("read the last watermark of region %s: %w", region, err)
 	}
 	if stated.Level() >= level {
-		return true, nil
+		return reached, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	status, _ := env.Core.Regions.Ask(ctx, region, feed.QueryStatus, "") // an offline region states no level
-	return fleet.LevelOf(status) >= level, nil
+	if fleet.LevelOf(status) >= level {
+		return reached, nil
+	}
+	return below, nil
 }

@@ -13,7 +13,9 @@ import (
 	"meridian/central/office/customers/care"
 	"meridian/central/office/customers/timeline"
 	"meridian/central/office/kit/change"
+	"meridian/central/office/kit/regionlevel"
 	"meridian/internal/pure/feed"
+	"meridian/internal/web"
 )
 
 // The actions of sales orders that send no command.
@@ -71,6 +73,7 @@ func (s *service) check(ctx context.Context, tx store.Tx, c *candidate) error {
 		{ordered && !connects && open || renews, s.checkRunningOrders},
 		{ordered && ends && open, s.checkEndable},
 		{!connects && c.Action != relocate, s.checkCommand},
+		{c.Action == feed.ActionMove, s.checkRegionLevel},
 		{renews, s.checkRenewal},
 		{connects, s.checkConnection},
 		{sells && !c.continues, s.checkInForce},
@@ -166,6 +169,20 @@ func (s *service) checkEndable(ctx context.Context, tx store.Tx, c *candidate) e
 func (s *service) checkCommand(ctx context.Context, tx store.Tx, c *candidate) (err error) {
 	c.service, err = s.Core.Orders.CheckTx(ctx, tx, c.Order, orders.Terms{Channel: c.Channel, Cause: c.Cause})
 	c.account, c.region = c.service.Account, c.service.Home
+	return err
+}
+
+// checkRegionLevel refuses a move to a region that would lose a part of the service's state, or could not read it.
+func (s *service) checkRegionLevel(ctx context.Context, tx store.Tx, c *candidate) error {
+	newer, err := regionlevel.Reached(ctx, tx, s.Env, c.region, regionlevel.Moves)
+	if err != nil || !newer {
+		return err
+	}
+	older, err := regionlevel.Lacks(ctx, tx, s.Env, c.To, regionlevel.Moves)
+	if older {
+		return fault.New(fault.Conflict, "to", c.To, web.Mark("that region has a lower feature level than the present one"),
+			web.Mark("upgrade it, or raise its level, and then move the account"))
+	}
 	return err
 }
 

@@ -54,7 +54,7 @@ func Actions() []Action {
 		{Name: "pause", Permission: order, Opposite: "resume", unit: line, required: "until", readsAhead: true,
 			estimate: (*worker).estimatePause, apply: (*worker).pause, withdraw: (*worker).cancelPause},
 		{Name: "resume", Permission: order, Opposite: "pause", unit: line,
-			estimate: (*worker).estimateRestart, apply: (*worker).resume},
+			estimate: (*worker).estimateResume, apply: (*worker).resume},
 		{Name: "bar", Permission: order, Opposite: "unbar", unit: line, early: true, apply: (*worker).bar},
 		{Name: "unbar", Permission: order, Opposite: "bar", unit: line,
 			estimate: (*worker).estimateRestart, apply: (*worker).bar},

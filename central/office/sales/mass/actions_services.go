@@ -114,19 +114,35 @@ func (w *worker) estimateRestart(ctx context.Context, tx store.Tx, r *row) error
 	return err
 }
 
-// resume ends a holiday pause. A suspension for debt stays.
-func (w *worker) resume(ctx context.Context, tx store.Tx, r *row) error {
+// holiday returns the pause that resume ends. A suspension for debt stays.
+func (w *worker) holiday(ctx context.Context, tx store.Tx, r *row) (*orders.Pause, error) {
 	all, err := orders.Pauses(ctx, w.DB.Orders(tx), []string{r.Subscription})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	i := slices.IndexFunc(all, func(p orders.Pause) bool {
 		return p.State == orders.PauseActive && p.Cause == feed.PauseHoliday && !p.Ending
 	})
 	if i < 0 {
-		return refuse("the service has no holiday pause")
+		return nil, refuse("the service has no holiday pause")
 	}
-	if err := w.call(ctx, tx, "/v1/pauses/{id}/end", all[i].ID, fields{}, nil); err != nil {
+	return &all[i], nil
+}
+
+func (w *worker) estimateResume(ctx context.Context, tx store.Tx, r *row) error {
+	p, err := w.holiday(ctx, tx, r)
+	if err == nil {
+		r.Amount, err = care.EstimateResume(ctx, tx, w.Env, p)
+	}
+	return err
+}
+
+func (w *worker) resume(ctx context.Context, tx store.Tx, r *row) error {
+	p, err := w.holiday(ctx, tx, r)
+	if err != nil {
+		return err
+	}
+	if err := w.call(ctx, tx, "/v1/pauses/{id}/end", p.ID, fields{}, nil); err != nil {
 		return err
 	}
 	r.Command, err = w.openCommand(ctx, tx, r, feed.ActionResume)

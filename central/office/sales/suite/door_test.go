@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/kit/change"
 	"meridian/central/office/testkit"
 	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 )
 
 func planChangeOf(subscription, plan string) change.Request {
@@ -77,4 +78,21 @@ func TestTheDoorPreviews(t *testing.T) {
 		testkit.Equal(t, "its value in May and June", p.Ends[0].Value.String(), "30.00")
 		testkit.Equal(t, "the add-on", p.Ends[1].ID, "tv1")
 	})
+}
+
+func TestAnAccountDoesNotMoveToALowerLevel(t *testing.T) {
+	t.Parallel()
+	w := testkit.Start(t)
+	line := w.Sell(testkit.Sale{Login: "mover"})
+	states := func(region string, level uint64) {
+		mark := testkit.Watermark(w.Now())
+		mark.Detail = journal.LevelDetail(level)
+		w.Settle(region, mark)
+	}
+	move := body{"subscription": line.Subscription, "action": "move", "to": "south"}
+	states("north", 10)
+	states("south", 9)
+	w.Contains(w.Do("POST", "/v1/orders", "", move).Body, "lower feature level")
+	states("south", 10)
+	w.Post("/v1/orders", move, nil)
 }

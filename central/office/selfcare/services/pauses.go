@@ -114,6 +114,7 @@ type PauseCost struct {
 	Currency string `json:"currency"`
 	AtStart  string `doc:"Charges less refunds when the pause starts." json:"at_start"`
 	AtEnd    string `doc:"Charges less refunds after that, up to the end of the pause." json:"at_end"`
+	Tax      string `doc:"What comes on top of all these amounts, if prices are net." json:"tax,omitempty"`
 }
 
 // pauseEstimate is a pause's cost, with that of the add-ons.
@@ -139,7 +140,7 @@ type pausePreviewRequest struct {
 func (s *service) previewPause(ctx context.Context, tx store.Tx, _ *portal.Call, in pausePreviewRequest) (out pauseEstimate, err error) {
 	err = s.onPause(ctx, tx, NewHolidayPause(in), func(_ *line, request pauses.Request) error {
 		cost, err := s.pauses.PreviewAll(ctx, tx, request)
-		out.PauseCost = PauseCost{Currency: cost.Currency, AtStart: cost.AtStart, AtEnd: cost.AtEnd}
+		out.PauseCost = PauseCost(cost.PausePreview)
 		for _, x := range cost.AddOns {
 			out.AddOns = append(out.AddOns, addOnCost(x))
 		}

@@ -221,6 +221,10 @@ func pauseCostItems(ctx context.Context, in NewHolidayPause, cost pauseEstimate)
 		title, amounts := addons.PauseText(ctx, addons.PausedAddOn(x), cost.Currency)
 		items = append(items, portal.Item{Title: title, Note: amounts})
 	}
+	if cost.Tax != "" {
+		tax := web.Money(ctx, cost.Tax, cost.Currency)
+		items = append(items, portal.Item{Title: web.T(ctx, "Tax that the invoice adds"), Value: tax})
+	}
 	return items
 }
 
