@@ -343,6 +343,7 @@ func (s *State) expire(sub *Subscription, b *balance.Bucket, now int64) {
 	case now < end:
 		s.wakeRenewal(sub, end)
 	case s.awaitsFiles(sub): // closeSubscription ends it
+	case s.rollsOverAfterPause(sub, b):
 	default:
 		if b.Debt() > 0 { // it makes up for that first
 			s.settle(b)
@@ -351,6 +352,19 @@ func (s *State) expire(sub *Subscription, b *balance.Bucket, now int64) {
 			s.lapse(b, sub.ID, n)
 		}
 	}
+}
+
+// rollsOverAfterPause reports whether what is left of an allowance waits for the period in which service resumes.
+func (s *State) rollsOverAfterPause(sub *Subscription, b *balance.Bucket) bool {
+	if s.Level < command.LevelIncluded || len(sub.pauses()) == 0 || sub.Terminated || b.Made.Subscription != sub.ID {
+		return false
+	}
+	o := s.inForce(sub, s.seconds())
+	if o == nil {
+		return false
+	}
+	a := o.Allowance(b.Made.Allowance)
+	return a != nil && a.Rollover != nil
 }
 
 // lapse ends n of what is left of a bucket that was made here.

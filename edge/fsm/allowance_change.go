@@ -63,7 +63,13 @@ func (s *State) continueIncluded(sub *Subscription, held included) {
 			b.Made.Offering, b.Made.Version = held.plan.ID, held.plan.Version
 		}
 	}
-	for i, k := range s.fees(to).Predecessors(held.remainders) {
+	continued := s.fees(to).Predecessors(held.remainders)
+	for k, b := range held.buckets {
+		if b.Made.Pool == "" && !slices.Contains(continued, k) && held.remainders[k].PaidUp(&sub.Contract, now) {
+			s.retire(b)
+		}
+	}
+	for i, k := range continued {
 		switch a := &to.Allowances[i]; {
 		case k >= 0:
 			s.shareAllowance(sub, to, a, &held.remainders[k], held.buckets[k])
@@ -100,10 +106,8 @@ func (s *State) shareAllowance(sub *Subscription, o *version, a *tariff.Allowanc
 		used = max(before.Made.Given-before.Available()-before.H, 0)
 		b.Made.Fired = slices.Clone(before.Made.Fired)
 	}
-	if before != nil && before != b { // it still pays for accounting requests that began before the change
-		s.beforeBucket(before)
-		before.Made.Offering, before.Made.Version = "", 0
-		before.Expires = min(before.Expires, now+s.Policy.StaleAfter)
+	if before != nil && before != b {
+		s.retire(before)
 	}
 	left := min(max(share.Left, b.H), charging.MaxValue)
 	b.Made.First, b.Made.From, b.Expires = first, max(now, b.Made.From+1), share.Until
@@ -115,6 +119,14 @@ func (s *State) shareAllowance(sub *Subscription, o *version, a *tariff.Allowanc
 	if b.Debt() > 0 {
 		s.settle(b)
 	}
+}
+
+// retire ends the allowance of an earlier plan. It still pays for accounting requests that began before the change.
+func (s *State) retire(b *balance.Bucket) {
+	s.beforeBucket(b)
+	b.Made.Offering, b.Made.Version = "", 0
+	b.Expires = min(b.Expires, s.seconds()+s.Policy.StaleAfter)
+	s.sortBuckets(b)
 }
 
 // refill gives an amount to an allowance, and then ends what it has beyond left.
@@ -132,15 +144,30 @@ func (s *State) refill(sub *Subscription, b *balance.Bucket, amount, left int64,
 	}
 }
 
-// volumeOf is what a subscription has left of the allowances that a plan's fees have allocated.
+// volumeOf is what a subscription has left of the allowances that its fees have allocated.
 func (s *State) volumeOf(sub *Subscription, p *contract.Plan) (list []contract.Volume) {
-	for i := 0; p.ID == sub.Offering && i < len(p.Allowances); i++ {
-		a := &p.Allowances[i]
-		if b := s.allowanceBucket(sub, a); b != nil && b.Made.ByFee {
-			list = append(list, contract.Volume{Allowance: a, Left: b.Available() + b.H, Until: b.Expires})
+	if p.ID != sub.Offering {
+		return nil
+	}
+	held := func(a *tariff.Allowance) (contract.Volume, bool) {
+		b := s.allowanceBucket(sub, a)
+		if b == nil || !b.Made.ByFee {
+			return contract.Volume{}, false
+		}
+		return contract.Volume{Allowance: a, Left: b.Available() + b.H, Until: b.Expires}, true
+	}
+	for i := range p.Allowances {
+		if v, ok := held(&p.Allowances[i]); ok {
+			list = append(list, v)
 		}
 	}
-	return list
+	seller := func(x *contract.Former) *contract.Plan {
+		if v := s.offeringVersion(x.Offering, x.Version); v != nil {
+			return s.fees(v)
+		}
+		return nil
+	}
+	return append(list, p.FormerVolume(&sub.Contract, seller, held)...)
 }
 
 // arriveWithVolume finds the allowances that have their fee's days, which a move does not send: see balance.Made.Moving.

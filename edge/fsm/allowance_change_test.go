@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"fmt"
 	"testing"
 
 	"meridian/edge/command"
@@ -69,9 +70,10 @@ func TestPlanChangeGivesEachPlansShare(t *testing.T) {
 		{"up, to another name", 20, []string{"renamed"}, "volume", 20 + 200 - 20, 300},
 		{"down", 10, []string{"tiny"}, "data", 20 + 20 - 10, 30},
 		{"down, after more than both shares", 50, []string{"tiny"}, "data", 0, 30},
-		{"down and back", 50, []string{"tiny", "small"}, "data", 10, 60},
+		{"down and back, for 5 days' fee more", 50, []string{"tiny", "small"}, "data", 70 - 50, 60},
 		{"to another name and back", 50, []string{"renamed", "small"}, "data", 10, 60},
-		{"back from a plan without it", 50, []string{"bare", "small"}, "data", 10, 60},
+		{"back from a plan without it, for 15 days' fee more", 50, []string{"bare", "small"}, "data", 90 - 50, 60},
+		{"back from a plan without it", 10, []string{"bare", "small"}, "data", 50, 60},
 		{"to an equal plan", 50, []string{"equal"}, "data", 10, 60},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -90,6 +92,40 @@ func TestPlanChangeGivesEachPlansShare(t *testing.T) {
 }
 
 // Each order is on the first of 30 days, and the old plan costs 1.00 a day.
+func TestUsedVolumeCutsThePauseOfAPeriodThatRunsOn(t *testing.T) {
+	for _, allowance := range []string{"data", "renamed", ""} {
+		for used, refunded := range map[uint64]money.Amount{100: 0, 90: 3 * eur, 10: 10 * eur} {
+			large, small := including("large", "data", 100), including("small", allowance, 20)
+			large.Recurring[0].Cancel, small.Recurring[0].Price = "", 10*eur
+			r := newRegion(t, 100*eur, large, small)
+			r.session(used * megabyte)
+			r.switchTo("small")
+			r.pause("trip", t0+86400, t0+11*86400)
+			r.passTo(t0 + 12*86400)
+			r.want(fmt.Sprint(used, " MB used, and then ", allowance), r.sum(journal.KindCredit), refunded)
+		}
+	}
+}
+
+func TestAPauseKeepsTheRollover(t *testing.T) {
+	o := including("rolls", "data", 100)
+	o.Allowances[0].Rollover = &tariff.Rollover{Max: 50 * megabyte, Add: true}
+	r := newRegion(t, 100*eur, o)
+	r.pause("trip", t0+25*86400, t0+35*86400)
+	r.passTo(t0 + 36*86400)
+	r.want("after the pause", r.megabytesOf("data"), 150)
+}
+
+func TestAChangeOnAPeriodsLastDateBringsAWholeAllowance(t *testing.T) {
+	small, large := including("small", "data", 30), including("large", "data", 300)
+	small.Recurring, large.Recurring = tariff.EachDays(30*eur, 30), tariff.EachDays(60*eur, 30)
+	r := newRegion(t, 100*eur, small, large)
+	r.session(30 * megabyte)
+	r.passTo(t0 + 30*86400 - 2*3600)
+	r.switchTo("large")
+	r.want("the new period", r.megabytesOf("data"), 300)
+}
+
 func TestUsedVolumeCutsARefundAfterAMove(t *testing.T) {
 	plan := including("large", "data", 100)
 	r := newRegion(t, 100*eur, plan)
@@ -114,11 +150,18 @@ func TestUsedVolumeCutsARefund(t *testing.T) {
 		{"down, within the new plan's share", 20, "cheap", 30 * eur},
 		{"down after all of it", 100, "cheap", 6 * eur}, // the new plan pays for a fifth
 		{"to an equal plan", 100, "equal", 30 * eur},
+		{"up, to a plan that includes nothing", 100, "metered", 0},
+		{"up, to a plan with free data", 100, "flat", 30 * eur},
+		{"down, to a week with a tenth of the volume", 100, "weekly", 3 * eur},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			cheap := including("cheap", "data", 20)
 			cheap.Recurring[0].Price = 10 * eur
-			r := newRegion(t, 100*eur, including("large", "data", 100), including("equal", "data", 100), cheap)
+			metered, flat, weekly := including("metered", "", 0), including("flat", "", 0), including("weekly", "data", 10)
+			metered.Recurring[0].Price, flat.Recurring[0].Price, flat.Usage[0].Rates[0].Price.Amount = 60*eur, 60*eur, 0
+			weekly.Recurring[0].Price, weekly.Recurring[0].Every.Count = 3*eur, 7
+			large, equal := including("large", "data", 100), including("equal", "data", 100)
+			r := newRegion(t, 100*eur, large, equal, cheap, metered, flat, weekly)
 			r.session(c.used * megabyte)
 			if c.to == "" {
 				r.executesAsQuoted(feed.ActionTerminate, "")

@@ -131,6 +131,9 @@ func (s *State) leastOf(sub *Subscription, o *version, c *counted) journal.Least
 		return l
 	}
 	if s.Level >= command.LevelSold {
+		if last := s.inForceThen(sub, c.until-1); last != nil && last.ID != o.ID { // it has left, and returned later
+			return l
+		}
 		l.Days, l.Of = v.plan.DaysSince(s.minimumSince(sub, c.component), c.from, c.until)
 		l.Days = max(l.Days-c.paused-s.daysPaused(sub, v, c, c.until), 0)
 	}

@@ -241,3 +241,16 @@ func TestAMinimumIsDueForTheDaysThatAreNotPaused(t *testing.T) {
 		r.want(c.name, 100*eur-1_100_000-r.available(), c.want)
 	}
 }
+
+func TestAReturnToAPlanChargesNoMinimumForTheTimeAway(t *testing.T) {
+	const day = 86400
+	next := atLeast()
+	next.ID = "next"
+	r := newRegion(t, 100*eur, atLeast(), next)
+	r.reach(january + 21*day)
+	r.want("the change", r.answer(feed.Order{Action: feed.ActionChange, Offering: "next"}), "executed")
+	r.reach(february + 9*day)
+	r.want("the return", r.answer(feed.Order{Action: feed.ActionChange, Offering: "least"}), "executed")
+	r.reach(march + 3600)
+	r.want("17 days of January, and February", 100*eur-r.available(), money.Amount(3_100_000))
+}

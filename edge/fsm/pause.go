@@ -54,6 +54,7 @@ func (s *State) pauseDue(o *feed.Order) int64 {
 	case o.Action == feed.ActionPause && sub.seldom().move != nil:
 		return now + closingPoll
 	case o.Action == feed.ActionPause && sub.Contract.Bought == now,
+		o.Action == feed.ActionResume && s.awaitsChange(sub, o.NotBefore),
 		o.Action == feed.ActionResume && slices.ContainsFunc(sub.pauses(), func(p feed.Pause) bool { return p.Since == now }):
 		return now + 1
 	}

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 
@@ -14,6 +15,9 @@ import (
 // standbyWindow is for how many seconds after a copy's time an outage can begin and still count. A centre that was
 // connected for longer has decided not to send the order.
 const standbyWindow = 3600
+
+// changeWait is for how many seconds at most the end of a pause waits for a plan change.
+const changeWait = 120
 
 // standbyOf returns a subscription's copy, or nil.
 func (s *State) standbyOf(sub *Subscription) *feed.Standby {
@@ -81,6 +85,9 @@ func (s *State) runStandby(sub *Subscription) {
 	if lost := s.ModeSince / 1_000_000; lost < c.At-feed.StandbyTrust || lost > c.At+standbyWindow {
 		return
 	}
+	if c.Offering != "" {
+		s.beginDuePauses(sub, c.At)
+	}
 	o := c.Order(sub.ID)
 	refused, rest := s.tryOrder(&o)
 	if refused != "" {
@@ -89,4 +96,26 @@ func (s *State) runStandby(sub *Subscription) {
 	}
 	s.answer(&o, c.Result(executed(rest)))
 	s.updateAddOns(sub.Account)
+}
+
+// beginDuePauses lets the pauses of an instant come before its plan change, as they do when the centre sends that.
+func (s *State) beginDuePauses(sub *Subscription, at int64) {
+	var due []feed.Order
+	for _, o := range s.waiting {
+		if o.Subscription == sub.ID && o.Action == feed.ActionPause && o.wake == at {
+			due = append(due, o.Order)
+		}
+	}
+	slices.SortFunc(due, func(a, b feed.Order) int { return cmp.Compare(placed(&a), placed(&b)) })
+	for i := range due {
+		s.unawait(due[i].ID)
+		s.executeOrder(due[i])
+	}
+}
+
+// awaitsChange reports whether a pause's planned end waits for the plan change of the same instant, which the centre
+// is sending. Otherwise the old plan would be charged once more.
+func (s *State) awaitsChange(sub *Subscription, end int64) bool {
+	c := s.standbyOf(sub)
+	return c != nil && c.Offering != "" && c.Offering != sub.Offering && c.At == end && s.seconds() < end+changeWait
 }

@@ -7,6 +7,7 @@ import (
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 func TestAnOfflineRegionCarriesOutAScheduledOrder(t *testing.T) {
@@ -68,5 +69,43 @@ func TestAnOfflineRegionCarriesOutAScheduledOrder(t *testing.T) {
 			r.want("results", r.answers(), c.results)
 			r.want("February's fee", r.sum(journal.KindRecurring), c.february)
 		})
+	}
+}
+
+// Both plans cost 1.00 or 2.00 a day, by the year and without a refund. The first is paid until 15 January 2028.
+func TestAPlanChangeAtEitherEndOfAPauseIsInThePause(t *testing.T) {
+	const day = 86400
+	const start, end = january + 375*day, january + 385*day
+	for name, c := range map[string]struct {
+		at      int64
+		mode    command.Mode
+		charged string
+	}{
+		"at its start, offline": {start, command.Isolated, ""},
+		"at its end, offline":   {end, command.Isolated, "large"},
+		"at its end, online":    {end, command.Connected, "large"},
+	} {
+		small, large := including("small", "", 0), including("large", "", 0)
+		small.Recurring, large.Recurring = tariff.EachDays(365*eur, 365), tariff.EachDays(730*eur, 365)
+		r := newRegion(t, 2000*eur, small, large)
+		r.apply(&command.SetMode{Mode: command.Connected})
+		r.reach(start - day)
+		change := feed.Standby{ID: "order", At: c.at, Offering: "large"}
+		r.pause("trip", start, end)
+		r.setJSON(feed.StandbySetting, "sub", change)
+		r.reach(c.at - day)
+		r.apply(&command.SetMode{Mode: c.mode})
+		r.entries = nil
+		r.reach(c.at)
+		r.tick(2)
+		r.feed(feed.KindOrder, change.ID, new(change.Order("sub")))
+		r.tick(2)
+		var charged string
+		for _, e := range r.entries {
+			if e.Kind == journal.KindRecurring {
+				charged += e.Offering
+			}
+		}
+		r.want(name, charged, c.charged)
 	}
 }

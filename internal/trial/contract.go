@@ -52,8 +52,9 @@ type contracted struct {
 	lapsed bool  // what fell due could not be paid
 	retry  int64 // of a lapsed one: when its money will be enough; 0 = never
 
-	minimumSince map[string]int64 // by component: see beginMinimums
-	pauses       []contract.Pause // oldest first; the last one has no end while it runs
+	minimumSince map[string]int64    // by component: see beginMinimums
+	left         map[string]*version // its earlier plans, by id
+	pauses       []contract.Pause    // oldest first; the last one has no end while it runs
 }
 
 // plan is the version in force, linked to the one before while the contract is still on that.

@@ -77,7 +77,23 @@ func (c *contracted) withVolume() *contract.Facts {
 			f.Volume = append(f.Volume, contract.Volume{Allowance: r.allowance, Left: r.bucket.Value, Until: r.bucket.Expires})
 		}
 	}
+	seller := func(x *contract.Former) *contract.Plan {
+		if v := c.left[x.Offering]; v != nil {
+			return v.contract()
+		}
+		return nil
+	}
+	f.Volume = append(f.Volume, c.plan().FormerVolume(c.state, seller, c.p.volumeOf)...)
 	return &f
+}
+
+func (p *person) volumeOf(a *tariff.Allowance) (contract.Volume, bool) {
+	i := slices.IndexFunc(p.renewals, func(r renewal) bool { return r.allowance.Name == a.Name })
+	if i < 0 {
+		return contract.Volume{}, false
+	}
+	b := p.renewals[i].bucket
+	return contract.Volume{Allowance: a, Left: b.Value, Until: b.Expires}, true
 }
 
 // terms is the allowance as the version has it that gave it.
@@ -91,6 +107,10 @@ func (r *renewal) terms() *tariff.Allowance {
 // continueIncluded lets the allowances, packs and counts of the plan before go on under the new one.
 func (c *contracted) continueIncluded(from *person, old []contract.Remainder, of []*renewal, at int64) {
 	p, plan := c.p, c.p.v.contract()
+	if c.left == nil {
+		c.left = map[string]*version{}
+	}
+	c.left[from.v.ID] = from.v
 	var continued []*renewal
 	for i, k := range plan.Predecessors(old) {
 		r := &p.renewals[i]
@@ -111,7 +131,9 @@ func (c *contracted) continueIncluded(from *person, old []contract.Remainder, of
 		r.expire()
 	}
 	for i := range from.renewals {
-		if r := &from.renewals[i]; !slices.Contains(continued, r) {
+		r := &from.renewals[i]
+		k := slices.Index(of, r)
+		if paidUp := k >= 0 && old[k].PaidUp(c.state, at); !paidUp && !slices.Contains(continued, r) {
 			p.keepVolume(*r, from.v, at)
 		}
 	}

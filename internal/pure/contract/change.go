@@ -25,12 +25,12 @@ func Change(from, to *Plan, s *State, f *Facts, at int64) ([]Charge, error) {
 	if err != nil {
 		return nil, err
 	}
-	paused, err := from.closePaused(s, f.changing(from, to), at, start)
+	paused, err := from.closePaused(s, f.changing(s, from, to, at), at, start)
 	if err != nil {
 		return nil, err
 	}
 	former := from.divide(s, start, at)
-	closing, err := from.close(s, f.changing(from, to), at, byChange)
+	closing, err := from.close(s, f.changing(s, from, to, at), at, byChange)
 	if err != nil {
 		return nil, err
 	}

@@ -145,7 +145,7 @@ type Facts struct {
 	// Volume is what is left of the plan's allowances that follow a fee. It can cut a refund.
 	Volume []Volume
 
-	next *Plan // that the contract is changing to
+	next *nextPlan // that the contract is changing to
 	took []rating.Reduction
 }
 

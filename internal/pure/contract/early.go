@@ -41,7 +41,7 @@ func (p *Plan) EndEarly(s *State, f *Facts, at int64) (_ Charge, refusal string)
 	}
 	for _, v := range f.Volume {
 		r := earlyFee(p.Offering, v.Allowance)
-		if r == nil || v.Until <= at {
+		if r == nil || v.Of != nil || v.Until <= at {
 			continue
 		}
 		x := s.part(r.Name)

@@ -48,6 +48,7 @@ type Remainder struct {
 	Until     int64
 	Left      int64 // negative if more was used than an earlier change has left
 	Ahead     int64 // the share of the days from the change on
+	LastDay   bool  // it is longer than a day, and ends on the day of the change
 	Settled   bool  // what was used beyond both plans' shares is paid by the old fee, and so is not owed
 }
 
@@ -56,11 +57,18 @@ func (p *Plan) Remainder(s *State, to *Plan, v Volume, first, at int64) Remainde
 	a := v.Allowance
 	from, end := p.periodOf(s, a, first, at)
 	x := Remainder{Allowance: a, Until: v.Until, Left: v.Left, Ahead: p.shareOf(a, from, end, at, v.Until)}
-	if fee := p.PayerOf(a); fee != nil && p.Allowance(a.Name) == a && p.Measures(fee.Name, a) && p.Cheaper(to) {
+	x.LastDay = p.daysBetween(from, end) > 1 && p.Rating.DaysOff(at, v.Until, at, v.Until) == 0
+	if fee := p.PayerOf(a); fee != nil && p.Allowance(a.Name) == a && p.Measures(fee.Name, a) && p.cutsRefund(to, a) {
 		part := s.part(fee.Name)
-		x.Settled = part != nil && part.Paid > 0 && refundable(fee) || fee.Due == tariff.Arrears && prorates(fee)
+		x.Settled = part != nil && part.Paid > 0 || fee.Due == tariff.Arrears && prorates(fee)
 	}
 	return x
+}
+
+// PaidUp reports whether the change has charged for the volume that was used ahead. A return to the plan then begins
+// with a new share. s is the state after the change.
+func (x Remainder) PaidUp(s *State, at int64) bool {
+	return x.Settled && x.Left < x.Ahead && !s.Waits(at)
 }
 
 // shareOf is an allowance's amount for the days from at to until, where the whole amount is for begin to end.
@@ -128,6 +136,9 @@ func (p *Plan) Share(s *State, a *tariff.Allowance, first int64, old *Remainder,
 		x.Left = max(old.Left+x.Ahead-old.Ahead, min(old.Left, 0))
 	default:
 		x.Left = old.Left + x.Ahead - old.Ahead
+	}
+	if old != nil && old.LastDay && x.Until > old.Until { // the old period has given no day back
+		x.Left = max(x.Left, x.Ahead)
 	}
 	return x
 }

@@ -1,6 +1,7 @@
 package contract
 
 import (
+	"cmp"
 	"slices"
 
 	"meridian/internal/pure/money"
@@ -14,6 +15,43 @@ type Volume struct {
 	Allowance *tariff.Allowance
 	Left      int64
 	Until     int64 // Unix seconds
+	Of        *Plan // the earlier plan, if its paid period runs on
+}
+
+// FormerVolume returns what is left of the allowances whose paid periods run on under the plan. find returns an earlier
+// plan, or nil. held returns the running period of an allowance of either plan.
+func (p *Plan) FormerVolume(s *State, find func(*Former) *Plan, held func(*tariff.Allowance) (Volume, bool)) (list []Volume) {
+	for i := range s.Former {
+		earlier := find(&s.Former[i])
+		if earlier == nil || earlier.ID == p.ID {
+			continue
+		}
+		var old []Remainder
+		for k := range earlier.Allowances {
+			if a := &earlier.Allowances[k]; earlier.Measures(s.Former[i].Component, a) {
+				old = append(old, Remainder{Allowance: a})
+			}
+		}
+		continued := p.Predecessors(old)
+		for k := range old {
+			holder := old[k].Allowance
+			if n := slices.Index(continued, k); n >= 0 {
+				holder = &p.Allowances[n]
+			}
+			if v, ok := held(holder); ok {
+				list = append(list, Volume{Allowance: old[k].Allowance, Left: v.Left, Until: v.Until, Of: earlier})
+			}
+		}
+	}
+	return list
+}
+
+// paidBy reports whether the volume is of the plan that has charged a fee.
+func (v *Volume) paidBy(l term) bool {
+	if l.former == nil || v.Of == nil {
+		return l.former == nil && v.Of == nil
+	}
+	return v.Of.ID == l.former.Offering
 }
 
 // Measures reports whether an allowance decides how much of a fee has been used. Those do that have the fee's period,
@@ -27,17 +65,34 @@ func (p *Plan) Measures(fee string, a *tariff.Allowance) bool {
 	return first >= 0 && ofFee(a) && a.Unit == p.Allowances[first].Unit
 }
 
-// Cheaper reports whether a change to another plan lowers the price. Only such a change can have its refund cut.
-func (p *Plan) Cheaper(to *Plan) bool { return Yearly(to.Offering) < Yearly(p.Offering) }
+// cutsRefund reports whether what was used of an allowance counts against the refund of a change to another plan. It
+// does unless that plan costs at least as much, and has this kind of usage without a price and without a limit.
+func (p *Plan) cutsRefund(to *Plan, a *tariff.Allowance) bool {
+	priced := func(u tariff.Usage) bool { return u.Priced() && (u.Unit == a.Unit || a.Unit == tariff.Money) }
+	limited := func(b tariff.Allowance) bool { return b.Renews() && b.Unit == a.Unit }
+	return Yearly(to.Offering) < Yearly(p.Offering) ||
+		slices.ContainsFunc(to.Usage, priced) || slices.ContainsFunc(to.Allowances, limited)
+}
+
+// nextPlan is the plan that a change begins, with its fees as they will be.
+type nextPlan struct {
+	*Plan
+	state State
+	at    int64
+}
 
 // changing returns the facts for a change of plan. The new plan's share of the period pays for volume too.
-func (f *Facts) changing(from, to *Plan) *Facts {
+func (f *Facts) changing(s *State, from, to *Plan, at int64) *Facts {
 	if f == nil || len(f.Volume) == 0 {
 		return f
 	}
 	out := *f
-	if out.next = to; !from.Cheaper(to) {
-		out.Volume = nil
+	out.Volume = slices.DeleteFunc(slices.Clone(f.Volume), func(v Volume) bool {
+		return !cmp.Or(v.Of, from).cutsRefund(to, v.Allowance)
+	})
+	out.next = &nextPlan{Plan: to, at: at}
+	for i := range to.Recurring {
+		out.next.state.Parts = append(out.next.state.Parts, begin(s, &to.Recurring[i], at))
 	}
 	return &out
 }
@@ -45,22 +100,23 @@ func (f *Facts) changing(from, to *Plan) *Facts {
 // unusedDays returns how many of a fee's days from an instant on still have their volume. A day with a part of it counts.
 // An allowance that is worth a part of the fee takes only that part of the other days.
 func (p *Plan) unusedDays(f *Facts, l term, at, days int64) int64 {
-	if f == nil || l.former != nil {
+	if f == nil {
 		return days
 	}
 	var left, amount, period int64
 	var worth money.Amount
 	for _, v := range f.Volume {
-		if at >= v.Until || !p.Measures(l.Component, v.Allowance) {
+		seller := cmp.Or(v.Of, p)
+		if at >= v.Until || !v.paidBy(l) || !seller.Measures(l.Component, v.Allowance) {
 			continue
 		}
-		begin, end, _ := p.Included(&State{Parts: []Part{*l.Part}}, v.Allowance, at)
+		begin, end, _ := seller.Included(&State{Parts: []Part{*l.Part}}, v.Allowance, at)
 		period = p.daysBetween(begin, end)
 		if amount == 0 {
-			left = f.nextShare(v.Allowance, days, period)
+			left = f.next.share(v.Allowance.Unit, days)
 		}
 		left, amount = left+max(v.Left, 0), amount+v.Allowance.Amount
-		worth = min(worth+p.worth(v.Allowance, l.fee.Price), l.fee.Price)
+		worth = min(worth+seller.worth(v.Allowance, l.fee.Price), l.fee.Price)
 	}
 	if amount == 0 {
 		return days
@@ -96,18 +152,17 @@ func (p *Plan) worth(a *tariff.Allowance, fee money.Amount) (most money.Amount) 
 	return min(most, fee)
 }
 
-// nextShare is what the next plan includes of an allowance's unit, for some days of that allowance's period.
-func (f *Facts) nextShare(old *tariff.Allowance, days, period int64) (sum int64) {
-	for i := 0; f.next != nil && i < len(f.next.Allowances); i++ {
-		a := &f.next.Allowances[i]
-		if !a.Renews() || a.Unit != old.Unit {
+// share is what the plan includes of a unit for some days. Only an allowance's first period makes up for what was used
+// before, so its later days do not count. A nil plan includes nothing.
+func (p *nextPlan) share(unit tariff.Unit, days int64) (sum int64) {
+	for i := 0; p != nil && i < len(p.Allowances); i++ {
+		a := &p.Allowances[i]
+		if !a.Renews() || a.Unit != unit {
 			continue
 		}
-		of := period
-		if *a.Every != *old.Every {
-			of = int64(a.Every.NominalDays())
-		}
-		n, _ := money.MulDiv(a.Amount, days, of, money.Floor) // the catalog bounds amounts
+		from, until := p.periodOf(&p.state, a, p.at, p.at)
+		ahead := min(days, p.daysBetween(p.at, until))
+		n, _ := money.MulDiv(a.Amount, ahead, p.daysBetween(from, until), money.Ceil) // the catalog bounds amounts
 		sum += n
 	}
 	return sum

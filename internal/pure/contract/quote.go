@@ -100,7 +100,7 @@ func (x Position) Change(to *Plan) (Quote, error) {
 		return q, nil
 	}
 	to.Sync(s, x.Now)
-	return q, x.open(&q, to, s, nil, x.Unpaid)
+	return q, x.open(&q, to, s, nil, x.Unpaid || s.Paused != 0) // a pause may end just then
 }
 
 // Cancel quotes a termination.

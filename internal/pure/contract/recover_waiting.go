@@ -72,7 +72,7 @@ func (s *State) setPart(next Part) {
 // of that plan yet, or only the periods of an earlier time on it.
 func (p *Plan) ChangedInPause(s *State, from *Recovery) {
 	charged := slices.ContainsFunc(from.Charged, func(c Charged) bool { return c.Last >= from.Changed })
-	if from.Paused == 0 || from.Changed < from.Paused || charged || len(s.Former) > 0 {
+	if from.Paused == 0 || from.Changed < from.Paused || from.Changed == from.Paused && charged {
 		return
 	}
 	if s.Activated == 0 {
@@ -81,7 +81,7 @@ func (p *Plan) ChangedInPause(s *State, from *Recovery) {
 	s.Bought, s.Once = from.Changed, 0
 	for i := range p.Recurring {
 		r := &p.Recurring[i]
-		if x := s.part(r.Name); x == nil || x.Next <= from.Changed {
+		if x := s.part(r.Name); len(s.Former) == 0 && (x == nil || x.Next <= from.Changed) {
 			s.setPart(begin(s, r, from.Changed))
 		}
 	}

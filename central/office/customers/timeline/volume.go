@@ -3,12 +3,11 @@ package timeline
 import (
 	"context"
 	"fmt"
-	"maps"
-	"slices"
 
 	"meridian/central/core/buckets"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/journal"
+	"meridian/internal/pure/tariff"
 )
 
 // allocation is the running period of an allowance that follows its fee.
@@ -75,15 +74,32 @@ func leftAtHome(b *buckets.State) (left int64) {
 	return left
 }
 
-// volumeOf is what the line has left of a plan's allowances. Nothing is known of a plan that it does not have yet.
+// volumeOf is what the line has left of its allowances under a plan. Nothing is known of those of a plan that it does
+// not have yet, but its present period may run on under that one.
 func (l *Line) volumeOf(p *contract.Plan) (list []contract.Volume) {
-	if p.ID != l.Offering {
+	if len(l.volume) == 0 {
 		return nil
 	}
-	for _, name := range slices.Sorted(maps.Keys(l.volume)) {
-		if a := p.Allowance(name); a != nil {
-			list = append(list, contract.Volume{Allowance: a, Left: l.volume[name].left, Until: l.volume[name].until})
+	held := func(a *tariff.Allowance) (contract.Volume, bool) {
+		x, ok := l.volume[a.Name]
+		return contract.Volume{Allowance: a, Left: x.left, Until: x.until}, ok
+	}
+	present, earlier := p, (*contract.Plan)(nil)
+	if p.ID != l.Offering {
+		present = l.recovered.Plan.At(l.now)
+		earlier = present
+	}
+	for i := range present.Allowances {
+		if v, ok := held(&present.Allowances[i]); ok {
+			v.Of = earlier
+			list = append(list, v)
 		}
 	}
-	return list
+	seller := func(x *contract.Former) (found *contract.Plan) {
+		if o := l.Catalog.Version(x.Offering, x.Version); o != nil {
+			found, _ = l.Catalog.Compile(o) // a published version compiles
+		}
+		return found
+	}
+	return append(list, present.FormerVolume(l.recovered.State, seller, held)...)
 }
