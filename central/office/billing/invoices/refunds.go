@@ -25,6 +25,7 @@ type Refund struct {
 	projection.Charge
 	Of      string    // the document that has the charge; empty while that is not invoiced
 	OfDay   time.Time // the day of the charge
+	Began   time.Time // of the fee's period
 	Until   time.Time // the end of the fee's period
 	Earlier bool      // it was made under an earlier release, and goes on the next invoice as it is
 
@@ -38,6 +39,22 @@ type Refund struct {
 // OfPause reports whether the refund is for paused days. Several other refunds of one day span only the time between them.
 func (r *Refund) OfPause() bool {
 	return r.Kind == projection.FeeRefund && r.Resumed.After(r.Since) && r.Since.Before(r.FirstAt)
+}
+
+// pausedPart returns how much of the refund is for paused days. A change or an end on the day of the resumption adds the
+// later days to the same row, which is then worth over a day more than the pause.
+func (r *Refund) pausedPart() money.Amount {
+	if !r.OfPause() {
+		return 0
+	}
+	days := func(from, until time.Time) int64 { // an hour may be a change of the clocks
+		return max(int64(until.Sub(from)/time.Hour+22)/24, 1)
+	}
+	paused, whole, unit := days(r.Since, r.Resumed), days(r.Began, r.Until), r.Currency.MinorUnit()
+	if -r.Amount <= scale(r.Most, paused+2, whole, unit) {
+		return -r.Amount
+	}
+	return scale(r.Most, paused, whole, unit)
 }
 
 // IsDue reports whether the refund waits for its credit note. One that rounds to nothing goes on the next invoice.
@@ -66,15 +83,15 @@ func readRefunds(ctx context.Context, tx store.Tx, accounts []string, billed boo
 	}
 	const same = `f.account = r.account AND f.subscription = r.subscription AND f.offering = r.offering AND f.amount > 0`
 	rows, err := db.Rows[Refund](ctx, tx, "find the charges of refunds", `SELECT r.account, r.day, r.subscription, r.kind, r.offering, r.component,
-			r.currency, r.invoice, r.amount, o.invoice AS of, o.day AS of_day, o.until, o.most,
+			r.currency, r.invoice, r.amount, o.invoice AS of, o.day AS of_day, o.began, o.until, o.most,
 			r.period_start AS since, r.period_end AS resumed, r.first_at,
 			(extract(epoch FROM r.last_at) * 1000000)::INT8 <= `+sinceSQL+` AS earlier
 		FROM daily_charges AS r JOIN LATERAL (
-			SELECT f.invoice, f.day, f.first_at, f.period_end AS until, f.amount AS most FROM daily_charges AS f
+			SELECT f.invoice, f.day, f.first_at, f.period_start AS began, f.period_end AS until, f.amount AS most FROM daily_charges AS f
 			WHERE r.kind = 'fee_refund' AND `+same+` AND f.kind = 'fee' AND f.component = r.component
 				AND f.day <= r.day AND f.first_at <= r.last_at AND f.first_at < r.period_end + INTERVAL '1 second'
 				AND f.period_end > r.period_start
-			UNION ALL SELECT u.invoice, max(u.day), max(u.first_at), max(u.first_at), sum(k.refunded)::INT8 FROM (
+			UNION ALL SELECT u.invoice, max(u.day), max(u.first_at), max(u.first_at), max(u.first_at), sum(k.refunded)::INT8 FROM (
 					SELECT coalesce(p.refunded, c.refunded - c.owed) AS refunded,
 						to_timestamp(coalesce(e.at_us::FLOAT8 * 0.000001, c.session_start::FLOAT8)) AS used_at
 					FROM corrections AS c LEFT JOIN ledger_entries AS e ON e.region = c.region AND e.epoch = c.epoch AND e.seq = c.seq
@@ -138,7 +155,7 @@ func (s *Service) planRefunds(ctx context.Context, tx store.Tx, accounts []strin
 		}
 		for i := range due {
 			if due[i].Of == v.ID {
-				p.add(note, v, left[v.ID], &due[i], describe)
+				p.add(note, v, left[v.ID], &due[i], due[i].pausedPart(), describe)
 			}
 		}
 		for i := range note.Lines {
@@ -158,12 +175,12 @@ func (s *Service) planRefunds(ctx context.Context, tx store.Tx, accounts []strin
 }
 
 // add puts a refund on the note for its invoice v, on the terms of the lines that it reduces. What earlier credits have
-// given back of those lines already is debited again.
-func (p *refundPlan) add(note, v *Invoice, left remainders, r *Refund, describe Describe) {
+// given back of those lines already is debited again. paused is the refund's part that is for paused days.
+func (p *refundPlan) add(note, v *Invoice, left remainders, r *Refund, paused money.Amount, describe Describe) {
 	lines, unit := v.linesOf(&r.Charge, r.OfDay), v.Currency.MinorUnit()
 	var discount money.Amount // paused days are given back at their price after credit notes
-	if r.OfPause() && len(lines) > 0 {
-		discount = left[lines[0]].reducedPart(&v.Lines[lines[0]], -r.Amount, unit)
+	if len(lines) > 0 {
+		discount = left[lines[0]].reducedPart(&v.Lines[lines[0]], paused, unit)
 	}
 	rest, first, credited := -r.Amount-discount, len(note.Lines), money.Amount(0)
 	credit := func(l Line, exact money.Amount) *Line {
@@ -249,8 +266,11 @@ func Correctable(ctx context.Context, tx store.Tx, accounts []string) ([]string,
 }
 
 // RefundEffect returns what a refund of the parts of a subscription's current fee would add to the balance, after the
-// tax on a net price, and less what was credited or written off before. The parts are on one invoice.
-func (s *Service) RefundEffect(ctx context.Context, tx store.Tx, account, subscription string, parts []tariff.Portion) (amount money.Amount, _ error) {
+// tax on a net price, and less what was credited or written off before. The parts are on one invoice. paused says
+// that the refund is for paused days.
+func (s *Service) RefundEffect(
+	ctx context.Context, tx store.Tx, account, subscription string, parts []tariff.Portion, paused bool,
+) (amount money.Amount, _ error) {
 	for _, p := range parts {
 		amount += p.Amount
 	}
@@ -272,7 +292,11 @@ func (s *Service) RefundEffect(ctx context.Context, tx store.Tx, account, subscr
 	note := v.note(KindCreditNote, "")
 	for _, p := range parts {
 		if r.Kind, r.Component, r.Amount = projection.FeeRefund, p.Name, -p.Amount; p.Amount > 0 {
-			new(refundPlan).add(note, v, left, r, func(string, *Refund, *Line) {})
+			var ofPause money.Amount
+			if paused {
+				ofPause = p.Amount
+			}
+			new(refundPlan).add(note, v, left, r, ofPause, func(string, *Refund, *Line) {})
 		}
 	}
 	err = note.Compute()

@@ -9,6 +9,7 @@ import (
 
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
+	"meridian/central/core/accounts"
 	"meridian/central/office/billing/entities"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/billing/postpaid"
@@ -224,14 +225,12 @@ func (s *Service) limitPayout(ctx context.Context, tx store.Tx, id string, free 
 }
 
 // RefundEffect is invoices.Service.RefundEffect. It divides a bundle's fee among its parts.
-func (s *Service) RefundEffect(ctx context.Context, tx store.Tx, account, subscription, component string, amount money.Amount) (money.Amount, error) {
-	sub, err := s.env.Core.Accounts.Subscription(ctx, tx, "subscription", subscription)
-	if err != nil {
-		return 0, err
-	}
+func (s *Service) RefundEffect(
+	ctx context.Context, tx store.Tx, sub *accounts.Subscription, component string, amount money.Amount, paused bool,
+) (money.Amount, error) {
 	plan, err := s.env.Core.Catalog.Latest(ctx, tx, "offering", sub.Offering)
 	if err != nil {
 		return 0, err
 	}
-	return s.invoices.RefundEffect(ctx, tx, account, subscription, plan.Split(component, 0, amount))
+	return s.invoices.RefundEffect(ctx, tx, sub.Account, sub.ID, plan.Split(component, 0, amount), paused)
 }

@@ -61,7 +61,7 @@ func TestAChargeIsGivenBackOnce(t *testing.T) {
 			o.pay(s.Account, "12.00", "")
 			o.note(v, "credit-notes", `{"reason":"outage","amount":"5.00"}`)
 			o.Tx(func(ctx context.Context, tx store.Tx) error {
-				effect, err := o.s.RefundEffect(ctx, tx, s.Account, s.Subscription, []tariff.Portion{{Name: "line", Amount: amount("9.00")}})
+				effect, err := o.s.RefundEffect(ctx, tx, s.Account, s.Subscription, []tariff.Portion{{Name: "line", Amount: amount("9.00")}}, false)
 				if effect != amount("7.00") {
 					t.Errorf("a preview would show %s", effect)
 				}

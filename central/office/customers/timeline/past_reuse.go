@@ -3,6 +3,7 @@ package timeline
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"meridian/central/base/store"
@@ -48,8 +49,18 @@ func ReusedByOrder(
 	if err != nil {
 		return none, err
 	}
+	var paused money.Amount
+	if slices.ContainsFunc(closing, func(c contract.Charge) bool { return c.Paused }) {
+		before, err := creditedPeriods(ctx, tx, env, subscription)
+		if err != nil {
+			return none, err
+		}
+		for i := range closing {
+			paused += creditedPart(before, &closing[i])
+		}
+	}
 	periods, err := PastAfter(ctx, tx, env, subscription, x.Plan.At(x.Now), closing)
-	return reuseOf(periods), err
+	return reuseOf(periods, paused), err
 }
 
 func closingCharges(
@@ -70,8 +81,9 @@ func closingCharges(
 	return contract.Change(from, next, x.State.Clone(), x.Facts(from), second)
 }
 
-func reuseOf(periods []*Period) Reuse {
-	out := Reuse{Amount: excessRefunds(periods)}
+// reuseOf takes the credited part of the refunds for paused days.
+func reuseOf(periods []*Period, paused money.Amount) Reuse {
+	out := Reuse{Amount: max(paused, excessRefunds(periods))}
 	for _, p := range periods {
 		for i := 0; i < len(p.Lines) && p.Pending(Carried) > 0; i++ {
 			l := &p.Lines[i]

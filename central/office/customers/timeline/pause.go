@@ -63,10 +63,25 @@ func (l *Line) chargesAfterCredits(ctx context.Context, tx store.Tx, env *featur
 	bills, err := l.Walk(until)
 	for _, b := range bills {
 		for i := range b.Steps {
-			b.Steps[i].Amount -= creditedPart(credited, &b.Steps[i])
+			b.Steps[i].Amount -= creditedPart(credited, &b.Steps[i].Charge)
 		}
 	}
 	return l.linesOf(bills), err
+}
+
+// CreditedPauses returns how much of the refunds of paused days up to an instant credit notes have given back already.
+func (l *Line) CreditedPauses(ctx context.Context, tx store.Tx, env *feature.Env, until int64) (sum money.Amount, _ error) {
+	credited, err := creditedPeriods(ctx, tx, env, l.ID)
+	if len(credited) == 0 {
+		return 0, err
+	}
+	bills, err := l.Walk(until)
+	for _, b := range bills {
+		for i := range b.Steps {
+			sum += creditedPart(credited, &b.Steps[i].Charge)
+		}
+	}
+	return sum, err
 }
 
 // creditedPeriods returns a service's periods, unless it has never had a credit note.
@@ -79,7 +94,7 @@ func creditedPeriods(ctx context.Context, tx store.Tx, env *feature.Env, subscri
 }
 
 // creditedPart returns how much of a refund of paused days has been given back by credit notes for whole periods.
-func creditedPart(periods []*Period, refund *contract.Step) (sum money.Amount) {
+func creditedPart(periods []*Period, refund *contract.Charge) (sum money.Amount) {
 	if refund.Kind != contract.Credit || !refund.Paused {
 		return 0
 	}

@@ -158,7 +158,7 @@ func (s *Service) quote(
 		if err != nil {
 			return Preview{}, err
 		}
-		total, lines, err := s.totalOf(ctx, &subs[i], &quote, ahead)
+		total, lines, err := s.totalOf(ctx, &subs[i], &quote, ahead, at)
 		if err != nil {
 			return Preview{}, err
 		}
@@ -176,12 +176,15 @@ func (s *Service) quote(
 			return Preview{}, err
 		}
 		credits = append(credits, credit)
-		feesUntil, _ := money.Parse(quote.FeesUntil) // absent if there are none
+		feesUntil, err := s.feesUntil(ctx, &subs[i], &quote, at)
+		if err != nil {
+			return Preview{}, err
+		}
 		fees := untaxed{offering: subs[i].Offering, amount: feesUntil - credit.Unbilled - credit.Outages}
 		toTax = slices.Concat(toTax, lines, feesBefore(ahead, at, fees))
 		change, quoted.Exact = change-total-feesUntil-fee.Amount, quoted.Exact && quote.Exact
 		quoted.Services = append(quoted.Services,
-			PreviewService{subs[i].ID, subs[i].Login, quote.Plan.Name, (-total).String(), quote.FeesUntil, unlessZero(fee.Amount), fee.FreeFrom,
+			PreviewService{subs[i].ID, subs[i].Login, quote.Plan.Name, (-total).String(), unlessZero(feesUntil), unlessZero(fee.Amount), fee.FreeFrom,
 				!slices.Contains(subscriptions, subs[i].ID), unlessZero(credit.PastDays)})
 	}
 	return store.Read(ctx, s.env.DB, "termination.preview", func(ctx context.Context, tx store.Tx) (Preview, error) {
@@ -200,7 +203,7 @@ func (s *Service) quote(
 // totalOf is a quote's charges less its refunds, as far as these will reach the balance. It also returns the lines that no
 // invoice has taxed.
 func (s *Service) totalOf(
-	ctx context.Context, sub *accounts.Subscription, quote *care.Preview, ahead []door.Line,
+	ctx context.Context, sub *accounts.Subscription, quote *care.Preview, ahead []door.Line, end time.Time,
 ) (total money.Amount, lines []untaxed, _ error) {
 	err := s.env.DB.View(ctx, "termination.refunds", func(ctx context.Context, tx store.Tx) error {
 		lines = nil
@@ -214,7 +217,8 @@ func (s *Service) totalOf(
 				line.offering, ofLaterFee = line.dated.Plan.ID, line.dated.Supplied.After(s.env.Now())
 			}
 			if line.amount < 0 && !ofLaterFee {
-				effect, err := s.billing.RefundEffect(ctx, tx, sub.Account, sub.ID, line.component, -line.amount)
+				paused := quote.Lines[i].To.Before(end.Add(time.Minute)) // any other refund is for days after the end
+				effect, err := s.billing.RefundEffect(ctx, tx, sub, line.component, -line.amount, paused)
 				if err != nil {
 					return err
 				}
