@@ -34,6 +34,8 @@ func TestAPreviewAndItsChangeGiveOneAnswer(t *testing.T) {
 		speedPlan("home", 10, "49.90"+refundable, ""),
 		speedPlan("business", 10, "100.00"+refundable, ""),
 		speedPlan("winter", 10, "60.00"+refundable, "eligibility: {until: 2027-02-01T00:00:00Z}"),
+		speedPlan("pass", 10, "60.00, every: 30 days", ""),
+		speedPlan("wired", 10, "30.00, every: 30 days", "one_time: [{name: set-up, price: 9.00, tax: STD}]"),
 		speedPlan("extra", 10, "5.00"+refundable, "requires: [home]"),
 		feePlan("month", "{name: fee, tax: RISE, price: 62.00"+refundable+"}"),
 		feePlan("quarter", "{name: fee, tax: RISE, price: 90.00, every: quarter, anchor: calendar, due: arrears, proration: actual-days}"),
@@ -59,6 +61,11 @@ func TestAPreviewAndItsChangeGiveOneAnswer(t *testing.T) {
 	prepaid.wantOneRefusal(prepaid.changeOn("winter", "2027-02-10"), "the sale of the offering ended")
 	prepaid.do("/v1/service-changes", prepaid.changeOn("winter", "2027-01-25"), nil)
 	prepaid.wantOneRefusal(prepaid.connectionOn("extra", "2027-01-28"), "requires offering home")
+
+	short := s.prepaidWith("fay", "pass", "60.00")
+	short.wantOneRefusal(short.changeOn("wired", "now"), "would stop on paid days")
+	short.pay("9.00", "")
+	short.do("/v1/service-changes", short.changeOn("wired", "now"), nil)
 
 	s.advance(object{"to": "2027-01-20"})
 	// Ann has 62.00 twice at 19 %, and 20.00 at 21 %. Bob has 59.00 at 19 %, and 10.00 at 21 %.

@@ -82,6 +82,7 @@ func (s *service) check(ctx context.Context, tx store.Tx, c *candidate) error {
 		{changes || connects && !c.guided, s.checkNetPrices}, // a new account can become postpaid during the steps
 		{changes && dated, s.checkCarriedValue},
 		{ordered && changes && c.stage == asked, s.checkCreditedFee},
+		{ordered && changes && c.stage == asked && c.at.IsZero() && c.Cause.Rules().SetUp, s.checkSetUpIsCovered},
 	} {
 		if !r.applies {
 			continue
@@ -210,4 +211,25 @@ func (s *service) checkCreditedFee(ctx context.Context, tx store.Tx, c *candidat
 	}
 	return fault.New(fault.Conflict, "date", c.date, "the running fee is credited in full, so it cannot pay for another plan",
 		"change the plan at the end of the period")
+}
+
+// checkSetUpIsCovered refuses a change whose unpaid set-up charge would stop a paid period that runs on.
+func (s *service) checkSetUpIsCovered(ctx context.Context, tx store.Tx, c *candidate) error {
+	plan, err := timeline.OnSale(ctx, tx, c.Offering, s.Now())
+	if err != nil || len(plan.OneTime) == 0 {
+		return err
+	}
+	paidUntil, err := care.NotRefundedUntil(ctx, tx, s.Env, &c.service, s.Now())
+	if err != nil || paidUntil.IsZero() {
+		return err
+	}
+	order := feed.QuoteRequest{Subscription: c.Subscription, Action: feed.ActionChange, Offering: c.Offering}
+	cost, err := care.EstimateOrder(ctx, tx, s.Env, order, time.Time{})
+	ofFee := func(l care.PreviewLine) bool { return l.Kind != change.OneTime }
+	if err != nil || !cost.Short || cost.Carried != "" || slices.ContainsFunc(cost.Lines, ofFee) {
+		return err
+	}
+	return fault.New(fault.Conflict, "date", c.date,
+		web.Mark("the balance does not cover the set-up charge, so the service would stop on paid days"),
+		web.Mark("take a payment first, or change the plan at the end of the period"))
 }

@@ -184,11 +184,15 @@ func (f *facts) values(language string) map[string]string {
 	amount := func(decimal string) string { return web.Money(ctx, decimal, f.account.Currency) }
 	d := f.Data
 	kbps, _ := strconv.ParseInt(d["speed_kbps"], 10, 64)
+	next := "next_" + d["next_action"]
+	if d["action"] == "suspend" && d["next_action"] == "suspend" {
+		next = "next_suspend_others"
+	}
 	v := map[string]string{
 		"account": cmp.Or(f.account.Number, f.account.ID), "balance": amount(cmp.Or(d["balance"], f.account.Balance)), "login": f.login, "plan": f.plan(ctx),
 		"amount": amount(f.Amount.String()), "fee": amount(d["fee"]), "threshold": amount(d["threshold"]), "old_price": amount(d["old"]),
 		"due": web.Day(ctx, d["due"]), "date": web.Day(ctx, d["from"]), "days": d["days"], "invoices": d["invoices"], "agency": d["agency"],
-		"speed": web.Speed(ctx, kbps*1000), "next_step": strings.ReplaceAll(phrase(language, "next_"+d["next_action"]), "{date}", web.Day(ctx, d["next_date"])),
+		"speed": web.Speed(ctx, kbps*1000), "next_step": strings.ReplaceAll(phrase(language, next), "{date}", web.Day(ctx, d["next_date"])),
 		"usage": strings.NewReplacer("{quantity}", f.quantity(ctx), "{on}", naming.Part(ctx, &f.offering, d["on"])).Replace(phrase(language, d["metric"])),
 	}
 	for name, day := range map[string]string{"free_exit": d["leave_by"], "discount": d["discount_until"]} {
