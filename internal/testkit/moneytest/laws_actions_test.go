@@ -167,6 +167,9 @@ func (l *storyLine) changePlan(x storyStep) string {
 		return text
 	}
 	l.interrupted, l.paidUntil = true, time.Time{}
+	if shown.At.IsZero() && x.target < l.plan() && localDay(l.shown.PaidUntil) == x.day {
+		l.s.hourCounts = true
+	}
 	if !shown.At.IsZero() {
 		l.order = &storyOrder{at: shown.At, plan: to}
 		until, total := shown.At.Add(time.Hour), shown.Cost.FeesUntil+shown.Cost.Total
@@ -187,7 +190,9 @@ func (l *storyLine) changePlan(x storyStep) string {
 // byMassChange enters a customer's order for a later day as a clerk does who has many of them.
 func (l *storyLine) byMassChange(request object) bool {
 	author := l.author()
-	request["force"] = true
+	if request["action"] != "pause" {
+		request["force"] = true
+	}
 	m := author.mass(request, "subscriptions", l.service)
 	l.err = errors.Join(l.err, author.err)
 	return l.placed(m)
@@ -310,10 +315,26 @@ func (l *storyLine) payPeriod(storyStep) string {
 	return fmt.Sprintf("Pay %s.", sum)
 }
 
-func (l *storyLine) beMoved(storyStep) string {
+func (l *storyLine) beMoved(x storyStep) string {
 	plan, equal := l.s.planOf(l.shown.Plan.ID)
 	to := l.s.planID(plan, !equal)
+	l.s.unequalMove = l.s.unequalMove || l.movesOtherTerms(x)
 	l.clerk = l.hire()
 	l.interrupted = l.byMassChange(object{"action": "change_plan", "offering": to}) || l.interrupted
 	return "By a mass change, move the service to " + to + ", a copy of its plan."
+}
+
+// movesOtherTerms reports whether the copy of a plan is not equal to what the service has paid for.
+//
+// Exception: a new version's price, and a discount, begin with the next fee. A move may charge that fee earlier.
+// Exception: a move in a pause has no paid period that runs on, so it gives a weekly fee a new billing day.
+func (l *storyLine) movesOtherTerms(move storyStep) bool {
+	fee := l.s.plans[l.plan()].fee
+	waits := func(x storyStep) bool {
+		chargedAgain := strings.Contains(fee.terms, "cancel") || fee.name == "arrears"
+		return x.number < move.number &&
+			(x.action.name == "version" && x.day+2 <= move.day || x.action.name == "discount" && chargedAgain)
+	}
+	return slices.ContainsFunc(l.s.steps, waits) ||
+		fee.name == "weekly" && l.paused(move.day) && !l.world.now.Before(l.shown.PaidUntil)
 }

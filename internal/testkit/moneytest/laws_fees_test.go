@@ -26,7 +26,7 @@ func (l *storyLine) costBefore(x storyStep) {
 // expectCost wants the step to cost what its preview shows.
 //
 // Exception: with little money, a change may stay unpaid, and a refund may pay for another service.
-// Exception: a pause's preview has net prices without tax. Each document rounds its tax.
+// Exception: a pause's preview states the tax of all its amounts in one sum. Each document rounds its tax.
 func (l *storyLine) expectCost(what string, shown amount) {
 	if !l.s.ample() {
 		return
@@ -89,8 +89,13 @@ func (l *storyLine) checkForecasts() {
 		}
 		sum, cents := sums[0], amount(2*count(len(sums) > 1))
 		// A termination's preview knows what a credit note has already returned of its refund.
-		reduced := amount(count(strings.Contains(f.what, "termination"))) * l.reducedRefunds(f.from, f.until)
-		same := slices.ContainsFunc(sums, func(s amount) bool { return withinCents(s+reduced, f.sum, cents) })
+		reductions := []amount{0}
+		if strings.Contains(f.what, "termination") {
+			reductions = l.reducedRefunds(f.from, f.until)
+		}
+		same := slices.ContainsFunc(sums, func(s amount) bool {
+			return slices.ContainsFunc(reductions, func(r amount) bool { return withinCents(s+r, f.sum, cents) })
+		})
 		l.law(1, same, "%s of %s shows %s until %s, and the fees were %s", f.what, f.from.Format("2 Jan 15:04"), f.sum,
 			f.until.In(storyZone()).Format("2 Jan 15:04"), sum)
 	}
@@ -179,7 +184,7 @@ func (s *story) twinLaw() int {
 
 // compareServices wants a service that was moved to an equal plan to look like its twin.
 func (s *story) compareServices() {
-	if s.twist != withoutMove {
+	if s.twist != withoutMove || s.unequalMove {
 		return
 	}
 	s.twin.observe()
@@ -188,7 +193,8 @@ func (s *story) compareServices() {
 			return "terminated"
 		}
 		return fmt.Sprintf("plan %d, served %t, paid until %s, with %d included, %d bought and %d bonus", l.plan()+1,
-			l.admitted(l.login), localDay(l.shown.PaidUntil), l.shown.left("included"), l.shown.left("bought"), l.shown.left("bonus"))
+			l.admitted(l.login), localDay(laterOf(l.shown.PaidUntil, l.world.now)),
+			l.shown.left("included"), l.shown.left("bought"), l.shown.left("bonus"))
 	}
 	own, twins := describe(s.line), describe(s.twin)
 	s.line.law(3, own == twins, "the service is {%s}, and its twin {%s}", own, twins)
@@ -197,7 +203,7 @@ func (s *story) compareServices() {
 // compareTotals compares the sums of all documents. Each document rounds its usage and its tax by up to a cent.
 func (s *story) compareTotals() {
 	l, twin := s.line, s.twin
-	if twin == nil {
+	if twin == nil || s.unequalMove {
 		return
 	}
 	cents := amount(max(len(l.invoices), len(twin.invoices)))
@@ -216,6 +222,11 @@ func (s *story) compareTotals() {
 	case 3:
 		l.law(3, withinCents(l.total, twin.total, cents), "the customer is charged %s, and the twin %s", l.total, twin.total)
 	case 6:
+		// Exception: a fee by anniversary renews at the hour of its sale, and is not refunded. A cheaper plan that is
+		// taken before that hour begins a period earlier, and a later step may then find another plan.
+		if s.twist == atOtherHours && (s.hourCounts || len(l.outcomes) != len(twin.outcomes)) {
+			return
+		}
 		l.law(6, l.fees() == twin.fees(), "the customer's fees are %s, and the twin's %s", l.fees(), twin.fees())
 	}
 }

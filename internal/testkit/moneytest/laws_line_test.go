@@ -116,13 +116,25 @@ func (l *storyLine) feesOf(service string, from, until time.Time) (sum amount) {
 	return sum
 }
 
-func (l *storyLine) reducedRefunds(from, until time.Time) (sum amount) {
+// reducedRefunds returns what may have been debited again of the service's refunds. The statement does not say which
+// service such a debit is for, so with an add-on any of them may count.
+func (l *storyLine) reducedRefunds(from, until time.Time) []amount {
+	sums := []amount{0}
 	for _, x := range l.statement {
-		if x.Kind == "refund_reduced" && !x.At.Before(from) && x.At.Before(until) {
-			sum -= x.Amount
+		if x.Kind != "refund_reduced" || x.At.Before(from) || !x.At.Before(until) {
+			continue
+		}
+		for i := range sums {
+			if l.s.does("add-on") {
+				sums = append(sums, sums[i])
+			}
+			if l.s.hasNetPrices() {
+				sums = append(sums, sums[i]-x.Amount*119/100)
+			}
+			sums[i] -= x.Amount
 		}
 	}
-	return sum
+	return sums
 }
 
 type storyInvoice struct {

@@ -82,7 +82,9 @@ func (l *storyLine) checkAnnouncement(m storyMessage, all []storyMessage) {
 		})
 	}
 	today := localDay(m.At)
-	if found := toPayText.FindStringSubmatch(m.Text); found != nil && !strings.Contains(strings.ToLower(m.Text), "overdue") {
+	// Exception: a debit note asks only for its own amount, so an older invoice may still lead to a suspension.
+	asksForAll := !strings.Contains(strings.ToLower(m.Text), "overdue") && !strings.Contains(m.Text, "Invoice DN-")
+	if found := toPayText.FindStringSubmatch(m.Text); found != nil && asksForAll {
 		due := l.readDay(found[1])
 		l.law(9, !sent("collection.suspend", today+1, due), "the service is suspended before the day in %q", m.Text)
 	}
@@ -98,7 +100,8 @@ func (l *storyLine) checkAnnouncement(m storyMessage, all []storyMessage) {
 		}
 	}
 	if found := shortText.FindStringSubmatch(m.Text); found != nil {
-		if on := l.readDay(found[2]); on < lastStoryDay {
+		// Exception: the last fee in arrears of a service that ends becomes a debt, and leaves nothing to stop.
+		if on := l.readDay(found[2]); on < lastStoryDay && !l.over() {
 			l.law(9, sent("service.suspended", today, on), "no service stops by the day in %q", m.Text)
 		}
 	}

@@ -70,11 +70,13 @@ type story struct {
 	saleSlot int
 	steps    []storyStep
 
-	id         string
-	line, twin *storyLine
-	credited   amount         // by the line's last credit note; the twin gets the same
-	broken     map[int]string // the first breach of each law
-	checked    map[int]int    // how often each law was applied
+	id          string
+	line, twin  *storyLine
+	unequalMove bool           // see movesOtherTerms
+	hourCounts  bool           // see compareTotals
+	credited    amount         // by the line's last credit note; the twin gets the same
+	broken      map[int]string // the first breach of each law
+	checked     map[int]int    // how often each law was applied
 }
 
 func newStory(seed int, omitted []string) *story {

@@ -192,6 +192,13 @@ func (l *storyLine) checkVolumeIsPaid() {
 				until = laterOf(until, p.Until)
 			}
 		}
+		for _, next := range l.downloads { // a later download of these days may be paid by its own period's successor
+			for _, p := range l.periods {
+				if next.at.After(d.at) && next.at.Before(until) && p.holds(next.at) {
+					until = laterOf(until, p.Until)
+				}
+			}
+		}
 		for _, p := range slices.Backward(l.periods) { // a change or a pause cuts a period in arrears short
 			inArrears := l.s.plans[l.planOfPeriod(p)].fee.name == "arrears"
 			if inArrears && p.From.Before(from) && p.From.In(storyZone()).Month() == from.In(storyZone()).Month() {
