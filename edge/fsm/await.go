@@ -27,6 +27,7 @@ func (s *State) await(o order) {
 	}
 	s.beforeOrder(o.ID)
 	s.waiting[o.ID] = o
+	s.indexPauseStart(&o, true)
 	if o.wake == 0 {
 		s.gathered++
 	}
@@ -38,6 +39,7 @@ func (s *State) unawait(id string) {
 	if s.waiting[id].wake == 0 {
 		s.gathered--
 	}
+	s.indexPauseStart(new(s.waiting[id]), false)
 	delete(s.waiting, id)
 }
 

@@ -154,6 +154,9 @@ func (s *State) endPause(sub *Subscription, o *feed.Order) (refused string) {
 		s.withdraw(sub, feed.PauseEnd(o.To))
 		return ""
 	}
+	if o.To != "" {
+		s.beginDuePauses(sub, o.NotBefore)
+	}
 	var left, ended []feed.Pause
 	for _, p := range sub.pauses() {
 		if (o.To == "" || p.Order == o.To) && !followsPlan(p) {

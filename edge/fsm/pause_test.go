@@ -221,3 +221,18 @@ func TestFrozenKeepsItsFormat(t *testing.T) {
 	r.lease(feed.Lease{Granted: 25 * eur, CreditLimit: 5 * eur})
 	r.want("the frozen state", f.Hash(alone{}), want)
 }
+
+func TestNothingIsChargedBetweenTwoPausesThatMeet(t *testing.T) {
+	const day = 86400
+	r := newRegion(t, 100*eur, including("month", "", 0))
+	r.pause("a", t0+25*day, t0+35*day)
+	r.pause("b", t0+35*day, t0+40*day)
+	r.passTo(t0 + 34*day)
+	r.reloaded()
+	r.entries = nil
+	r.passTo(t0 + 39*day)
+	r.want("charged in the second pause", r.sum(journal.KindRecurring), money.Amount(0))
+	r.want("the service", r.blocked(), feed.BlockedPaused)
+	r.passTo(t0 + 41*day)
+	r.want("the rest of the period", r.sum(journal.KindRecurring), 20*eur)
+}

@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"cmp"
 	"encoding/json"
 	"slices"
 
@@ -96,21 +95,6 @@ func (s *State) runStandby(sub *Subscription) {
 	}
 	s.answer(&o, c.Result(executed(rest)))
 	s.updateAddOns(sub.Account)
-}
-
-// beginDuePauses lets the pauses of an instant come before its plan change, as they do when the centre sends that.
-func (s *State) beginDuePauses(sub *Subscription, at int64) {
-	var due []feed.Order
-	for _, o := range s.waiting {
-		if o.Subscription == sub.ID && o.Action == feed.ActionPause && o.wake == at {
-			due = append(due, o.Order)
-		}
-	}
-	slices.SortFunc(due, func(a, b feed.Order) int { return cmp.Compare(placed(&a), placed(&b)) })
-	for i := range due {
-		s.unawait(due[i].ID)
-		s.executeOrder(due[i])
-	}
 }
 
 // awaitsChange reports whether a pause's planned end waits for the plan change of the same instant, which the centre

@@ -194,9 +194,10 @@ type State struct {
 	tombs         tombstones
 	reservations  map[string]*Reservation
 	pending       pending
-	answered      map[string]bool  // orders executed or refused
-	answeredLog   []string         // the same, oldest first
-	waiting       map[string]order // not yet due
+	answered      map[string]bool         // orders executed or refused
+	answeredLog   []string                // the same, oldest first
+	waiting       map[string]order        // not yet due
+	pauseStarts   map[pauseStart][]string // the ids of the waiting orders that begin pauses; derived
 	asks          asks
 	dry           map[string]bool // buckets that have nothing to hold or charge and of which more was asked for; not part of the dump
 	headroom      map[journal.Unit]total128

@@ -100,7 +100,12 @@ func (x Position) Change(to *Plan) (Quote, error) {
 		return q, nil
 	}
 	to.Sync(s, x.Now)
-	return q, x.open(&q, to, s, nil, x.Unpaid || s.Paused != 0) // a pause may end just then
+	paused, err := to.RefundPaused(s, x.facts(to), x.Now, true) // a pause may end just then
+	if err != nil {
+		return q, err
+	}
+	q.close(paused)
+	return q, x.open(&q, to, s, nil, x.Unpaid || s.Paused != 0)
 }
 
 // Cancel quotes a termination.

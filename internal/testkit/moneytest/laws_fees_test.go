@@ -200,14 +200,15 @@ func (s *story) compareServices() {
 	s.line.law(3, own == twins, "the service is {%s}, and its twin {%s}", own, twins)
 }
 
-// compareTotals compares the sums of all documents. Each document rounds its usage and its tax by up to a cent.
+// compareTotals compares the sums of all documents. Each document rounds its usage and its tax by up to a cent, and
+// a credit note its services' shares.
 func (s *story) compareTotals() {
 	l, twin := s.line, s.twin
 	if twin == nil || s.unequalMove {
 		return
 	}
 	cents := amount(max(len(l.invoices), len(twin.invoices)))
-	if !s.hasNetPrices() && !s.does("extra") {
+	if !s.hasNetPrices() && !s.does("extra") && (!s.does("credit note") || !s.does("add-on")) {
 		cents = 0
 	}
 	switch s.twinLaw() {

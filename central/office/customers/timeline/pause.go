@@ -100,10 +100,23 @@ func creditedPart(periods []*Period, refund *contract.Charge) (sum money.Amount)
 	}
 	for _, p := range periods {
 		if p.Component == refund.Component && p.entry.From <= refund.From && refund.From < p.Stop.Unix() {
-			sum += p.Plan.Currency.Round(fractionOf(refund.Amount, int64(p.creditedForAllDays()), int64(p.Paid)))
+			var credited, paid money.Amount
+			for _, x := range periods { // a credit note reduces all periods of its line alike
+				if x == p || x.sharesLine(p) {
+					credited, paid = credited+x.creditedForAllDays(), paid+x.Paid
+				}
+			}
+			sum += p.Plan.Currency.Round(fractionOf(refund.Amount, int64(credited), int64(paid)))
 		}
 	}
 	return sum
+}
+
+func (p *Period) sharesLine(other *Period) bool {
+	return slices.ContainsFunc(p.Lines, func(a PeriodLine) bool {
+		same := func(b PeriodLine) bool { return a.Invoice == b.Invoice && a.N == b.N }
+		return a.Invoice != "" && slices.ContainsFunc(other.Lines, same)
+	})
 }
 
 func (p *Period) creditedForAllDays() (sum money.Amount) {
