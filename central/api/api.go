@@ -19,6 +19,7 @@ import (
 	"net/http"
 	"net/url"
 	"reflect"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -178,7 +179,8 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	defer func() {
 		if p := recover(); p != nil {
-			a.Log.ErrorContext(r.Context(), "a request panicked", slog.String("path", r.URL.Path), slog.Any("panic", p))
+			a.Log.ErrorContext(r.Context(), "a request panicked", slog.String("path", r.URL.Path), slog.Any("panic", p),
+				slog.String("stack", string(debug.Stack())))
 			a.fail(w, r, fault.New(fault.Internal, "", "", "the request failed", "retry with the same Idempotency-Key; if it fails again, check the centre's log"))
 		}
 	}()

@@ -31,7 +31,10 @@ func (s *Service) taxOfPlans(ctx context.Context, tx store.Tx, account, region, 
 		return nil, false, err
 	}
 	tax, err := s.AddedTax(ctx, tx, account, region)
-	return tax.on, slices.Contains(net, from) != slices.Contains(net, to), err
+	if err != nil {
+		return nil, false, err
+	}
+	return tax.on, slices.Contains(net, from) != slices.Contains(net, to), nil
 }
 
 // on taxes a previewed line as an invoice would.
