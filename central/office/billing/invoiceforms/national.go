@@ -85,6 +85,7 @@ func (r *Renderer) nationalForm(d Document) *layout.Document {
 	}
 	if v.Kind == invoices.KindInvoice {
 		out.Payment.Earlier = v.Balance() - v.Total
+		out.Payment.OwnDate = v.CarriedForward() > 0 && v.Edition >= invoices.OwnDueDateEdition
 	}
 	for _, t := range v.Taxes {
 		out.Taxes = append(out.Taxes, layout.Tax{

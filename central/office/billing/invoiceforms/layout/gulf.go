@@ -262,7 +262,11 @@ func (s sheet) gulfPayment() {
 	}
 	due.add(both{"المبلغ المستحق", "Amount due"}, s.money(p.Due), figure(strong(10)))
 	if p.Due > 0 {
-		due.add(both{"تاريخ الاستحقاق", "Due date"}, isoDay(p.By), figure(plain(8.5)))
+		label := both{"تاريخ الاستحقاق", "Due date"}
+		if p.OwnDate {
+			label = both{"استحقاق هذه الفاتورة", "This invoice is due on"}
+		}
+		due.add(label, isoDay(p.By), figure(plain(8.5)))
 		bank.Widths = []float64{52, gulfHalf - 104, 52}
 		bank.add(both{"البنك", "Bank"}, p.Bank, aligned(plain(8), pdf.Center))
 		bank.add(both{"رقم الحساب", "Account"}, p.Account, code)

@@ -77,6 +77,7 @@ type Document struct {
 type Payment struct {
 	Earlier, Due             money.Amount // Earlier is the balance apart from this document
 	By                       time.Time
+	OwnDate                  bool // By is only for this document, because the earlier balance was due before
 	Bank, Account, Reference string
 }
 

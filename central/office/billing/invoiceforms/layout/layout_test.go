@@ -95,6 +95,8 @@ func wantAll(t *testing.T, text string, parts ...string) {
 func TestForms(t *testing.T) {
 	consumer, untaxed := saudi(1), russian(1)
 	consumer.Buyer, consumer.Recipient = taxdoc.Party{Name: "Ali Hassan"}, []string{"Ali Hassan"}
+	inDebt := saudi(1)
+	inDebt.Payment.OwnDate = true
 	untaxed.Lines[0].Tax, untaxed.Lines[0].Rate, untaxed.Total.Tax, untaxed.Taxes, untaxed.Taxed = 0, "", 0, nil, false
 	const seller, buyer = "7707083893/773601001", "7830002293/783001001"
 	for name, c := range map[string]struct {
@@ -126,6 +128,7 @@ func TestForms(t *testing.T) {
 			"Tax Invoice", "فاتورة ضريبية", "310987654300003", "2027-02-01 00:15:00", "1,040.00", "150.00 SAR",
 			"1,150.00 SAR",
 		}},
+		"gulf-debt":   {taxdoc.TaxInvoice, inDebt, []string{"This invoice is due on", "2027-02-15"}},
 		"gulf-simple": {taxdoc.TaxInvoice, consumer, []string{"Simplified Tax Invoice", "فاتورة ضريبية مبسطة", "310122393500003"}},
 		"gulf-credit": {taxdoc.TaxInvoice, noteFor(saudi(1), -1), []string{
 			"Tax Credit Note", "INV-2027-000101", "Outage", "1,000.00 SAR", "750.00 SAR", "37.50 SAR", "287.50 SAR",
