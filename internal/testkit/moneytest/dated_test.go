@@ -51,6 +51,10 @@ func TestAnOrderCountsFromItsDate(t *testing.T) {
 	t.Parallel()
 	w := newDated(t, "notice late-notice stays too-late late-pause missed-pause mass-notice mass-pause mass-end",
 		"downgrade late-downgrade blocked moved")
+	w.post("/v1/offerings", outagePlan("later", "every: month, price: 30.00, due: arrears, proration: actual-days"))
+	inArrears := &customer{client: w.client(), site: w.sandbox, t: t, id: "in-arrears"}
+	inArrears.open("later")
+	w.post("/v1/accounts/in-arrears/collection-holds", object{"reason": "no late fees"})
 	cancel := func(order string) { w.post("/v1/service-changes/"+order+"/cancel", object{}) }
 	notice := w.order("notice", leaving("2028-04-30"))
 	changed := w.order("downgrade", downgrade(""))
@@ -112,6 +116,13 @@ func TestAnOrderCountsFromItsDate(t *testing.T) {
 	}
 	w.moveTo(time.Date(2028, time.June, 1, 12, 0, 0, 0, time.UTC))
 	c.want("27 days of April, and June", c.balance("late-pause"), "-57.00")
+
+	w.setCut(true)
+	w.post("/v1/subscriptions/in-arrears/pauses", object{"from": "2028-06-02", "until": "2028-06-04"})
+	w.moveTo(time.Date(2028, time.June, 4, 3, 0, 0, 0, time.UTC))
+	w.setCut(false)
+	w.moveTo(time.Date(2028, time.July, 1, 12, 0, 0, 0, time.UTC))
+	c.want("April, May, and June without a missed pause", c.balance("in-arrears"), "-88.00")
 	w.wantNoWrongFees()
 	w.verify()
 }

@@ -140,16 +140,19 @@ func (s *service) sendDiscountsAhead(ctx context.Context, tx store.Tx, changes [
 	return nil
 }
 
+// response says when a region last responded. A sandbox's clock can move days within a second.
+type response struct{ at, businessAt time.Time }
+
 // checkRegion refuses a region that is offline, because it would go on charging the full fee.
 func (s *service) checkRegion(ctx context.Context, region string) error {
 	value, _ := s.responded.Load(region)
-	last, _ := value.(time.Time)
-	if time.Since(last) <= responseLife { //meridian:wallclock
+	last, _ := value.(response)
+	if max(time.Since(last.at), s.Now().Sub(last.businessAt)) <= responseLife { //meridian:wallclock
 		return nil
 	}
 	if s.asker.ask(ctx, region, feed.QueryStatus, "", &struct{}{}) == noReply {
 		return fault.New(fault.Unavailable, "region", region, "the region did not respond", "try again when it is online")
 	}
-	s.responded.Store(region, time.Now()) //meridian:wallclock
+	s.responded.Store(region, response{time.Now(), s.Now()}) //meridian:wallclock
 	return nil
 }

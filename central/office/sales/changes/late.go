@@ -3,6 +3,7 @@ package changes
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"meridian/central/base/observe"
@@ -17,6 +18,7 @@ import (
 	"meridian/central/office/customers/timeline"
 	"meridian/central/office/kit/jobs"
 	"meridian/central/office/sales/termination"
+	"meridian/internal/pure/contract"
 	"meridian/internal/pure/feed"
 )
 
@@ -140,16 +142,55 @@ func (s *service) untilEnd(ctx context.Context, tx store.Tx, subscription string
 	return d, err
 }
 
+// arrearsDue returns when the days of a pause that its region has missed wholly are charged in arrears. It returns the
+// zero time if no such fee is ahead.
+func (s *service) arrearsDue(ctx context.Context, tx store.Tx, command string) (due time.Time, _ error) {
+	o, _, err := s.Core.Orders.FindTx(ctx, tx, command)
+	if err != nil || o.Action != feed.ActionPause || o.Status == orders.Executed {
+		return due, err
+	}
+	sub, err := s.Core.Accounts.Subscription(ctx, tx, "subscription", o.Subscription)
+	if err != nil || sub.Terminated {
+		return due, err
+	}
+	line, err := timeline.LoadOne(ctx, tx, s.Env, &sub)
+	if err != nil {
+		return due, err
+	}
+	missed := func(x contract.Step) bool { return x.Arrears && x.From < o.Expires }
+	bills, err := line.Walk(line.Horizon(1))
+	for _, b := range bills {
+		if slices.ContainsFunc(b.Steps, missed) {
+			return time.Unix(b.At, 0), err
+		}
+	}
+	return due, err
+}
+
 func (s *service) creditDelay(ctx context.Context, job *jobs.Run) error {
 	var command string
 	if err := job.Decode(&command); err != nil {
 		return err
 	}
-	late, err := store.Read(ctx, s.DB, "sales.delay", func(ctx context.Context, tx store.Tx) ([]lateService, error) {
+	var due time.Time
+	late, err := store.Read(ctx, s.DB, "sales.delay", func(ctx context.Context, tx store.Tx) (_ []lateService, err error) {
+		if due, err = s.arrearsDue(ctx, tx, command); err != nil {
+			return nil, err
+		}
 		return s.lateServices(ctx, tx, command)
 	})
-	if len(late) == 0 || s.Billing == nil {
+	if err != nil || s.Billing == nil || len(late) == 0 && due.IsZero() {
 		return err
+	}
+	again := func(ctx context.Context, tx store.Tx, at time.Time) error {
+		_, err := s.Jobs.Enqueue(ctx, tx, jobs.Request{Kind: delayJob, Args: command, RunAt: at})
+		return err
+	}
+	if !due.IsZero() { // one credit note then has all the days
+		return job.Commit(ctx, func(ctx context.Context, tx store.Tx, _ *jobs.Job, progress *jobs.Progress) error {
+			progress.Finished = true
+			return again(ctx, tx, due.Add(time.Hour))
+		})
 	}
 	collected, err := s.Billing.CollectUsage(ctx, late[0].Account)
 	if err != nil {
@@ -166,8 +207,7 @@ func (s *service) creditDelay(ctx context.Context, job *jobs.Run) error {
 			return err
 		}
 		if !collected || !confirmed || standing.Held {
-			_, err := s.Jobs.Enqueue(ctx, tx, jobs.Request{Kind: delayJob, Args: command, RunAt: s.Now().Add(delayRetry)})
-			return err
+			return again(ctx, tx, s.Now().Add(delayRetry))
 		}
 		for i := range late {
 			if err := s.Billing.CreditDelay(ctx, tx, &late[i].Subscription, late[i].date, late[i].cost); err != nil {
