@@ -306,8 +306,8 @@ func (s *sandboxSite) checkCalendar() {
 	if got := fees("monthly", "01-02 15h"); fmt.Sprint(got) != want {
 		s.t.Errorf("the monthly fees are %s", got)
 	}
-	var days []string
-	for day := time.Date(2027, 10, 31, 0, 0, 0, 0, time.UTC); day.Month() != 4 || day.Day() == 1; day = day.AddDate(0, 0, 1) {
+	var days []string // the clock stops at midnight, and renewals are spread over the minutes after it
+	for day := time.Date(2027, 10, 31, 0, 0, 0, 0, time.UTC); day.Month() != time.April; day = day.AddDate(0, 0, 1) {
 		days = append(days, day.Format(time.DateOnly)+" 00h -1.00")
 	}
 	if got := fees("daily", "2006-01-02 15h"); !slices.Equal(got, days) {
