@@ -55,12 +55,31 @@ func (s *State) advanceSession(sess *Session, c *command.Accounting, r session.R
 func (s *State) advance(
 	sess *Session, m *session.Meter, number uint64, c *command.Accounting, r session.Report,
 ) session.Delta {
+	if d, ok := s.advanceOrdinary(sess, m, &r); ok {
+		return d
+	}
 	x := sess.counterState(number)
 	d, refused := s.countBytes(sess, m, &x, c.NAS, r, s.arrival(sess, c))
 	sess.gigawords = sess.gigawords || r.Giga && s.Level >= command.LevelRouters && refused == session.Delta{}
 	sess.keepCounterState(x)
 	s.refuse(sess, sess.Meter, refused)
 	return d
+}
+
+// advanceOrdinary is advance for a report that needs no guard. It is not ok for any other.
+func (s *State) advanceOrdinary(sess *Session, m *session.Meter, r *session.Report) (d session.Delta, ok bool) {
+	if s.Level < command.LevelPlausible || sess.remarks != nil && len(sess.remarks.resets) > 0 {
+		return d, false
+	}
+	speed := s.fastestSince(s.subscriptionOf(sess), sess.Service, sess.Key.Start, m.Event)
+	if !counter.Ordinary(m, r, speed) {
+		return d, false
+	}
+	sess.gigawords, r.Giga = sess.gigawords || r.Giga, true
+	if d = m.Advance(sess.Key.Start, *r, speed); d.Outcome == session.Implausible {
+		s.Anomalies++
+	}
+	return d, true
 }
 
 // countBytes is session.Meter.Advance by the rules of the region's level. The caller records what it has refused.

@@ -15,13 +15,15 @@ const WarmBatch = 32
 // that the waits overlap (group prefetching).
 func (s *State) Warm(commands []command.Command) {
 	var searches [WarmBatch]probe[Session]
+	var routes int
 	for i, c := range commands[:min(len(commands), WarmBatch)] {
 		if a, is := c.(*command.Accounting); is {
 			searches[i] = s.bySessionID[a.NAS].probe(a.SessionID)
+			routes += len(a.Details.Routes)
 		}
 	}
 	var room [WarmBatch]*Session
-	list, sum := room[:0], touch(searches[:])
+	list, sum := room[:0], touch(searches[:])+int64(routes)
 	for _, p := range searches {
 		if x := p.likely(); x != nil {
 			list = append(list, x)
