@@ -341,3 +341,35 @@ func TestAMinimumIsDueWhenTheServiceEndsWithItsPeriod(t *testing.T) {
 		r.want("the minimum after an end at "+end, r.sum(journal.KindRecurring), want)
 	}
 }
+
+func TestOnlyAllowancesThatStillPayShowAsAvailable(t *testing.T) {
+	for _, c := range []struct {
+		name, to string
+		runsOn   bool
+		want     string
+	}{
+		{"replaced", "renamed", false, "map[bought:8 data:0 volume:200]"},
+		{"left behind", "bare", false, "map[bought:8 data:0]"},
+		{"of a paid period that runs on", "bare", true, "map[bought:8 data:40]"},
+	} {
+		small := withPack(including("small", "data", 60))
+		if c.runsOn {
+			small.Recurring[0].Cancel = ""
+		}
+		r := newRegion(t, 500*eur, small, including("renamed", "volume", 300), including("bare", "", 0))
+		r.session(20 * megabyte)
+		r.sell("p", "pack", 1, "")
+		r.passTo(t0 + 10*86400 + 3600)
+		r.switchTo(c.to)
+		live, _ := r.s.Live("sub")
+		shown := map[string]int64{}
+		for _, b := range live.Balances {
+			if b.Allowance != "" {
+				shown[b.Allowance] = b.Free / megabyte
+			}
+		}
+		if got := fmt.Sprint(shown); got != c.want {
+			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
+		}
+	}
+}

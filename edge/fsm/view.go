@@ -6,6 +6,7 @@ import (
 
 	"meridian/edge/balance"
 	"meridian/edge/command"
+	"meridian/internal/pure/charging"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
@@ -204,7 +205,7 @@ func (v *AccountView) Net() int64 {
 }
 
 // Account returns the account's buckets in charging order, those that are one
-// subscription's alone after them.
+// subscription's alone after them. An allowance that pays for nothing under the plan in force has nothing available.
 func (s *State) Account(id string) []AccountView {
 	var out []AccountView
 	add := func(b *balance.Bucket) {
@@ -225,8 +226,12 @@ func (s *State) Account(id string) []AccountView {
 		add(b)
 	}
 	for _, sub := range s.subscriptionsOf(id) {
+		o := s.inForce(sub, s.seconds())
 		for _, b := range s.own[sub.ID] {
 			add(b)
+			if o != nil && !s.purse(new(charging.Bucket), b, sub, o, 0) {
+				out[len(out)-1].Available = 0
+			}
 		}
 	}
 	return out
