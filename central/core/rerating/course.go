@@ -29,6 +29,9 @@ type played struct {
 // misplayed is why a record is left of which the order of usage cannot be told.
 const misplayed = "replaying its allowance period does not reproduce the original charges, or some of the period's usage is unavailable"
 
+// unallocated is why a record is left whose allowance the ledger does not determine.
+const unallocated = "a plan change, or a fee that is not in the ledger, leaves open what the corrected version's allowance had in its period"
+
 // playable are the versions of a run as one plays lives by them.
 type playable struct {
 	spans   []span // that usage is paid, or counted, for
@@ -162,7 +165,7 @@ func (s *Service) play(ctx context.Context, tx store.Tx, x *run, entries []ledge
 	}
 	for e, again := range late {
 		if !l.odd {
-			if _, is := l.Costs(again); is.Sure && len(is.Drawn) == 0 {
+			if _, is := l.Costs(again); is.Sure && !is.Guessed && len(is.Drawn) == 0 {
 				x.lates[e] = is.Price
 			}
 		}
@@ -206,7 +209,7 @@ func (s *Service) moved(ctx context.Context, tx store.Tx, life *replay.Life, acc
 // keep notes what the records of the part at hand come to of which the price is another one. Those
 // of a span of which a record does not come out by its own version are left.
 func (x *run) keep(records []Record) {
-	l, broken, unsure := x.life, map[int64]bool{}, map[int64]bool{}
+	l, broken, unsure, guessed := x.life, map[int64]bool{}, map[int64]bool{}, map[int64]bool{}
 	type comes struct {
 		*Record
 		was, is replay.Cost
@@ -228,12 +231,17 @@ func (x *run) keep(records []Record) {
 			broken[from], l.broken[e.Session] = true, true
 		}
 		unsure[from] = unsure[from] || !c.is.Sure
+		if c.is.Guessed {
+			guessed[from], l.guessed = true, true
+		}
 	}
 	for _, c := range used {
 		e := c.Entry
 		p := played{}
 		if p.from, p.until = x.plays.around(e.At / 1_000_000); broken[p.from] || l.broken[e.Session] {
 			p.odd = misplayed
+		} else if guessed[p.from] {
+			p.odd = unallocated
 		} else if unsure[p.from] {
 			p.odd = unpromised
 		} else {

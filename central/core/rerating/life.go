@@ -20,6 +20,7 @@ type life struct {
 	told     int   // entries
 	upTo     int64 // those before are told, Unix microseconds
 	odd      bool  // a record cannot be played
+	guessed  bool  // see replay.Cost.Guessed
 	doubt    doubt
 	broken   map[journal.SessionKey]bool
 	last     map[journal.SessionKey]replay.Used // record of each session, without what was used
@@ -50,7 +51,8 @@ func (s *Service) live(ctx context.Context, tx store.Tx, x *run, account string,
 		return nil, err
 	}
 	report := x.report.clone()
-	if fresh, err = s.liveFrom(ctx, tx, x, account, from, made); err != nil || from == 0 || !x.life.odd && len(x.life.broken) == 0 {
+	fresh, err = s.liveFrom(ctx, tx, x, account, from, made)
+	if err != nil || from == 0 || !x.life.odd && !x.life.guessed && len(x.life.broken) == 0 {
 		return fresh, err
 	}
 	x.report = report

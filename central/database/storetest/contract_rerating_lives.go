@@ -1,6 +1,8 @@
 package storetest
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"meridian/central/core/rerating"
@@ -82,4 +84,40 @@ func testReratingFamily(t *testing.T, open Opener) {
 		t.Errorf("again: %+v", got)
 	}
 	w.holds("V1", "V2", "V7")
+}
+
+// By hand. 100 MB cost 0.10, and only version 2 includes 600 MB with the fee of each 30 days. Of 800 MB (0.80), 0.60
+// come back if the ledger has the fee's period. Without that the record is skipped.
+func testReratingFeeDays(t *testing.T, open Opener) {
+	for _, charged := range []bool{true, false} {
+		w := NewWorld(t, open)
+		w.Subscriber("u1", "north")
+		w.Deposit("u1", "k", 5*money.Micro)
+		o := Offering("included")
+		o.Usage, o.Recurring = tariff.PerUnit(tariff.Bytes, 1000, mega), tariff.EachDays(money.Micro, 30)
+		v1 := w.version(o)
+		o.Allowances = []tariff.Allowance{{Name: "data", Unit: tariff.Bytes, Amount: 600 * mega, Every: &o.Recurring[0].Every}}
+		w.version(o)
+		e := NewEdge("north")
+		e.Add(Epoch())
+		if charged {
+			fee := Moved(journal.KindRecurring, "u1", int64(money.Micro))
+			fee.Ref, fee.Quantity = fmt.Sprintf("s-u1/recurring/%d", int64(start/1e6-86400)), 30*86400
+			fee.Offering, fee.Version = "included", 1
+			e.Add(fee)
+		}
+		used := cut(1, 0, 800, v1.Offering, 800_000, 0, "")
+		used[0].Usage.From, used[0].Usage.To = start/1e6, start/1e6+1
+		e.Add(used...)
+		w.Ingest(e, e.All())
+		const end = start + 60*86400e6
+		w.clock.Store(end)
+		got := w.page(rerating.Request{Offering: "included", Version: 1, Corrected: 2, To: end, Undercharge: rerating.Owe}, "run")
+		if charged && (got.Refunded != 600_000 || len(got.Skipped) != 0) {
+			t.Errorf("with the fee: %+v", got)
+		}
+		if !charged && (got.Records != 0 || !strings.Contains(fmt.Sprint(got.Skipped), "a fee that is not in the ledger")) {
+			t.Errorf("without the fee: %+v", got)
+		}
+	}
 }

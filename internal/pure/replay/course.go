@@ -111,7 +111,8 @@ func (c *course) use(x *Used, p *piece, u rating.Use, at int64, out *Cost) error
 			break
 		}
 	}
-	out.Known, out.Sure = out.Known && s.known && !c.guessesShare(e.Subscription, at), out.Sure && !s.guess
+	out.Known, out.Sure = out.Known && s.known, out.Sure && !s.guess
+	out.Guessed = out.Guessed || c.guessesShare(e.Subscription, at) || c.guessesDays(e.Subscription, v, u.From)
 	if u.From > e.Usage.From && s.until != 0 {
 		if _, until := v.Plan.Around(v.Usage[p.component].CountedEvery(), true, e.Usage.From, e.Usage.From); until < s.until {
 			out.Later = append(out.Later, Later{sum, u.From})

@@ -30,6 +30,7 @@ type Life struct {
 	Asks func(subscription string, at int64) []Customer
 
 	versions map[string][]*Version // by which subscriptions were charged
+	fees     map[string]fees       // by subscription
 	was, is  *course
 }
 
@@ -78,6 +79,8 @@ type Cost struct {
 	Known bool         // its session, or period, is there from its beginning on
 	Sure  bool         // and so is what promotions would have taken off
 	Later []Later      // what of it is counted in a later period than that in which the record begins
+
+	Guessed bool // entries do not say what an allowance of the corrected version had in its period
 
 	Drawn []Drawn // more than the record took of what promotions may give to all customers together
 

@@ -35,6 +35,7 @@ type purse struct {
 	used     map[string]int64 // by the subscriptions that share it
 	byFee    bool             // an entry has named its period: see follow
 	divided  bool             // by a plan change
+	gap      bool             // its fee's entries leave days out: see followFee
 }
 
 // pay takes an amount, or gives it back where it is negative.
@@ -100,7 +101,11 @@ func (c *course) begin(subscription string, v *Version, a *tariff.Allowance) int
 		}
 		return f.From
 	}
-	return max(c.Since[subscription], c.inForce(v))
+	since := c.Since[subscription]
+	if c.payer(v, a) != nil {
+		since = c.firstCharged(subscription, v, since)
+	}
+	return max(since, c.inForce(v))
 }
 
 // given is when an allowance was given for a period: as soon as its region got to it.
@@ -139,6 +144,15 @@ func (c *course) giveAll(subscription string, v *Version, at int64) {
 func (c *course) give(subscription string, v *Version, a *tariff.Allowance, at int64) {
 	if a.SoldBy != "" {
 		c.balance(subscription, v, a)
+		return
+	}
+	switch fee := c.payer(v, a); {
+	case fee == nil:
+	case fee.Anchor == tariff.Calendar:
+		a = new(*a)
+		a.Anchor = tariff.Calendar
+	default:
+		c.followFee(subscription, v, a, fee, at)
 		return
 	}
 	for {

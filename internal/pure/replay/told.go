@@ -10,6 +10,7 @@ import (
 // Tell adds an entry of the account's ledger, the order-th; by is the version that charged it,
 // of a usage record.
 func (l *Life) Tell(e *journal.Entry, by *Version, order int) {
+	l.noteFees(e)
 	moved := Moved{At: e.At, Order: order, Amount: e.Amount, Subscription: e.Subscription}
 	if act := journal.ReadActed(e.Detail); act.Threshold != "" && (e.Kind == journal.KindGiven || e.Kind == journal.KindExpired) {
 		if moved.Balance = act.Balance; e.Kind == journal.KindExpired {
