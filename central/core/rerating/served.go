@@ -248,31 +248,48 @@ func (x *run) served(k *contract, from, until int64) standing {
 			return unknown
 		}
 	}
-	for _, p := range k.pauses {
-		switch from, to := p.StartedAt/1_000_000, p.EndedAt/1_000_000; {
-		case from == 0, from >= until+silent/1_000_000, to != 0 && to < until:
-		case from >= until, to != 0 && to < until+silent/1_000_000:
-			return unknown
-		default:
-			barred = true
-		}
-	}
 	if barred {
 		return no
 	}
-	return k.paid(x.inForceAt(since, until), until)
+	return k.paidOrPaused(x.inForceAt(since, until), until)
+}
+
+// paidOrPaused is as paid, but judges a paused subscription by the time before its pause. No fee falls due during a
+// pause, and the minimum is due for the days that were not paused.
+func (k *contract) paidOrPaused(o *tariff.Offering, at int64) standing {
+	paid := k.paid(o, at, at)
+	if paid == yes {
+		return yes
+	}
+	before, soon := at, at+silent/1_000_000
+	for _, p := range slices.Backward(slices.SortedFunc(slices.Values(k.pauses), byStart)) {
+		switch from, to := p.StartedAt/1_000_000, p.EndedAt/1_000_000; {
+		case from == 0, from >= soon:
+		case from >= at, to >= at && to < soon: // the edge may have found a fee unpaid before it came to the period
+			return unknown
+		case to == 0 || to >= before:
+			before = from - 1
+		}
+	}
+	if before == at {
+		return paid
+	}
+	return k.paid(o, before, before-24*3600) // a fee in arrears leaves out the day on which a pause begins
 }
 
 // paid tells whether the fees of a version that are for an instant were. Of one that was paid
 // before and is not for that time nothing is known where it is paid in arrears, or an epoch has
-// begun: then time passes that nobody owes.
-func (k *contract) paid(o *tariff.Offering, at int64) standing {
+// begun: then time passes that nobody owes. Fees in arrears have an instant of their own.
+func (k *contract) paid(o *tariff.Offering, inAdvance, inArrears int64) standing {
 	for i := range o.Recurring {
 		r := &o.Recurring[i]
 		if r.Price == 0 {
 			continue
 		}
-		before, now := false, false
+		at, before, now := inAdvance, false, false
+		if r.Due == tariff.Arrears {
+			at = inArrears
+		}
 		for j := range k.fees {
 			e := &k.fees[j]
 			from, err := journal.PeriodOf(e.Ref)
@@ -362,7 +379,9 @@ func (x *run) unused(k *contract, component string, from, until int64) *least {
 	}
 	l := &least{ref: ref, subscription: k.ID, component: component, from: from, until: until, idle: true}
 	l.countDays(x)
-	l.ask(x, x.Version, 0)
+	if l.ask(x, x.Version, 0); l.right == 0 { // all of it was paused
+		return nil
+	}
 	l.fee.Place, l.fee.Entry = ledger.Place{Region: ref}, nothing(k.Account, k.ID, ref, x.Offering, x.Version, until)
 	return l
 }

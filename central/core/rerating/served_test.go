@@ -21,6 +21,13 @@ func TestWhoWasServedAtThePeriodsEnd(t *testing.T) {
 	fee := func(component string, from int64) journal.Entry {
 		return journal.Entry{Kind: journal.KindRecurring, At: from * day * 1_000_000, Subscription: "s", Ref: fmt.Sprintf("s/%s/%d", component, from*day), Quantity: month, Offering: "home"}
 	}
+	paused := func(days ...int64) (list []orders.Pause) { // pairs of start and end; 0 = it lasts
+		for i := 0; i < len(days); i += 2 {
+			list = append(list, orders.Pause{StartedAt: days[i] * day * 1_000_000, EndedAt: days[i+1] * day * 1_000_000})
+		}
+		return list
+	}
+	first, second := []journal.Entry{fee("fee", -10)}, []journal.Entry{fee("fee", -10), fee("fee", 20)}
 	monthly := []tariff.Recurring{{Name: "fee", Price: 10_000_000}}
 	late := []tariff.Recurring{{Name: "fee", Price: 10_000_000, Due: tariff.Arrears}}
 	for _, c := range []struct {
@@ -48,6 +55,16 @@ func TestWhoWasServedAtThePeriodsEnd(t *testing.T) {
 		{"paid no more", contract{fees: []journal.Entry{fee("fee", -10)}}, monthly, no},
 		{"not paid yet", contract{fees: []journal.Entry{fee("fee", -10)}}, late, unknown},
 		{"never paid", contract{}, monthly, unknown},
+		{"paused", contract{pauses: paused(15, 0)}, nil, yes},
+		{"paused in a paid period", contract{pauses: paused(25, 40), fees: second}, monthly, yes},
+		{"paused over a renewal", contract{pauses: paused(15, 40), fees: first}, monthly, yes},
+		{"paused twice in a row", contract{pauses: paused(15, 25, 25, 0), fees: first}, monthly, yes},
+		{"paused while unpaid", contract{pauses: paused(25, 0), fees: first}, monthly, no},
+		{"paused and barred", contract{pauses: paused(15, 0), bars: []orders.Order{order(feed.ActionBar, "", 7)}}, nil, no},
+		{"resumed, and did not pay", contract{pauses: paused(15, 25), fees: first}, monthly, no},
+		{"resumed at its end, and paid", contract{pauses: paused(25, 30), fees: second}, monthly, yes},
+		{"resumed at its end, and did not pay", contract{pauses: paused(15, 30), fees: first}, monthly, unknown},
+		{"paused at noon, in arrears", contract{pauses: []orders.Pause{{StartedAt: (20*day + day/2) * 1_000_000}}, fees: first}, late, yes},
 	} {
 		if c.k.Offering = "home"; c.k.CreatedAt == 0 {
 			c.k.CreatedAt = -5 * day * 1_000_000

@@ -55,6 +55,7 @@ func Run(t *testing.T, open Opener) {
 		"rerating_late_off":     testReratingLatePromotion,
 		"rerating_budget":       testReratingBudget,
 		"rerating_fee_days":     testReratingFeeDays,
+		"rerating_paused":       testReratingPaused,
 		"rerating_family":       testReratingFamily,
 		"buckets_before":        testBucketsBefore,
 		"rerating_from_middle":  testReratingFromTheMiddle,

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"meridian/central/base/store"
+	"meridian/central/core/orders"
 	"meridian/central/core/rerating"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
@@ -103,6 +104,35 @@ func testReratingIdle(t *testing.T, open Opener) {
 	const november = december/1_000_000 - 30*86400
 	if a, err := w.Explain.Of(w.Ctx, fmt.Sprintf("correction/s-stays/usage/%d/0/0/2", november), why.English); err != nil || !a.Explained || a.Recomputed != "0.27" {
 		t.Errorf("why: %v, %+v", err, a)
+	}
+	w.holds("V1", "V7")
+}
+
+// By hand. Version 1 should have cost 3.10 a month at least, and nothing was used. The last 10 days of November cost
+// 1.03. A pause begins on 10 December and lasts: December's 9 days cost 0.90, and January nothing.
+func testReratingPaused(t *testing.T, open Opener) {
+	const day, december = 86400 * int64(1_000_000), start + 10*86400*int64(1_000_000)
+	w := NewWorld(t, open)
+	o := Offering("least")
+	o.Usage[0].Counted, o.ValidFrom = tariff.ByPeriod, 1
+	w.version(o)
+	w.Subscriber("u1", "north")
+	w.has("u1", "least")
+	w.must(w.Backend.Do(w.Ctx, "test", func(ctx context.Context, tx store.Tx) error {
+		_, err := w.Orders.PauseTx(ctx, tx, orders.Pause{ID: "trip", Subscription: "s-u1", Cause: feed.PauseHoliday})
+		return err
+	}))
+	e := NewEdge("north")
+	e.Add(Epoch())
+	e.Add(journal.Entry{Kind: journal.KindOrder, At: december + 9*day, Account: "a-u1", Subscription: "s-u1", Ref: "trip", Detail: "executed"})
+	w.Ingest(e, e.All())
+	const end = december + 70*day
+	w.clock.Store(end)
+	o.Usage[0].MinPeriod, o.ValidFrom = 3_100_000, end/1_000_000+86400
+	w.version(o)
+	got := w.page(rerating.Request{Offering: "least", Version: 1, Corrected: 2, To: end, Undercharge: rerating.Owe}, "run")
+	if got.Owed != 1_030_000+900_000 || got.Records != 2 || len(got.Skipped) != 0 {
+		t.Errorf("a period that ends in a pause: %+v", got)
 	}
 	w.holds("V1", "V7")
 }
