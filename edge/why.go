@@ -132,6 +132,14 @@ func (a *asking) usage(q *why.Question, around []*journal.Entry) {
 	if o != nil {
 		a.ready(q, o)
 	}
+	for i := 0; len(q.Versions) > 0 && i < len(u.Parts); i++ {
+		if id, version, _, kept := journal.Seller(u.Parts[i].Component); kept {
+			a.n.store.View(func(s *fsm.State) { o = s.OfferingVersion(id, version) })
+			if o != nil {
+				a.ready(q, o)
+			}
+		}
+	}
 }
 
 func (a *asking) fee(q *why.Question, around []*journal.Entry) {

@@ -1,9 +1,11 @@
 package fsm
 
 import (
+	"cmp"
 	"slices"
 
 	"meridian/internal/pure/charging"
+	"meridian/internal/pure/journal"
 	"meridian/internal/pure/rating"
 )
 
@@ -25,11 +27,42 @@ func (v *version) follow(component int, old *version, t rating.Tally) rating.Tal
 	return v.plan.Continue(component, old.plan, t)
 }
 
+// otherName names the part, or the count, of a rated_by component. seller is nil for one of the version's own.
+func (v *version) otherName(seller *rating.Plan, component int) string {
+	if seller != nil {
+		return seller.FullName(component)
+	}
+	return v.plan.Name(component)
+}
+
+// otherNamed undoes otherName.
+func (s *State) otherNamed(o *version, name string, t rating.Tally) charging.Other {
+	if id, number, component, kept := journal.Seller(name); kept {
+		if v := s.offeringVersion(id, number); v != nil {
+			return charging.Other{Component: v.plan.Component(component), State: t, Seller: v.plan}
+		}
+	}
+	return charging.Other{Component: o.plan.Component(name), State: t}
+}
+
+// otherCount is countOf for a rated_by component. Another version's has the period of the usage that it prices.
+func (s *State) otherCount(sub *Subscription, o *version, usage int, name string, at int64) (int, counted) {
+	if k := o.plan.Component(name); k >= 0 {
+		return s.countOf(sub, o, k, at)
+	}
+	_, main := s.countOf(sub, o, usage, at)
+	k := slices.IndexFunc(sub.seldom().counted, func(c counted) bool { return c.offering == o.ID && c.component == name })
+	if k >= 0 && sub.rare.counted[k].from == main.from {
+		return k, sub.rare.counted[k]
+	}
+	return k, counted{offering: o.ID, version: o.Version, component: name, from: main.from, until: main.until}
+}
+
 // others are where a session stands by the prices of other components.
-func (x *rated) others(o *version) (list []charging.Other) {
+func (s *State) others(x *rated, o *version) (list []charging.Other) {
 	for i := len(o.meters); i < len(x.parts); i++ {
 		if p := &x.parts[i]; p.period == 0 {
-			list = append(list, charging.Other{Component: o.plan.Component(p.component), State: p.tally})
+			list = append(list, s.otherNamed(o, p.component, p.tally))
 		}
 	}
 	return list
@@ -42,6 +75,13 @@ func (s *State) countedOthers(sub *Subscription, o *version, component int, at i
 			list = append(list, charging.Other{Component: c, State: have.tally})
 		}
 	}
+	for i := range sub.seldom().counted {
+		c := &sub.rare.counted[i]
+		if _, _, _, kept := journal.Seller(c.component); kept && c.offering == o.ID {
+			_, have := s.otherCount(sub, o, component, c.component, at)
+			list = append(list, s.otherNamed(o, c.component, have.tally))
+		}
+	}
 	return list
 }
 
@@ -51,7 +91,7 @@ func (s *State) aside(sess *Session, sub *Subscription, o *version, of int, c *c
 	x := sess.rated
 	for i := range r.Asides {
 		a, start, period := &r.Asides[i], x.parts[of].start, x.parts[of].period
-		name := o.plan.Name(a.Component)
+		name := o.otherName(a.Seller, a.Component)
 		k := x.part(name)
 		if k < 0 {
 			k = len(x.parts)
@@ -59,10 +99,10 @@ func (s *State) aside(sess *Session, sub *Subscription, o *version, of int, c *c
 		}
 		p := &x.parts[k]
 		if len(p.uses) == 0 {
-			p.zone, p.zoneName = a.Zone, o.plan.ZoneName(a.Component, a.Zone)
+			p.zone, p.zoneName = a.Zone, cmp.Or(a.Seller, o.plan).ZoneName(a.Component, a.Zone)
 			if p.start, p.period = start, period; period != 0 {
 				p.before = rating.Tally{}
-				if j, have := s.countOf(sub, o, a.Component, at); j >= 0 {
+				if j, have := s.otherCount(sub, o, c.Context.Component, name, at); j >= 0 {
 					p.before = have.tally
 				}
 			}
@@ -72,13 +112,13 @@ func (s *State) aside(sess *Session, sub *Subscription, o *version, of int, c *c
 		}
 	}
 	for _, other := range c.Others {
-		k := x.part(o.plan.Name(other.Component))
+		k := x.part(o.otherName(other.Seller, other.Component))
 		if k < 0 || x.parts[k].tally == other.State {
 			continue
 		}
 		p := &x.parts[k]
 		if p.tally = other.State; p.period != 0 {
-			j, next := s.countOf(sub, o, other.Component, at)
+			j, next := s.otherCount(sub, o, c.Context.Component, p.component, at)
 			next.tally, next.by = other.State, sess.Key
 			s.keepCount(sub, j, next, at)
 		}

@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"cmp"
+
 	"slices"
 
 	"meridian/edge/command"
@@ -61,8 +63,8 @@ func (s *State) resolveZones(sess *Session) {
 	}
 	for i := range sess.rated.parts {
 		p := &sess.rated.parts[i]
-		if c := o.plan.Component(p.component); c >= 0 {
-			p.zone = o.plan.ZoneNamed(c, p.zoneName)
+		if x := s.otherNamed(o, p.component, p.tally); x.Component >= 0 {
+			p.zone = cmp.Or(x.Seller, o.plan).ZoneNamed(x.Component, p.zoneName)
 		}
 	}
 }

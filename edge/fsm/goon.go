@@ -74,11 +74,10 @@ func (v *version) begin(sess *Session, seconds int64, old *version, plain bool, 
 		}
 	}
 	if old != nil && sess.rated != nil {
-		for _, other := range sess.rated.others(old) {
-			name := old.plan.Name(other.Component)
-			if k := v.plan.Component(name); k >= 0 && v.Aside(name) {
-				t := charging.Follow(v.plan, k, old.plan, other.State)
-				x.parts = append(x.parts, ratedPart{component: name, tally: t, before: t})
+		for _, p := range sess.rated.parts[min(len(old.meters), len(sess.rated.parts)):] {
+			if p.period == 0 && v.Aside(p.component) {
+				t := charging.Follow(v.plan, v.plan.Component(p.component), old.plan, p.tally)
+				x.parts = append(x.parts, ratedPart{component: p.component, tally: t, before: t})
 			}
 		}
 	}

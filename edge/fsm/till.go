@@ -134,7 +134,7 @@ func (s *State) purse(x *charging.Bucket, b *balance.Bucket, sub *Subscription, 
 		return false
 	}
 	x.Name, x.Unit, x.Given, x.Since = a.Name, a.Unit, b.Made.Given, b.Made.From
-	x.Terms = charging.KeptTerms(seller.Offering, o.Offering, o.plan, a)
+	x.Terms = charging.KeptTerms(seller.Offering, seller.plan, o.Offering, o.plan, a)
 	return true
 }
 
@@ -145,7 +145,7 @@ func (s *State) sitting(sess *Session, o *version, i int) (*charging.Session, er
 	if sess.rated != nil {
 		p := &sess.rated.parts[i]
 		c.Context.Start, c.Context.Zone, c.State, c.Draws = p.start, p.zone, p.tally, slices.Clone(p.draws)
-		c.Ledger, c.Others = p.bears.Clone(), sess.rated.others(o)
+		c.Ledger, c.Others = p.bears.Clone(), s.others(sess.rated, o)
 		return c, nil
 	}
 	var err error

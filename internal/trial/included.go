@@ -6,6 +6,7 @@ import (
 
 	"meridian/internal/pure/charging"
 	"meridian/internal/pure/contract"
+	"meridian/internal/pure/rating"
 	"meridian/internal/pure/tariff"
 )
 
@@ -161,11 +162,21 @@ func (p *person) keepVolume(r renewal, from *version, at int64) {
 	once, bucket := *a, *r.bucket
 	once.Every, bucket.Terms = nil, charging.Terms{Components: 1 << 63}
 	if a.SoldBy != "" || p.under != nil && p.under.state.RunsOn(r.seller.ID, at) {
-		bucket.Terms = charging.KeptTerms(&r.seller.Offering, &p.v.Offering, p.v.plan, a)
+		bucket.Terms = charging.KeptTerms(&r.seller.Offering, r.seller.plan, &p.v.Offering, p.v.plan, a)
 	}
 	r.allowance, r.bucket, r.ahead = &once, &bucket, nil
 	p.renewals = append(p.renewals, r)
 	p.wallet.Add(r.bucket)
+}
+
+// seller returns the version whose plan a kept allowance's terms name, or else the version in force.
+func (p *person) seller(plan *rating.Plan) *version {
+	for i := range p.renewals {
+		if v := p.renewals[i].seller; v != nil && v.plan == plan {
+			return v
+		}
+	}
+	return p.v
 }
 
 // keepsVolume reports whether an allowance that the version in force lacks has something of a unit left to pay with.

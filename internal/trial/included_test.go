@@ -31,6 +31,9 @@ func TestVolumeFollowsItsFee(t *testing.T) {
 		plan("large", "60.00, "+byDays, includes("300GB, every: month")),
 		plan("late", "30.00, every: 30 days", includes("20GB, every: 30 days")),
 		plan("bare", "30.00, "+byDays, "usage: ["+data+"]"),
+		plan("rated", "30.00, "+byDays, "usage: ["+data+", {name: pack, unit: events, rates: [{price: '5.00'}]}, "+
+			"{name: pack price, unit: bytes, rates: [{price: 0.10 per GB}]}]\n"+
+			"allowances: [{name: bought, unit: bytes, amount: 8GB, sold_by: pack, rated_by: pack price, filter: {usage: [data]}}]"),
 		plan("one", "30.00, "+byDays, capped),
 		plan("two", "30.00, "+byDays, capped),
 	}, "---\n")), nil)
@@ -45,6 +48,8 @@ func TestVolumeFollowsItsFee(t *testing.T) {
 			use("05-22", "20GB") + use("06-05", "1GB") + use("06-21", "20GB"), "30.00 0.00 0.00 30.00 0.00 1.00 30.00 0.00"},
 		{"a pack", "", "activate,small" + start + ",,2026-04-02T00:00:00Z,1,pack\nchange,bare,2026-04-11T00:00:00Z\n" + use("04-12", "10GB"),
 			"30.00 5.00 -20.00 20.00 2.00"},
+		{"a pack with prices", "", "activate,rated" + start + ",,2026-04-02T00:00:00Z,1,pack\nchange,bare,2026-04-11T00:00:00Z\n" +
+			use("04-12", "10GB"), "30.00 5.00 -20.00 20.00 2.80"},
 		{"a cap", "", "activate,one" + start + use("04-02", "8GB") + "change,two,2026-04-11T00:00:00Z\n" + use("04-12", "8GB"),
 			"30.00 8.00 -20.00 20.00 2.00"},
 		{"an end", "", "activate,small" + start + use("04-02", "50GB") + "cancel,,2026-04-11T00:00:00Z\n", "30.00 0.00 -5.00"},

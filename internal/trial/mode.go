@@ -75,7 +75,7 @@ func (t *Trial) authorized(e *Event, p *person, component, zone int, u rating.Us
 	}
 	atOnce(probe.v.plan, s, before, u, &result)
 	result.Cost -= result.Gave()
-	r.tell(&result, probe.v, component, lang)
+	r.tell(&result, p, probe.v, component, lang)
 	r.Payable = payable(probe.v.plan, component, s)
 	r.Event, r.Cost, r.Paid = e.Event, 0, sheet.Quantity(result.Paid, r.Unit)
 	return nil

@@ -358,7 +358,11 @@ func (p *person) follow(component int, old *rating.Plan, have *charging.Session,
 	if next.State != (rating.Tally{}) { // what is timed goes on from its beginning
 		next.Context.Start = have.Context.Start
 		for _, x := range have.Others {
-			if k := p.v.plan.Component(old.Name(x.Component)); k >= 0 {
+			if x.Seller != nil { // as in a region, a kept pack's prices go on only in a period of the same offering
+				if old.ID == p.v.ID && p.v.Usage[component].Counted == tariff.ByPeriod {
+					next.Others = append(next.Others, x)
+				}
+			} else if k := p.v.plan.Component(old.Name(x.Component)); k >= 0 {
 				next.Others = append(next.Others, charging.Other{Component: k, State: charging.Follow(p.v.plan, k, old, x.State)})
 			}
 		}

@@ -60,7 +60,7 @@ func (t *Trial) one(e *Event, v *version, component int, number string, u rating
 	t.settle(e, p, &result)
 	p.home()
 	off := p.gave(&result)
-	r.tell(&result, v, component, lang)
+	r.tell(&result, p, v, component, lang)
 	r.cheaper(&result, v, component)
 	r.takenOff(v, off, lang)
 	r.Payable = payable(v.plan, component, s)
@@ -118,12 +118,16 @@ func (t *Trial) owe(line int, p *person, more money.Amount) {
 }
 
 // tell writes a result in words.
-func (r *Rated) tell(result *charging.Result, v *version, component int, lang why.Language) {
+func (r *Rated) tell(result *charging.Result, p *person, v *version, component int, lang why.Language) {
 	if lang != "" { // else the sums alone are asked for
 		r.pieces(result.Slices, v, component, r.Zone, lang)
 		for i := range result.Asides {
 			x := &result.Asides[i]
-			r.pieces(x.Slices, v, x.Component, v.plan.ZoneName(x.Component, x.Zone), lang)
+			by := v
+			if x.Seller != nil {
+				by = p.seller(x.Seller)
+			}
+			r.pieces(x.Slices, by, x.Component, by.plan.ZoneName(x.Component, x.Zone), lang)
 		}
 	}
 	r.payments(result)

@@ -30,7 +30,8 @@ type played struct {
 const misplayed = "replaying its allowance period does not reproduce the original charges, or some of the period's usage is unavailable"
 
 // unallocated is why a record is left whose allowance the ledger does not determine.
-const unallocated = "a plan change, or a fee that is not in the ledger, leaves open what the corrected version's allowance had in its period"
+const unallocated = "a plan change, or a fee that is not in the ledger, " +
+	"leaves open what the corrected version's allowance had in its period"
 
 // playable are the versions of a run as one plays lives by them.
 type playable struct {

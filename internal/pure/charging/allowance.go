@@ -33,9 +33,11 @@ func NewTerms(o *tariff.Offering, p *rating.Plan, a *tariff.Allowance) Terms {
 }
 
 // KeptTerms are the terms of an allowance that seller has allocated, under another offering o that lacks it. It pays
-// in full for the same services and units. Only a window that o has too still limits it, and it blocks nothing.
-func KeptTerms(seller, o *tariff.Offering, p *rating.Plan, a *tariff.Allowance) Terms {
+// for the same services and units. Only a window that o has too still limits it, and it blocks nothing. It keeps the
+// seller's rated_by prices, unless o gives the usage away or prices it as a whole.
+func KeptTerms(seller *tariff.Offering, prices *rating.Plan, o *tariff.Offering, p *rating.Plan, a *tariff.Allowance) Terms {
 	t := Terms{Components: 1 << 63, Zones: a.Filter.Zones, Bought: true}
+	rated := a.RatedBy != ""
 	for i := range o.Usage {
 		u := &o.Usage[i]
 		alike := func(x tariff.Usage) bool { return x.Unit == u.Unit && x.Of(seller) == u.Of(o) }
@@ -43,10 +45,14 @@ func KeptTerms(seller, o *tariff.Offering, p *rating.Plan, a *tariff.Allowance) 
 		if k < 0 && u.Sessions() {
 			k = slices.IndexFunc(seller.Usage, func(x tariff.Usage) bool { return alike(x) && seller.Covers(a, &x) })
 		}
-		if k >= 0 && seller.Covers(a, &seller.Usage[k]) {
+		if k >= 0 && seller.Covers(a, &seller.Usage[k]) && !o.Aside(u.Name) {
 			t.Components |= 1 << i
 			t.Factor, t.Step = a.Takes(u.Unit)
+			rated = rated && (u.Priced() || o.Stops(u)) && !p.Falls(i) && !p.Weighted(i)
 		}
+	}
+	if rated {
+		t.RatedBy, t.Seller = 1+prices.Component(a.RatedBy), prices
 	}
 	for _, name := range a.Filter.Windows {
 		if i := p.Window(name); i >= 0 {

@@ -46,6 +46,7 @@ type Terms struct {
 	Factor     tariff.Ratio // counts taken for each count of usage
 	Step       int64        // counts of usage that are paid at once; 0 = 1
 	RatedBy    int          // 1 + the component whose prices hold while it pays; 0 = it pays all
+	Seller     *rating.Plan // that has that component; nil = the plan in force
 	Blocking   bool         // what it cannot pay, no bucket behind it pays
 	Bought     bool         // a pack: it pays also behind a bucket that blocks
 }

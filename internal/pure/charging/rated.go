@@ -1,6 +1,7 @@
 package charging
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"sort"
@@ -15,35 +16,45 @@ import (
 type Other struct {
 	Component int
 	State     rating.Tally
+	Seller    *rating.Plan // see Terms
 }
+
+// prices is the Other, with no usage yet, at whose prices a bucket pays.
+func (t *Terms) prices() Other { return Other{Component: t.RatedBy - 1, Seller: t.Seller} }
+
+// pays reports whether a bucket pays at the prices of an Other.
+func (t *Terms) pays(x Other) bool { return x.Component == t.RatedBy-1 && x.Seller == t.Seller }
 
 // Aside is usage that a bucket paid at the prices of another component.
 type Aside struct {
 	Component, Zone int
 	Use             rating.Use
 	Slices          []rating.Priced
+	Seller          *rating.Plan // see Terms
 }
 
-// by is the context in which another component prices the usage of ctx.
-func by(p *rating.Plan, component int, ctx rating.Context) rating.Context {
-	return rating.Context{Component: component, Zone: p.ZoneNamed(component, p.Called(ctx.Component, ctx.Zone)), Start: ctx.Start}
+// by returns the plan and the context in which the other component prices the usage of ctx.
+func (x Other) by(p *rating.Plan, ctx rating.Context) (*rating.Plan, rating.Context) {
+	prices := cmp.Or(x.Seller, p)
+	zone := prices.ZoneNamed(x.Component, p.Called(ctx.Component, ctx.Zone))
+	return prices, rating.Context{Component: x.Component, Zone: zone, Start: ctx.Start}
 }
 
 // At prices usage by the other component, from where the usage's own count stands. Ahead is to
 // where it is paid, in whole steps. Its flat parts are its own, each due once; with longTurns (see Wallet)
 // those are left out that lie behind what the usage's own component has looked at.
 func (x *Other) At(p *rating.Plan, own rating.Tally, ctx rating.Context, u rating.Use, budget money.Amount, longTurns bool) (a Aside, next Other, ahead int64, err error) {
-	ctx = by(p, x.Component, ctx)
+	p, ctx = x.by(p, ctx)
 	t := x.State
 	t.Quantity, t.Free, t.Lost, t.Covered, t.Base = own.Quantity, own.Free, own.Lost, own.Covered, own.Base
 	if t.Events, t.Started = max(own.Events, 1), true; longTurns {
 		t.FlatTo = max(t.FlatTo, own.FlatTo)
 	}
-	a = Aside{Component: x.Component, Zone: ctx.Zone}
+	a = Aside{Component: x.Component, Zone: ctx.Zone, Seller: x.Seller}
 	a.Slices, next.State, a.Use.Quantity, err = p.Fit(nil, ctx, t, u, budget)
 	a.Use.From, a.Use.To = u.At(0), u.At(a.Use.Quantity)
 	ahead = next.State.Covered - t.Covered
-	next.Component = x.Component
+	next.Component, next.Seller = x.Component, x.Seller
 	next.State = standing(next.State, x.State.Quantity+a.Use.Quantity)
 	return a, next, ahead, err
 }
@@ -91,7 +102,9 @@ func (d *debit) rated(b *Bucket, seconds int64) error {
 	*x, d.s.State = next, d.plan.Skip(d.s.State, n, ahead, true)
 	d.r.Asides = append(d.r.Asides, a)
 	d.r.Cost += money.Amount(cost)
-	cost = int64(d.lessen(money.Amount(cost)))
+	if b.Seller == nil {
+		cost = int64(d.lessen(money.Amount(cost)))
+	}
 	d.cover(b, n, ahead)
 	if b.Unit == tariff.Money {
 		d.pay(b, cost)
@@ -109,10 +122,10 @@ func (d *debit) rated(b *Bucket, seconds int64) error {
 
 // other is where the session stands by the prices at which a bucket pays.
 func (d *debit) other(b *Bucket) *Other {
-	k := slices.IndexFunc(d.s.Others, func(x Other) bool { return x.Component == b.RatedBy-1 })
+	k := slices.IndexFunc(d.s.Others, b.pays)
 	if k < 0 {
 		k = len(d.s.Others)
-		d.s.Others = append(d.s.Others, Other{Component: b.RatedBy - 1})
+		d.s.Others = append(d.s.Others, b.prices())
 	}
 	return &d.s.Others[k]
 }
@@ -120,8 +133,12 @@ func (d *debit) other(b *Bucket) *Other {
 // aside is what a bucket can pay of so many counts at the other component's prices, once a fee
 // is paid.
 func (d *debit) aside(b *Bucket, want int64, f fee) (a Aside, next Other, ahead int64, err error) {
-	x, budget := Other{Component: b.RatedBy - 1}, b.Available()
-	if k := slices.IndexFunc(d.s.Others, func(o Other) bool { return o.Component == x.Component }); k >= 0 {
+	if promotions := d.w.Promotions; b.Seller != nil { // they are not for another version's prices
+		d.w.Promotions = nil
+		defer func() { d.w.Promotions = promotions }()
+	}
+	x, budget := b.prices(), b.Available()
+	if k := slices.IndexFunc(d.s.Others, b.pays); k >= 0 {
 		x = d.s.Others[k]
 	}
 	if b.Unit != tariff.Money {

@@ -28,16 +28,16 @@ func (d *debit) fellShort(b *Bucket) {
 	if d.w.Before.LongTurns || d.keeps || b.RatedBy == 0 && b.Unit != tariff.Money {
 		return
 	}
-	d.endTurn(d.s.Context)
+	d.endTurn(d.plan, d.s.Context)
 	if b.RatedBy > 0 { // its price is paid by other buckets
-		d.endTurn(by(d.plan, b.RatedBy-1, d.s.Context))
+		d.endTurn(b.prices().by(d.plan, d.s.Context))
 		d.turn = d.within(d.turn, d.lasting())
 	}
 }
 
 // endTurn does so where those of one component change.
-func (d *debit) endTurn(prices rating.Context) {
-	priced, covered := d.plan.Alike(d.s.Context, prices, d.s.State, d.part(d.left))
+func (d *debit) endTurn(prices *rating.Plan, by rating.Context) {
+	priced, covered := d.plan.Alike(d.s.Context, prices, by, d.s.State, d.part(d.left))
 	d.turn, d.covers = min(d.turn, priced), min(d.covers, covered)
 }
 

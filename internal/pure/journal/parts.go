@@ -1,6 +1,9 @@
 package journal
 
 import (
+	"strconv"
+	"strings"
+
 	"meridian/internal/pure/canon"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/rating"
@@ -10,7 +13,7 @@ import (
 // reports in Uses, to the Slices. With the offering's plan it can be rated again,
 // by the same prices or by others, without anything else of the session.
 type UsagePart struct {
-	Component string // usage component of the offering
+	Component string // usage component of the offering, or see Seller
 	Zone      string // of the destination, "" = none
 	Start     int64  // Unix seconds: rating.Context.Start
 	Period    int64  // start of the period over which it is counted, Unix seconds; 0 = counted by session
@@ -20,6 +23,26 @@ type UsagePart struct {
 
 	Uses   []rating.Use // reports, in order
 	Slices []PaidSlice  // in the order in which they were rated; equal neighbours are one. What promotions took stands before
+}
+
+// Seller reads the name of a part that has the rated_by prices of another version's pack: offering@version/component.
+// It is not ok for a component of the record's own version, whose name has neither sign.
+func Seller(part string) (offering string, version uint32, component string, ok bool) {
+	slash := strings.LastIndexByte(part, '/')
+	at := strings.LastIndexByte(part[:max(slash, 0)], '@')
+	if at < 0 {
+		return "", 0, "", false
+	}
+	n, err := strconv.ParseUint(part[at+1:slash], 10, 32)
+	return part[:at], uint32(n), part[slash+1:], err == nil
+}
+
+// PricedBy returns the version and the component whose prices one of the record's parts has.
+func (u *UsageRecord) PricedBy(p *UsagePart) (offering string, version uint32, component string) {
+	if offering, version, component, ok := Seller(p.Component); ok {
+		return offering, version, component
+	}
+	return u.Offering, u.OfferingVersion, p.Component
 }
 
 // Off parts what promotions took off the price from what was priced: Rule is a promotion's

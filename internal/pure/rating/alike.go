@@ -16,13 +16,14 @@ func (p *Plan) Opens(c Context, s *Tally) bool {
 // component prices them, its own or another, stay those of the next one: where they are priced, and where
 // an allowance covers them, which leaves free units alone. Of volume and events the edges of windows are not
 // looked for. Neither component has volume tiers or weights.
-func (p *Plan) Alike(ctx, by Context, s Tally, u Use) (priced, covered int64) {
+// The plan prices has the component of by.
+func (p *Plan) Alike(ctx Context, prices *Plan, by Context, s Tally, u Use) (priced, covered int64) {
 	own, t := &p.components[ctx.Component], max(u.At(0), 0)
 	if own.unit == tariff.Seconds {
 		t = max(ctx.Start+s.Quantity-s.Base, 0)
 	}
 	rate, tier := u.Quantity, int64(math.MaxInt64)
-	r, until := p.rateAt(&p.components[by.Component].zones[by.Zone], t)
+	r, until := prices.rateAt(&prices.components[by.Component].zones[by.Zone], t)
 	if own.unit == tariff.Seconds && until < math.MaxInt64 {
 		rate = min(rate, until-t)
 	}

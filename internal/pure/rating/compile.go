@@ -393,6 +393,9 @@ func (p *Plan) Component(name string) int {
 // Name is the name of a component.
 func (p *Plan) Name(component int) string { return p.components[component].name }
 
+// FullName names a component with its version, as Rule does.
+func (p *Plan) FullName(component int) string { return p.components[component].rule }
+
 // Service is the service that a component prices.
 func (p *Plan) Service(component int) string { return p.components[component].service }
 

@@ -1,6 +1,7 @@
 package rating
 
 import (
+	"cmp"
 	"math"
 	"math/big"
 
@@ -11,6 +12,7 @@ import (
 type Share struct {
 	Component int
 	State     Tally
+	Seller    *Plan // that has the component; nil = the session's
 }
 
 // PayableOf is Payable for a session that several components have priced, as happens with rated_by. It adds their exact
@@ -19,7 +21,7 @@ func (p *Plan) PayableOf(shares []Share) money.Amount {
 	var whole money.Amount
 	rest := new(big.Rat)
 	for i := range shares {
-		c := &p.components[shares[i].Component]
+		c := &cmp.Or(shares[i].Seller, p).components[shares[i].Component]
 		amount, rem := shares[i].State.exact(c)
 		whole += amount
 		if rem != 0 {

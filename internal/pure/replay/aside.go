@@ -4,14 +4,37 @@ import (
 	"fmt"
 
 	"meridian/internal/pure/charging"
+	"meridian/internal/pure/journal"
 	"meridian/internal/pure/rating"
 )
+
+// sellerOf finds the version whose kept pack has priced a part, or nil, and the name of the component.
+func sellerOf(p *journal.UsagePart, sellers []*Version) (*Version, string, error) {
+	id, version, component, kept := journal.Seller(p.Component)
+	if !kept {
+		return nil, p.Component, nil
+	}
+	for _, v := range sellers {
+		if v.ID == id && v.Version == version {
+			return v, component, nil
+		}
+	}
+	return nil, "", fmt.Errorf("%w: a pack of %s version %d has paid for it at its own prices", ErrRecord, id, version)
+}
+
+// sellersPlan is the part's charging.Terms.Seller.
+func (p *Part) sellersPlan() *rating.Plan {
+	if p.Seller == nil {
+		return nil
+	}
+	return p.Seller.Plan
+}
 
 // others are where the jobs stand at whose prices allowances give.
 func (r *Result) others(list []job) (out []charging.Other) {
 	for i := range list {
-		if list[i].aside {
-			out = append(out, charging.Other{Component: list[i].component, State: r.Parts[i].After.Tally})
+		if p := &r.Parts[i]; list[i].aside {
+			out = append(out, charging.Other{Component: list[i].component, State: p.After.Tally, Seller: p.sellersPlan()})
 		}
 	}
 	return out
@@ -19,16 +42,16 @@ func (r *Result) others(list []job) (out []charging.Other) {
 
 // aside notes what allowances gave at other components' prices in the parts of these.
 func (r *Result) aside(others []charging.Other, list []charging.Aside) error {
-	of := func(component int) *Part {
+	of := func(seller *rating.Plan, component int) *Part {
 		for i := range r.Parts {
-			if r.Parts[i].Component == component {
+			if r.Parts[i].Component == component && r.Parts[i].sellersPlan() == seller {
 				return &r.Parts[i]
 			}
 		}
 		return nil
 	}
 	for i := range list {
-		p := of(list[i].Component)
+		p := of(list[i].Seller, list[i].Component)
 		if p == nil {
 			return fmt.Errorf("%w: it has no part for prices at which an allowance gave", ErrRecord)
 		}
@@ -37,7 +60,7 @@ func (r *Result) aside(others []charging.Other, list []charging.Aside) error {
 		}
 	}
 	for _, x := range others {
-		if p := of(x.Component); p != nil {
+		if p := of(x.Seller, x.Component); p != nil {
 			p.After.Tally = x.State
 		}
 	}

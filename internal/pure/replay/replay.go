@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -47,6 +48,7 @@ type State struct {
 // Part is what one component of a record comes to.
 type Part struct {
 	Component     int
+	Seller        *Version // that has the component; nil = the record's
 	Zone          string
 	Before, After State
 	Pieces        []rating.Priced // equal neighbours are one
@@ -81,14 +83,14 @@ func (r *Result) Amount() (sum money.Amount) {
 
 // Record prices a record as the edge did: by the version that it names, from the
 // state that it names, with what the charges of its cut say was paid. Exact tells
-// that the slices are those of the record, one by one.
-func (v *Version) Record(start int64, u *journal.UsageRecord, paid []Paid) (r Result, exact bool, err error) {
+// that the slices are those of the record, one by one. Sellers are the other versions that its parts name.
+func (v *Version) Record(start int64, u *journal.UsageRecord, paid []Paid, sellers ...*Version) (r Result, exact bool, err error) {
 	if len(u.Parts) == 0 {
 		return v.plain(start, u)
 	}
 	// A record does not say its region's feature level.
-	if r, exact, err = v.inParts(u, paid, false); !exact {
-		if former, is, _ := v.inParts(u, paid, true); is {
+	if r, exact, err = v.inParts(u, paid, sellers, false); !exact {
+		if former, is, _ := v.inParts(u, paid, sellers, true); is {
 			return former, true, nil
 		}
 	}
@@ -96,16 +98,19 @@ func (v *Version) Record(start int64, u *journal.UsageRecord, paid []Paid) (r Re
 }
 
 // inParts is Record by one way of paying: see rating.Before.LongTurns.
-func (v *Version) inParts(u *journal.UsageRecord, paid []Paid, longTurns bool) (r Result, exact bool, err error) {
+func (v *Version) inParts(u *journal.UsageRecord, paid []Paid, sellers []*Version, longTurns bool) (r Result, exact bool, err error) {
 	for try := range 3 {
-		list, err := v.jobs(u.Parts)
+		list, err := v.jobs(u.Parts, sellers...)
 		if err != nil {
 			return r, false, err
+		}
+		if try == 1 && len(sellers) > 0 { // follow knows one version
+			continue
 		}
 		if try == 1 {
 			r, err = v.follow(list, cashOf(u, paid), manner{longTurns: longTurns})
 		} else {
-			w := v.wallet(u, paid, try == 0)
+			w := v.wallet(u, paid, sellers, try == 0)
 			w.Before.LongTurns = longTurns
 			r, err = v.run(list, w)
 		}
@@ -165,6 +170,7 @@ func (v *Version) plain(start int64, u *journal.UsageRecord) (r Result, exact bo
 
 // job is a component to be priced.
 type job struct {
+	seller    *Version // see Part
 	component int
 	zone      int
 	start     int64
@@ -179,17 +185,23 @@ type job struct {
 	promotions []charging.Promotion
 }
 
-func (v *Version) jobs(parts []journal.UsagePart) ([]job, error) {
+func (v *Version) jobs(parts []journal.UsagePart, sellers ...*Version) ([]job, error) {
 	list := make([]job, 0, len(parts))
 	for i := range parts {
 		p := &parts[i]
-		c := v.Plan.Component(p.Component)
-		if c < 0 {
-			return nil, fmt.Errorf("%w: version %d has no component %q", ErrRecord, v.Version, p.Component)
+		seller, name, err := sellerOf(p, sellers)
+		if err != nil {
+			return nil, err
 		}
-		j := job{component: c, zone: v.Plan.ZoneNamed(c, p.Zone), start: p.Start, before: State{p.Before, draws(p)}, uses: p.Uses, aside: v.Aside(p.Component)}
+		by := cmp.Or(seller, v)
+		c := by.Plan.Component(name)
+		if c < 0 || seller != nil && !seller.Aside(name) {
+			return nil, fmt.Errorf("%w: version %d has no component %q", ErrRecord, by.Version, p.Component)
+		}
+		j := job{component: c, zone: by.Plan.ZoneNamed(c, p.Zone), start: p.Start, before: State{p.Before, draws(p)}, uses: p.Uses}
+		j.seller, j.aside = seller, by.Aside(name)
 		j.off, j.slices = p.Off()
-		j.promotions = v.promotions(c, j.off)
+		j.promotions = by.promotions(c, j.off)
 		list = append(list, j)
 	}
 	return list, nil
@@ -198,12 +210,18 @@ func (v *Version) jobs(parts []journal.UsagePart) ([]job, error) {
 // wallet holds what paid, no more: an allowance by its terms where the version has
 // it, money without any. It is in the order of charging or, where money has paid
 // before allowances, in that in which they first paid.
-func (v *Version) wallet(u *journal.UsageRecord, paid []Paid, allowancesFirst bool) *charging.Wallet {
+func (v *Version) wallet(u *journal.UsageRecord, paid []Paid, sellers []*Version, allowancesFirst bool) *charging.Wallet {
 	w := &charging.Wallet{}
 	names := Allowances(u)
 	for i, x := range paid {
 		b := &charging.Bucket{ID: x.Bucket, Name: tariff.MoneyBalance, Unit: tariff.Money, Priority: math.MaxInt, Value: x.Amount}
-		if name := names[x.Bucket]; name != "" || !x.Unit.IsMoney() {
+		name := names[x.Bucket]
+		k := slices.IndexFunc(sellers, func(s *Version) bool { return s.Allowance(name) != nil })
+		if k >= 0 && v.Allowance(name) == nil {
+			s, a := sellers[k], sellers[k].Allowance(name)
+			b.Name, b.Unit, b.Priority = a.Name, a.Unit, a.Priority
+			b.Terms = charging.KeptTerms(s.Offering, s.Plan, v.Offering, v.Plan, a)
+		} else if name != "" || !x.Unit.IsMoney() {
 			a := v.Allowance(name)
 			if a == nil && name != "" && !x.Unit.IsMoney() { // a pack of another plan
 				a = &tariff.Allowance{Name: name, Unit: tariff.Unit(x.Unit)}
@@ -241,7 +259,8 @@ func (v *Version) run(list []job, w *charging.Wallet) (Result, error) {
 	most := 0
 	for i := range list {
 		j := &list[i]
-		out.Parts[i] = Part{Component: j.component, Zone: v.Plan.ZoneName(j.component, j.zone), Before: j.before, After: j.before.clone()}
+		zone := cmp.Or(j.seller, v).Plan.ZoneName(j.component, j.zone)
+		out.Parts[i] = Part{Component: j.component, Seller: j.seller, Zone: zone, Before: j.before, After: j.before.clone()}
 		most = max(most, len(j.uses))
 	}
 	var r charging.Result

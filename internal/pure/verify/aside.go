@@ -47,17 +47,34 @@ func (b *bill) aside(p *journal.UsagePart) *big.Int {
 func (w *walk) paidAside(e *journal.Entry) {
 	u := e.Usage
 	price := w.a.prices[offeringKey{u.Offering, u.OfferingVersion}]
-	if price == nil || len(price.asides) == 0 || e.Kind != journal.KindUsage {
+	if price == nil || len(price.asides) == 0 && len(u.Parts) == 1 || e.Kind != journal.KindUsage {
 		return
 	}
-	left := map[string]wide{}
+	left, ratedBy := map[string]wide{}, map[string]string{} // by part, and by allowance
 	for i := range u.Parts {
 		p := &u.Parts[i]
+		id, version, component := u.PricedBy(p)
+		seller := w.a.prices[offeringKey{id, version}]
+		if seller == nil || !seller.asides[component] {
+			continue
+		}
 		for _, x := range p.Slices {
-			if price.asides[p.Component] {
-				left[p.Component] = left[p.Component].plus(x.Quantity)
-			} else if a := price.allowances[x.Rule]; a != nil && x.Kind == rating.KindCovered && a.RatedBy != "" {
-				left[a.RatedBy] = left[a.RatedBy].plus(-x.Quantity)
+			left[p.Component] = left[p.Component].plus(x.Quantity)
+		}
+		for k := range seller.offering.Allowances {
+			if a := &seller.offering.Allowances[k]; a.RatedBy == component {
+				ratedBy[a.Name] = p.Component
+			}
+		}
+	}
+	for i := range u.Parts {
+		for _, x := range u.Parts[i].Slices {
+			by := ratedBy[x.Rule]
+			if a := price.allowances[x.Rule]; a != nil {
+				by = a.RatedBy
+			}
+			if by != "" && x.Kind == rating.KindCovered {
+				left[by] = left[by].plus(-x.Quantity)
 			}
 		}
 	}

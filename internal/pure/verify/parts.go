@@ -80,7 +80,8 @@ func (w *walk) priceParts(e *journal.Entry, s *ledgerSession) wide {
 // last record by it stood. It tells where this one leaves it.
 func (w *walk) repricePart(e *journal.Entry, p *journal.UsagePart, quantity wide, after rating.State, stood position) (at position) {
 	v, u := &w.a.v2, e.Usage
-	version := offeringKey{u.Offering, u.OfferingVersion}
+	id, number, component := u.PricedBy(p)
+	version := offeringKey{id, number}
 	price := w.a.prices[version]
 	switch {
 	case price == nil:
@@ -88,12 +89,12 @@ func (w *walk) repricePart(e *journal.Entry, p *journal.UsagePart, quantity wide
 			w.a.naked++
 		}
 		return at
-	case price.hash != u.TariffHash:
+	case component == p.Component && price.hash != u.TariffHash:
 		v.fail("%s: usage record %d of session %s was rated by %s with content %s, the catalog has %s", w.here(), u.Number, e.Session, version, short(u.TariffHash), short(price.hash))
 		return at
 	}
-	usage := price.component(p.Component)
-	if usage == nil {
+	usage := price.component(component)
+	if usage == nil || component != p.Component && !price.asides[component] {
 		v.fail("%s: usage record %d of session %s: %s has no component %q", w.here(), u.Number, e.Session, version, p.Component)
 		return at
 	}
@@ -109,7 +110,7 @@ func (w *walk) repricePart(e *journal.Entry, p *journal.UsagePart, quantity wide
 	case usage.Unit == tariff.Seconds:
 		used = wideOf(u.Seconds)
 	}
-	if price.asides[p.Component] {
+	if price.asides[component] {
 		used, stood = quantity, position{} // see paidAside
 	}
 	if quantity != used {
@@ -125,7 +126,7 @@ func (w *walk) repricePart(e *journal.Entry, p *journal.UsagePart, quantity wide
 		v.fail("%s: usage record %d of session %s, component %s: it starts from %s micro-units, %d units priced and %d free, but the previous record ended at %d, %d and %d",
 			w.here(), u.Number, e.Session, p.Component, begin, p.Before.Covered, p.Before.Free, p.Before.Charged, stood.covered, stood.free)
 	}
-	if price.asides[p.Component] {
+	if price.asides[component] {
 		if total := b.aside(p).String(); b.odd != "" || total != wideOf(int64(after.Charged)).String() {
 			v.fail("%s: usage record %d of session %s: allowance usage rated by component %s of %s costs %s micro-units, but %d are charged%s",
 				w.here(), u.Number, e.Session, p.Component, version, total, after.Charged, b.odd)

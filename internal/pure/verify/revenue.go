@@ -82,7 +82,8 @@ func (a *audit) earn(e *journal.Entry, late bool) {
 		for _, x := range u.Parts[i].Slices {
 			sum = sum.plus(int64(x.Amount))
 		}
-		add(u.Offering, u.OfferingVersion, u.Parts[i].Component, sum)
+		id, version, component := u.PricedBy(&u.Parts[i])
+		add(id, version, component, sum)
 	}
 	var sum wide
 	for _, x := range u.Slices {

@@ -1,6 +1,7 @@
 package why
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -66,7 +67,7 @@ func (x *explain) usage() {
 		return
 	}
 	x.priced(v)
-	r, exact, err := v.Record(e.Session.Start, u, paid)
+	r, exact, err := v.Record(e.Session.Start, u, paid, x.q.Versions[1:]...)
 	if err != nil {
 		x.unexplained("%s", err)
 		x.pieces = x.plainly(u)
@@ -137,7 +138,7 @@ func (x *explain) tell(v *replay.Version, r *replay.Result) {
 	for i := range r.Parts {
 		p := &r.Parts[i]
 		for k := range p.Pieces {
-			f := FactsOf(v.Offering, p.Component, p.Zone, p.Pieces[k])
+			f := FactsOf(cmp.Or(p.Seller, v).Offering, p.Component, p.Zone, p.Pieces[k])
 			piece := Piece{Component: f.Component, Rule: p.Pieces[k].Rule, Kind: f.Kind.String(), Unit: string(f.Unit), Quantity: f.Quantity, Charged: f.Charged, Step: f.Step,
 				Amount: f.Amount.String(), Zone: f.Zone, Window: f.Window, Capped: f.Capped, Sentence: Sentence(x.l, &f)}
 			if f.Price.Per != 0 {

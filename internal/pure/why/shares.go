@@ -16,7 +16,7 @@ func (x *explain) shares() (text string) {
 	if v == nil {
 		return ""
 	}
-	tell := func(component string, sum money.Amount) {
+	tell := func(v *replay.Version, component string, sum money.Amount) {
 		tax, shares := v.Earning(component)
 		if tax == "" {
 			tax = x.q.DefaultTax
@@ -45,8 +45,9 @@ func (x *explain) shares() (text string) {
 			if m := v.Metering(); p.Component == "" && m != nil {
 				p.Component = m.Name
 			}
-			if sum != 0 {
-				tell(p.Component, sum)
+			id, version, component := u.PricedBy(&p)
+			if by := x.versionNamed(id, version); sum != 0 && by != nil {
+				tell(by, component, sum)
 			}
 		}
 	case e.Kind.Fee():
@@ -61,7 +62,7 @@ func (x *explain) shares() (text string) {
 		}
 		for _, p := range v.Split(e.Component(), 0, sum) {
 			if p.Amount != 0 {
-				tell(p.Name, p.Amount)
+				tell(v, p.Name, p.Amount)
 			}
 		}
 	}
@@ -74,6 +75,10 @@ func (x *explain) version() *replay.Version {
 	if id == "" {
 		id, version = x.a.Offering, x.a.Version
 	}
+	return x.versionNamed(id, version)
+}
+
+func (x *explain) versionNamed(id string, version uint32) *replay.Version {
 	for _, v := range x.q.Versions {
 		if v.ID == id && v.Version == version {
 			return v

@@ -2,12 +2,14 @@ package sim
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
 	"meridian/central/core/accounts"
 	"meridian/central/core/rerating"
 	"meridian/edge/command"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
@@ -66,6 +68,18 @@ func (b *buyer) texts(script string) {
 		}
 		b.does(c)
 	}
+}
+
+// download is a session of so many bytes.
+func (b *buyer) download(bytes uint64) {
+	b.t.Helper()
+	b.serial++
+	c := command.Accounting{
+		NAS: b.regions[0].nas, SessionID: fmt.Sprint("d-", b.serial), Login: "d", Status: command.Start, Event: b.unix(), Giga: true,
+	}
+	b.does(new(c))
+	c.Status, c.Event, c.Seconds, c.Out = command.Stop, b.unix(), b.unix()-c.Event, bytes
+	b.does(&c)
 }
 
 func (b *buyer) rebuild() {
@@ -177,22 +191,47 @@ func TestARebuiltRegionKeepsOneTimeAllowances(t *testing.T) {
 		{Name: "bought", Unit: tariff.Bytes, Amount: perGB, Priority: -1, SoldBy: "pack", ValidFor: &tariff.Period{Unit: tariff.Day, Count: 30}},
 	}
 	b := newBuyer(t, o, 0)
-	use := func(bytes uint64) {
-		t.Helper()
-		b.serial++
-		c := command.Accounting{
-			NAS: b.regions[0].nas, SessionID: fmt.Sprint("d-", b.serial), Login: "d", Status: command.Start, Event: b.unix(), Giga: true,
-		}
-		b.does(new(c))
-		c.Status, c.Event, c.Seconds, c.Out = command.Stop, b.unix(), b.unix()-c.Event, bytes
-		b.does(&c)
-	}
 	b.does(&command.Event{ID: "p", Subscription: "d", Usage: "pack", Quantity: 1, Event: b.unix()})
-	use(perGB * 3 / 10)
+	b.download(perGB * 3 / 10)
 	b.rebuild()
-	use(perGB)
+	b.download(perGB)
 	b.paid(500_000)
 	b.rebuild()
-	use(perGB) // of which 0.7 GB are left
+	b.download(perGB) // of which 0.7 GB are left
 	b.paid(800_000)
+}
+
+// A gigabyte costs 1.00. A pack of one costs 0.50, and 0.10 more as it is used. The next plan sells no pack.
+func TestAKeptPackIsBookedAtItsOwnPrices(t *testing.T) {
+	for name, counting := range map[string]func(*tariff.Usage){"by session": bySession, "by period": func(*tariff.Usage) {}} {
+		t.Run(name, func(t *testing.T) {
+			o, next := with(perDay(money.Micro), counting), with(perDay(money.Micro), counting)
+			o.ID = "packs"
+			o.Usage = append(o.Usage,
+				tariff.Usage{Name: "pack", Unit: tariff.Events, Rates: []tariff.Rate{{Price: tariff.Price{Amount: 500_000, Per: 1}}}},
+				tariff.Usage{Name: "pack price", Unit: tariff.Bytes, Rates: []tariff.Rate{{Price: tariff.Price{Amount: 100_000, Per: perGB}}}})
+			o.Allowances = []tariff.Allowance{{
+				Name: "bought", Unit: tariff.Bytes, Amount: perGB, Priority: -1, SoldBy: "pack", RatedBy: "pack price",
+				Filter: tariff.Filter{Usage: []string{o.Usage[0].Name}},
+			}}
+			b := newBuyer(t, o, 0)
+			b.must(b.office.services.Catalog.Publish(t.Context(), []tariff.Offering{next}))
+			b.does(&command.Event{ID: "p", Subscription: "d", Usage: "pack", Quantity: 1, Event: b.unix()})
+			b.must(b.office.services.Orders.Place(t.Context(), feed.Order{Subscription: "d", Action: feed.ActionChange, Offering: next.ID}))
+			b.runUntil(b.now + time.Minute)
+			b.download(perGB * 3 / 10)
+			b.paid(500_000 + 30_000)
+			b.rebuild()
+			b.download(perGB)
+			b.paid(500_000 + 100_000 + 300_000)
+
+			next = with(perDay(money.Micro/2), counting)
+			b.must(b.office.services.Catalog.Publish(t.Context(), []tariff.Offering{next}))
+			b.runUntil(b.now + time.Minute)
+			report := b.rerate(t, rerating.Request{Version: 1, Corrected: 2})
+			if report.Records != 0 || !strings.Contains(fmt.Sprint(report.Skipped), "at its own prices") {
+				t.Errorf("re-rating does not skip the records: %+v", report)
+			}
+		})
+	}
 }

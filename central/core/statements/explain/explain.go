@@ -207,12 +207,23 @@ func (s *Service) ofUsage(ctx context.Context, tx store.Tx, q *why.Question) (er
 	if u == nil {
 		return nil
 	}
-	list, err := s.Catalog(tx).Versions(ctx, u.Offering, max(u.OfferingVersion, 1)-1, 1)
+	q.Unknown = fmt.Sprintf("the catalog has no version %d of %s", u.OfferingVersion, u.Offering)
+	err = s.addVersion(ctx, tx, q, u.Offering, u.OfferingVersion)
+	for i := 0; err == nil && len(q.Versions) > 0 && i < len(u.Parts); i++ {
+		if id, version, _, kept := journal.Seller(u.Parts[i].Component); kept {
+			err = s.addVersion(ctx, tx, q, id, version)
+		}
+	}
+	return err
+}
+
+// addVersion adds a version to the question, if the catalog has it.
+func (s *Service) addVersion(ctx context.Context, tx store.Tx, q *why.Question, id string, version uint32) error {
+	list, err := s.Catalog(tx).Versions(ctx, id, max(version, 1)-1, 1)
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return err
 	}
-	q.Unknown = fmt.Sprintf("the catalog has no version %d of %s", u.OfferingVersion, u.Offering)
-	if len(list) == 1 && list[0].Offering.ID == u.Offering && list[0].Offering.Version == u.OfferingVersion {
+	if len(list) == 1 && list[0].Offering.ID == id && list[0].Offering.Version == version {
 		s.ready(q, &list[0])
 	}
 	return nil

@@ -90,6 +90,28 @@ func (s *Service) gather(ctx context.Context, tx store.Tx, records []ledger.Reco
 			last = v
 		}
 		all.entry(last, e)
+		if err := s.gatherPacks(ctx, tx, e, all); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// gatherPacks adds what a usage record charges at the prices of other versions' packs, as revenue of those versions.
+func (s *Service) gatherPacks(ctx context.Context, tx store.Tx, e *journal.Entry, all sums) error {
+	for i := 0; e.Kind == journal.KindUsage && i < len(e.Usage.Parts); i++ {
+		p := &e.Usage.Parts[i]
+		id, number, component, kept := journal.Seller(p.Component)
+		if !kept {
+			continue
+		}
+		v, err := s.version(ctx, tx, versionID{id, number})
+		if err != nil {
+			return err
+		}
+		if v != nil {
+			all.part(v, component, e.At, p.Slices)
+		}
 	}
 	return nil
 }
@@ -123,14 +145,18 @@ func (s sums) entry(v *version, e *journal.Entry) {
 		return
 	}
 	for k := range u.Parts {
-		p := &u.Parts[k]
-		sum := bounded{}
-		for n := range p.Slices {
-			sum.add(p.Slices[n].Amount)
-		}
-		if i := v.component(p.Component); i >= 0 && sum.sum != 0 {
-			s.add(v, i, v.day(e.At), sum.total())
-		}
+		s.part(v, u.Parts[k].Component, e.At, u.Parts[k].Slices)
+	}
+}
+
+// part adds what a part of a usage record charges, if the version has its component.
+func (s sums) part(v *version, component string, at int64, list []journal.PaidSlice) {
+	sum := bounded{}
+	for n := range list {
+		sum.add(list[n].Amount)
+	}
+	if i := v.component(component); i >= 0 && sum.sum != 0 {
+		s.add(v, i, v.day(at), sum.total())
 	}
 }
 

@@ -167,7 +167,7 @@ func (q *Query) events(o *tariff.Offering, e *journal.Entry) (out []Event) {
 	}
 	for i := range u.Parts {
 		p := &u.Parts[i]
-		if o.Aside(p.Component) {
+		if _, _, _, kept := journal.Seller(p.Component); kept || o.Aside(p.Component) {
 			continue // what it priced is usage of another part
 		}
 		sum := aside(o, u, p.Component)
@@ -208,10 +208,13 @@ func (e Event) each(c *tariff.Usage, uses []rating.Use, charged money.Amount) (o
 	return out
 }
 
-// aside is what allowances of a component's usage have charged at the prices of others.
+// aside is what allowances of a component's usage have charged at the prices of others. The prices of another
+// version's pack count for the record's first component.
 func aside(o *tariff.Offering, u *journal.UsageRecord, component string) (sum money.Amount) {
 	for i := range u.Parts {
-		if k := o.RatesFor(u.Parts[i].Component); k >= 0 && o.Usage[k].Name == component {
+		_, _, _, kept := journal.Seller(u.Parts[i].Component)
+		k := o.RatesFor(u.Parts[i].Component)
+		if k >= 0 && o.Usage[k].Name == component || kept && u.Parts[0].Component == component {
 			for _, x := range u.Parts[i].Slices {
 				sum += x.Amount
 			}

@@ -1,6 +1,10 @@
 package projection
 
 import (
+	"cmp"
+	"context"
+
+	"meridian/central/base/store"
 	"strings"
 	"time"
 
@@ -56,6 +60,28 @@ func (b *batch) chargeUsage(key Charge, t *terms, u *journal.UsageRecord, p piec
 	b.charge(key, t, p, u.From, max(u.From, u.To))
 }
 
+// addSellers reads the terms of the other versions that a record's parts name. u may be nil.
+func (c *tariffs) addSellers(ctx context.Context, tx store.Tx, b *batch, u *journal.UsageRecord) (err error) {
+	for i := 0; u != nil && i < len(u.Parts) && err == nil; i++ {
+		if offering, version, _, kept := journal.Seller(u.Parts[i].Component); kept {
+			id := versionID{offering, version}
+			b.sellers[id], err = c.of(ctx, tx, id)
+		}
+	}
+	return err
+}
+
+// partKey returns the row and the terms of a record's part, given those of its first. The prices of a kept pack stay
+// with the offering that sold it, and so keep their tax.
+func (b *batch) partKey(key Charge, t *terms, part string) (Charge, *terms) {
+	if offering, version, component, kept := journal.Seller(part); kept {
+		key.Offering, key.Component = offering, component
+		return key, b.sellers[versionID{offering, version}]
+	}
+	key.Component = cmp.Or(part, key.Component)
+	return key, t
+}
+
 // addQuantities books how much of each component a record used, and what promotions took off its price.
 func (b *batch) addQuantities(e *journal.Entry, t *terms) {
 	if t.currency == "" {
@@ -76,10 +102,8 @@ func (b *batch) addQuantities(e *journal.Entry, t *terms) {
 		for i := 0; len(part.Uses) == 0 && i < len(priced); i++ {
 			p.quantity += bounded(priced[i].Quantity)
 		}
-		if part.Component != "" {
-			key.Component = part.Component
-		}
-		b.chargeUsage(key, t, e.Usage, p)
+		row, by := b.partKey(key, t, part.Component)
+		b.chargeUsage(row, by, e.Usage, p)
 	}
 }
 

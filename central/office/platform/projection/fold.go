@@ -57,6 +57,8 @@ type batch struct {
 	watermark  int64
 	dailyLag   int64 // of that watermark
 
+	sellers map[versionID]*terms // of the kept packs that have priced a part of a record
+
 	spenders  map[string]bool    // accounts
 	exhausted []string           // those of them whose credit may be used up
 	lastUses  map[string]lastUse // by subscription
@@ -71,7 +73,7 @@ func (b *batch) rows() int {
 func newBatch() *batch {
 	return &batch{sessions: map[sessionKey]Session{}, addresses: map[addressKey]span{}, traffic: map[trafficKey]traffic{}, charges: map[Charge]money.Amount{},
 		details: map[Charge]*detail{}, movements: map[Movement]money.Amount{}, promotions: map[promotionKey]promotionCost{}, samples: map[sampleKey]Sample{},
-		spenders: map[string]bool{}, lastUses: map[string]lastUse{}}
+		spenders: map[string]bool{}, lastUses: map[string]lastUse{}, sellers: map[versionID]*terms{}}
 }
 
 // add folds in one entry. For a usage charge, record is its usage record, and t are that record's terms.
@@ -144,10 +146,10 @@ func (b *batch) splitByComponent(e *journal.Entry, t *terms) {
 	first := usageKey(e, e.Usage, t)
 	first.Currency = t.currency
 	for i := range e.Usage.Parts[1:] {
-		part, key := &e.Usage.Parts[i+1], first
-		key.Component = part.Component
+		part := &e.Usage.Parts[i+1]
+		key, by := b.partKey(first, t, part.Component)
 		price := bounded(journal.SumOf(part.Slices))
-		b.chargeUsage(key, t, e.Usage, piece{amount: price})
+		b.chargeUsage(key, by, e.Usage, piece{amount: price})
 		b.chargeUsage(first, t, e.Usage, piece{amount: -price})
 	}
 }

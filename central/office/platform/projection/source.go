@@ -87,6 +87,9 @@ func (c *tariffs) foldUpTo(ctx context.Context, tx store.Tx, b *batch, rows []le
 		if err != nil {
 			return nil, err
 		}
+		if err := c.addSellers(ctx, tx, b, e.Usage); err != nil {
+			return nil, err
+		}
 		b.add(r, &e, record, t)
 	}
 	return nil, nil
