@@ -86,6 +86,7 @@ const (
 	LevelSold      = 10 // a personal discount follows its service, and a minimum is by days and dated in its period
 	LevelPaidPause = 10 // a pause leaves its period paid, and changes, pauses and ends count calendar days
 	LevelPunctual  = 10 // a usage limit follows due dates also while billing is manual
+	LevelCovered   = 10 // a plan change that lacks money is refused while a paid period runs
 )
 
 // LevelOf is the level that a region must have before the command is proposed.

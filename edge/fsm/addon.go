@@ -238,15 +238,23 @@ func (s *State) restoreAddOns(row *feed.Service) {
 // closeAddOns settles the contracts of the add-ons that end when a subscription changes to an offering, or ends if
 // that is nil. They still count as held until endAddOns, so each fee gets the promotions that its preview showed.
 func (s *State) closeAddOns(sub *Subscription, to *tariff.Offering) (ending []string) {
+	for _, x := range s.endingAddOns(sub, to) {
+		s.beforeSubscription(x)
+		s.endContract(x)
+		ending = append(ending, x.ID)
+	}
+	return ending
+}
+
+// endingAddOns lists the add-ons that end if a subscription changes to a plan, or ends if that is nil.
+func (s *State) endingAddOns(sub *Subscription, to *tariff.Offering) (ending []*Subscription) {
 	if s.Level < command.LevelAddOns || len(s.subscriptionsOf(sub.Account)) < 2 {
 		return nil
 	}
 	before := s.servicesOf(sub.Account)
 	for _, d := range addon.Ending(before, addon.Replace(before, sub.ID, to)) {
 		if x := s.subscriptions.get(d.ID); x != sub && len(ending) < addon.MaxEnded {
-			s.beforeSubscription(x)
-			s.endContract(x)
-			ending = append(ending, x.ID)
+			ending = append(ending, x)
 		}
 	}
 	return ending

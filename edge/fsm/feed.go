@@ -318,6 +318,8 @@ func (s *State) tryOrder(o *feed.Order) (refused, rest string) {
 			return "the offering was changed this very second", ""
 		case len(sub.seldom().former) >= mostFormer:
 			return fmt.Sprintf("the offering was changed %d times in %d days: order it again later", mostFormer, (s.seconds()-sub.rare.former[0].until)/86400+1), ""
+		case s.stopsPaidDays(sub, o, to):
+			return uncovered, ""
 		}
 		ending := s.closeAddOns(sub, to.Offering)
 		held := s.includedOf(sub, to)

@@ -188,6 +188,19 @@ func (p *Plan) ceiling(d Discount, c *Charge) (_ money.Amount, limited bool, _ e
 	return (money.Amount(most) + unit/2) / unit * unit, limited, nil
 }
 
+// YearlyAfter returns what a year of the plan's fees costs after the personal discounts of an instant.
+func (p *Plan) YearlyAfter(discounts []Discount, at int64) (sum money.Amount, _ error) {
+	for i := range p.Recurring {
+		fee := &p.Recurring[i]
+		c := Charge{Kind: Fee, Component: fee.Name, From: at, Due: at, Days: 1, Of: 1, Amount: fee.Price}
+		if err := p.discount(&Facts{Discounts: discounts}, &c); err != nil {
+			return 0, err
+		}
+		sum += yearly(&tariff.Recurring{Price: c.Amount, Every: fee.Every})
+	}
+	return sum, nil
+}
+
 // Saving returns what a discount will take off, and off how many fees, if the service runs from now on.
 func (x Position) Saving(d Discount) (sum money.Amount, fees int, _ error) {
 	f := cmp.Or(x.facts(x.inForce()), &Facts{})

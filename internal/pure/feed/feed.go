@@ -224,7 +224,7 @@ type Order struct {
 	Expires      int64        `json:"expires,omitempty"`    // Unix seconds, 0 = never
 	IfVersion    uint64       `json:"if_version,omitempty"`
 	Offering     string       `json:"offering,omitempty"`
-	Bucket       string       `json:"bucket,omitempty"`
+	Bucket       string       `json:"bucket,omitempty"` // that is debited, or that must cover a change in paid days
 	Amount       money.Amount `json:"amount_micro,omitempty"`
 	Payment      string       `json:"payment,omitempty"` // that a bonus is for, or Newcomer
 	First        string       `json:"first,omitempty"`   // payment of the newcomer, for the centre

@@ -2,6 +2,7 @@ package feed
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 )
 
@@ -22,16 +23,35 @@ type Standby struct {
 	At        int64  `json:"at"`                 // Unix seconds
 	Offering  string `json:"offering,omitempty"` // the new plan; empty for a termination
 	Promotion string `json:"promotion,omitempty"`
-	Cause     string `json:"cause,omitempty"` // for the centre
+	Bucket    string `json:"bucket,omitempty"` // as in Order
+	Cause     string `json:"cause,omitempty"`  // for the centre
 }
 
 // Order returns the order that the copy stands for.
 func (c *Standby) Order(subscription string) Order {
 	o := Order{ID: c.ID, Subscription: subscription, Action: ActionTerminate}
 	if c.Offering != "" {
-		o.Action, o.Offering, o.To = ActionChange, c.Offering, c.Promotion
+		o.Action, o.Offering, o.To, o.Bucket = ActionChange, c.Offering, c.Promotion, c.Bucket
 	}
 	return o
+}
+
+const standbyPrefix = "scheduled."
+
+// StandbyID returns the id of the command and the copy of a sales order that is scheduled for an instant.
+func StandbyID(salesOrder string, at int64) string {
+	return fmt.Sprintf("%s%d.%s", standbyPrefix, at, salesOrder)
+}
+
+// ParseStandbyID reverses StandbyID. For any other command it returns "" and 0.
+func ParseStandbyID(command string) (salesOrder string, at int64) {
+	rest, ok := strings.CutPrefix(command, standbyPrefix)
+	seconds, salesOrder, _ := strings.Cut(rest, ".")
+	at, err := strconv.ParseInt(seconds, 10, 64)
+	if !ok || err != nil {
+		return "", 0
+	}
+	return salesOrder, at
 }
 
 const (

@@ -142,7 +142,7 @@ func (w givenBackCases) pauseAndChange() {
 
 	c = w.of["forgiven"]
 	c.wantRefused("/v1/service-changes/preview",
-		object{"process": "plan_change", "subscription": c.id, "offering": "double", "date": "now"}, "credited in full")
+		object{"process": "plan_change", "subscription": c.id, "offering": "double", "date": "now"}, "the running fee is credited")
 	c.changeService(object{"process": "plan_change", "offering": "double"})
 	c.want("while the change waits", c.balance(c.id), "0.00")
 }

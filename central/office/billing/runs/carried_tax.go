@@ -43,32 +43,33 @@ func (s *Service) CheckCarriedValue(ctx context.Context, tx store.Tx, subscripti
 	if len(other) == 0 {
 		return nil
 	}
-	taxed, err := s.addsTax(ctx, tx, &sub, append(other, offering)...)
-	if !taxed {
+	rate, err := s.addedRate(ctx, tx, &sub, append(other, offering)...)
+	if rate == 0 {
 		return err
 	}
 	return refuse(web.Mark("unused days cannot be carried over between a net price and a price with tax"))
 }
 
-// addsTax reports whether a service's invoices would add tax to a fee of one of some offerings.
-func (s *Service) addsTax(ctx context.Context, tx store.Tx, sub *accounts.Subscription, offerings ...string) (bool, error) {
+// addedRate returns the highest rate that a service's invoices would add to a fee of one of some offerings.
+func (s *Service) addedRate(
+	ctx context.Context, tx store.Tx, sub *accounts.Subscription, offerings ...string,
+) (highest tariff.Percent, _ error) {
 	tax, err := s.AddedTax(ctx, tx, sub.Account, sub.Home)
 	if err != nil {
-		return false, err
+		return 0, err
 	}
-	var highest tariff.Percent
 	for _, id := range offerings {
 		plan, err := timeline.OnSale(ctx, tx, id, s.now())
 		if err != nil {
-			return false, err
+			return 0, err
 		}
 		for _, fee := range plan.BookedFees() {
 			rate, err := tax.Rate(id, fee.Tax, s.now())
 			if err != nil {
-				return false, err
+				return 0, err
 			}
 			highest = max(highest, rate)
 		}
 	}
-	return highest > 0, nil
+	return highest, nil
 }

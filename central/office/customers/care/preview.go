@@ -155,6 +155,7 @@ type orderFacts struct {
 	funds    funds
 	estimate contract.Quote
 	sold     string // the promotion of a change
+	paid     bool   // before the order, the service runs on paid days
 
 	ends      []change.Loss
 	tax       *netTax        // nil unless one of the plans has net prices
@@ -276,6 +277,7 @@ func (s *service) orderFacts(ctx context.Context, tx store.Tx, req feed.QuoteReq
 		return f, err
 	}
 	f.estimate, f.from, f.to, f.feesUntil, f.following = e.Quote, e.From, e.To, e.FeesUntil, e.Following
+	f.paid = e.InPaidDays
 	if err := s.addTax(ctx, tx, &f, line.With(order)); err != nil {
 		return f, err
 	}

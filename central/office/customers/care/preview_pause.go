@@ -81,7 +81,7 @@ func EstimateResume(ctx context.Context, tx store.Tx, env *feature.Env, p *order
 	if err != nil {
 		return 0, err
 	}
-	lines, err := line.EstimateResume(ctx, tx, env, p)
+	lines, err := line.Resumed(p.ID).Charges(env.Now().Unix() + 1)
 	return totalOf(lines), err
 }
 

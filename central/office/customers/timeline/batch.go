@@ -40,10 +40,13 @@ func lineAhead(ctx context.Context, tx store.Tx, env *feature.Env, sub *accounts
 
 // neverCredited reports whether a service of a batch is known to have no credit note for a fee.
 func neverCredited(ctx context.Context, tx store.Tx, subscription string) (bool, error) {
-	const what = "find the services with credited fees"
-	return readahead.Lacks(ctx, tx, what, readahead.Subscription, subscription, func(ids []string) ([]string, error) {
-		return db.Values[string](ctx, tx, what, `SELECT s.id FROM published.subscriptions AS s
-			JOIN published.fee_lines AS l ON l.account = s.account AND l.subscription = s.id
-			WHERE s.id = ANY($1::TEXT[]) AND l.corrects_line > 0`, ids)
-	})
+	read := func(ids []string) ([]string, error) { return creditedAmong(ctx, tx, ids) }
+	return readahead.Lacks(ctx, tx, "credited services", readahead.Subscription, subscription, read)
+}
+
+// creditedAmong returns those of some services that have a credit note for a fee.
+func creditedAmong(ctx context.Context, tx store.Tx, ids []string) ([]string, error) {
+	return db.Values[string](ctx, tx, "find the services with credited fees", `SELECT DISTINCT s.id
+		FROM published.subscriptions AS s JOIN published.fee_lines AS l ON l.account = s.account AND l.subscription = s.id
+		WHERE s.id = ANY($1::TEXT[]) AND l.corrects_line > 0`, ids)
 }

@@ -58,14 +58,6 @@ func KindOf(kind contract.Kind) string {
 	}
 }
 
-// WithPause returns the line with one more pause. From is 0 for now.
-func (l *Line) WithPause(p contract.Pause) *Line {
-	p.From = max(p.From, l.now+1)
-	out := *l
-	out.pauses = append(slices.Clone(l.pauses), p)
-	return &out
-}
-
 // Lost lists the promotions and the personal discount that reduce the line's fees in the year after an instant, and
 // that reduce none of a changed line's.
 func (l *Line) Lost(changed *Line, at time.Time) ([]change.Loss, error) {

@@ -1,32 +1,11 @@
 package timeline
 
 import (
-	"context"
 	"slices"
 
-	"meridian/central/office/kit/regionlevel"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
 )
-
-// bindDiscounts keeps each discount on its own plan in the regions that are held at an older feature level.
-func (l *loader) bindDiscounts(ctx context.Context) (err error) {
-	follows := map[string]bool{} // by region
-	for _, s := range l.wanted {
-		if !slices.ContainsFunc(s.Discounts, contract.Discount.Follows) {
-			continue
-		}
-		if _, known := follows[s.Home]; !known {
-			if follows[s.Home], err = regionlevel.Reached(ctx, l.tx, l.env, s.Home, regionlevel.Sold); err != nil {
-				return err
-			}
-		}
-		if !follows[s.Home] {
-			contract.BindToPlans(s.Discounts)
-		}
-	}
-	return nil
-}
 
 // Saving is what one more personal discount will take off a service's fees.
 type Saving struct {

@@ -23,7 +23,7 @@ func (l *Line) Walk(until int64) (bills []Bill, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	_, steps, err := x.Walk(until)
+	_, steps, err := l.walk(x, until)
 	for i := range steps {
 		if i == 0 || steps[i].At != steps[i-1].At {
 			bills = append(bills, Bill{At: steps[i].At})
@@ -32,6 +32,15 @@ func (l *Line) Walk(until int64) (bills []Bill, _ error) {
 		b.Total, b.Steps = b.Total+steps[i].Net(), append(b.Steps, steps[i])
 	}
 	return bills, err
+}
+
+// walk is Position.Walk, but refunds paused days at the price that credit notes have left of them.
+func (l *Line) walk(x contract.Position, until int64) (contract.Position, []contract.Step, error) {
+	x, steps, err := x.Walk(until)
+	for i := range steps {
+		steps[i].Amount -= creditedPart(l.credited, &steps[i].Charge)
+	}
+	return x, steps, err
 }
 
 // Horizon returns an instant by which everything scheduled has happened, and each fee has then renewed some times.
@@ -94,6 +103,8 @@ type Estimate struct {
 	From, To  *tariff.Offering // the versions before and after it
 	FeesUntil money.Amount     // of an order for later: the charges less refunds before it
 
+	InPaidDays bool // before the order, the service runs in a period that is paid in advance
+
 	// Following is the first fee after the order, if something else that is scheduled may change it. It then replaces
 	// the quote's Next.
 	Following *Bill
@@ -118,11 +129,13 @@ func (l *Line) Estimate(o Order, available money.Amount) (e Estimate, _ error) {
 	}
 	x.Money, x.Sold = max(available-l.Unreported, 0), o.Promotion
 	if o.At > l.now { // a renewal at that very instant would be refunded whole, so the estimate leaves it out
-		if x, e.FeesUntil, err = x.Forward(o.At - 1); err != nil {
+		var steps []contract.Step
+		if x, steps, err = l.walk(x, o.At-1); err != nil {
 			return e, err
 		}
-		x.Now = o.At
+		x.Now, e.FeesUntil = o.At, totalOf(steps)
 	}
+	e.InPaidDays = x.InPaidDays(x.Now)
 	e.From = x.Plan.At(x.Now).Offering
 	e.To = e.From
 	switch {
@@ -133,7 +146,7 @@ func (l *Line) Estimate(o Order, available money.Amount) (e Estimate, _ error) {
 		e.Quote, err = x.RenewEarly()
 	case o.Action == feed.ActionChange:
 		var to *contract.Plan
-		if to, err = l.Catalog.Sold(o.Offering, x.Now); err != nil {
+		if to, err = l.sold(o.Offering, x.Now); err != nil {
 			return e, err
 		}
 		e.To = to.Offering

@@ -25,6 +25,7 @@ type Line struct {
 	entries   []journal.Entry
 	history   contract.History
 	volume    map[string]allocation // by allowance
+	credited  []*Period             // its past, if it has a pause and a credit note: see walk
 	recovered contract.Position     // by the ledger
 	present   contract.Position     // with the fees that have fallen due since
 }
@@ -35,6 +36,7 @@ func (l *Line) recoverContract() error {
 	if err != nil {
 		return err
 	}
+	plan = plan.Under(l.before)
 	from := contract.Recovery{History: l.history, Find: l.Catalog.Version, Now: l.now}
 	from.Changed = time.UnixMicro(l.changed).Unix()
 	for _, fee := range regions.ContractFees(&l.Subscription, l.entries) {
@@ -116,7 +118,7 @@ func (l *Line) Position() (x contract.Position, err error) {
 	for _, o := range orders {
 		e := contract.Event{At: o.At, Kind: kinds[o.Action], Sold: o.Promotion}
 		if e.Kind == contract.Changes {
-			if e.To, err = l.Catalog.Sold(o.Offering, o.At); err != nil {
+			if e.To, err = l.sold(o.Offering, o.At); err != nil {
 				return x, err
 			}
 		}

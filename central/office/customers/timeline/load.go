@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -70,7 +71,7 @@ func (l *loader) readSchedules(ctx context.Context, subs []accounts.Subscription
 	if l.wanted = l.add(subs); len(l.wanted) == 0 {
 		return nil
 	}
-	steps := []func(context.Context) error{l.readAccounts, l.readStates, l.bindDiscounts, l.readPauses, l.readOrders, l.readPlans}
+	steps := []func(context.Context) error{l.readAccounts, l.readStates, l.readLevels, l.readPauses, l.readOrders, l.readPlans}
 	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			return err
@@ -143,10 +144,8 @@ func (l *loader) readPauses(ctx context.Context) error {
 		if p.Live() {
 			s.LivePauses = append(s.LivePauses, *p)
 		}
-		if p.State == orders.PauseActive {
-			s.pauses = append(s.pauses, runningPause(p, l.now))
-		} else if p.Live() && !p.Ending {
-			s.pauses = append(s.pauses, contract.Pause{From: max(p.From, l.now+1), Until: p.Until})
+		if p.State == orders.PauseActive || p.Live() && !p.Ending {
+			s.pauses = append(s.pauses, s.pauseOf(p))
 		}
 	}
 	return err
@@ -277,6 +276,13 @@ func (l *loader) readLines(ctx context.Context) (map[string]*Line, error) {
 		return nil, err
 	}
 	if err := l.readVolume(ctx, lines); err != nil {
+		return nil, err
+	}
+	paused := slices.DeleteFunc(slices.Collect(maps.Values(lines)), func(line *Line) bool {
+		_, pauses := line.Ahead()
+		return len(pauses) == 0
+	})
+	if err := readCredits(ctx, l.tx, l.env, paused); err != nil {
 		return nil, err
 	}
 	return lines, l.recoverContracts(ctx, lines)

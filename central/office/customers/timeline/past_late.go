@@ -38,15 +38,28 @@ func (d Delay) OfChange(periods []*Period, to *tariff.Offering) (out []Overcharg
 		if paid == 0 {
 			continue
 		}
-		// A personal discount would have applied to the new plan too, and the old plan's promotion would not.
-		whole := p.Value + p.Discount - p.Personal
-		listed := fractionOf(whole, p.days.Count(days.From, days.To), p.days.Count(p.From.Unix(), p.Until.Unix()))
-		timely := fractionOf(listed, int64(contract.Yearly(to)), int64(contract.Yearly(p.Plan.Offering)))
+		// A personal discount would have applied to the new plan too. The new plan's promotion runs from its arrival.
+		plan := contract.Plan{Offering: to}
+		yearly, _ := plan.YearlyAfter(p.discounts, max(d.Date.Unix(), p.From.Unix())) // the catalog bounds prices
+		whole := p.days.Count(p.From.Unix(), p.Until.Unix())
+		listed := fractionOf(p.Value+p.Discount, p.days.Count(days.From, days.To), whole)
+		timely := fractionOf(listed, int64(yearly), int64(contract.Yearly(p.Plan.Offering)))
 		if paid > timely {
 			out = append(out, Overcharge{p, paid - timely, days})
 		}
 	}
 	return out
+}
+
+// RunningOn returns a period that the old plan has charged during a plan change's delay, and that runs on after an
+// instant. It returns nil if there is none.
+func (d Delay) RunningOn(periods []*Period, at time.Time) *Period {
+	for _, p := range periods {
+		if p.Origin == Charged && p.From.Before(d.Arrived) && d.prolongs(p) && p.Stop.Sub(at) > atPeriodEnd {
+			return p
+		}
+	}
+	return nil
 }
 
 // prolongs reports whether a timely plan change would have ended a period early, or have prevented it.

@@ -32,6 +32,7 @@ func (s *pastService) periods(plans pastPlans) ([]*Period, error) {
 			continue
 		}
 		p := newPeriod(plan, e)
+		p.discounts = s.Discounts
 		if p.Fee.Due == tariff.Arrears {
 			key := [2]string{e.Offering, e.Component}
 			if contract.Prorates(p.Fee) {

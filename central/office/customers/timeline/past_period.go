@@ -48,6 +48,8 @@ type Period struct {
 	// Disputed is set if a fee for this time or the next is invoiced, but is not in the ledger. A lost epoch can leave one.
 	Disputed bool
 
+	discounts []contract.Discount // the service's personal ones
+
 	entry feed.Period
 	days  contract.FeeDays
 	gaps  []uptime.Span // its paused days

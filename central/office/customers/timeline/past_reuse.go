@@ -3,7 +3,6 @@ package timeline
 import (
 	"cmp"
 	"context"
-	"slices"
 	"time"
 
 	"meridian/central/base/store"
@@ -17,6 +16,8 @@ import (
 type Reuse struct {
 	Amount money.Amount // the centre debits it again
 	Until  time.Time    // the end of the last carried fee that is credited in full, or zero
+
+	Credited bool // the service has had a credit note for a fee
 }
 
 // ReusedByOrder returns the Reuse of a change to an offering, or of an end if the offering is empty. The zero time means
@@ -50,14 +51,8 @@ func ReusedByOrder(
 		return none, err
 	}
 	var paused money.Amount
-	if slices.ContainsFunc(closing, func(c contract.Charge) bool { return c.Paused }) {
-		before, err := creditedPeriods(ctx, tx, env, subscription)
-		if err != nil {
-			return none, err
-		}
-		for i := range closing {
-			paused += creditedPart(before, &closing[i])
-		}
+	for i := range closing {
+		paused += creditedPart(line.credited, &closing[i])
 	}
 	periods, err := PastAfter(ctx, tx, env, subscription, x.Plan.At(x.Now), closing)
 	return reuseOf(periods, paused), err
@@ -78,12 +73,12 @@ func closingCharges(
 	if err != nil {
 		return nil, err
 	}
-	return contract.Change(from, next, x.State.Clone(), x.Facts(from), second)
+	return contract.Change(from, next.Under(from.Before), x.State.Clone(), x.Facts(from), second)
 }
 
 // reuseOf takes the credited part of the refunds for paused days.
 func reuseOf(periods []*Period, paused money.Amount) Reuse {
-	out := Reuse{Amount: max(paused, excessRefunds(periods))}
+	out := Reuse{Amount: max(paused, excessRefunds(periods)), Credited: true}
 	for _, p := range periods {
 		for i := 0; i < len(p.Lines) && p.Pending(Carried) > 0; i++ {
 			l := &p.Lines[i]

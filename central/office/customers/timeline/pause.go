@@ -7,12 +7,11 @@ import (
 
 	"meridian/central/base/store"
 	"meridian/central/core/orders"
+	"meridian/central/database/db"
 	"meridian/central/office/kit/change"
 	"meridian/central/office/kit/feature"
-	"meridian/central/office/kit/regionlevel"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
-	"meridian/internal/pure/rating"
 )
 
 // EstimatePause returns the charges and refunds of one more pause: those of its start, and those from then up to its end.
@@ -20,16 +19,12 @@ import (
 func (l *Line) EstimatePause(
 	ctx context.Context, tx store.Tx, env *feature.Env, p contract.Pause,
 ) (atStart, later []change.Line, _ error) {
-	staysPaid, err := regionlevel.Reached(ctx, tx, env, l.Home, regionlevel.PaidPause)
+	p.From = max(p.From, l.now+1)
+	paused, err := l.WithPause(ctx, tx, env, p)
 	if err != nil {
 		return nil, nil, err
 	}
-	p.From = max(p.From, l.now+1)
-	paused := l.WithPause(p)
-	if !staysPaid {
-		paused.present.Plan = l.present.Plan.Under(rating.Before{RefundsPauseAhead: true, DaysByHour: true})
-	}
-	lines, err := paused.chargesAfterCredits(ctx, tx, env, max(p.From, p.Until))
+	lines, err := paused.Charges(max(p.From, p.Until))
 	for _, x := range lines {
 		if due := x.Due.Unix(); due == p.From {
 			atStart = append(atStart, x)
@@ -40,57 +35,57 @@ func (l *Line) EstimatePause(
 	return atStart, later, err
 }
 
-// EstimateResume returns the charges and refunds of ending a running pause now.
-func (l *Line) EstimateResume(ctx context.Context, tx store.Tx, env *feature.Env, p *orders.Pause) ([]change.Line, error) {
-	resumed := *l
-	resumed.pauses = slices.Clone(l.pauses)
-	if i := slices.Index(l.pauses, runningPause(p, l.now)); i >= 0 {
-		resumed.pauses[i].Until = l.now + 1
-	}
-	return resumed.chargesAfterCredits(ctx, tx, env, l.now+1)
+// WithPause returns the line with one more pause. From is 0 for now.
+func (l *Line) WithPause(ctx context.Context, tx store.Tx, env *feature.Env, p contract.Pause) (*Line, error) {
+	p.From = max(p.From, l.now+1)
+	out := *l
+	out.pauses = append(slices.Clone(l.pauses), p)
+	return &out, readCredits(ctx, tx, env, []*Line{&out})
 }
 
-func runningPause(p *orders.Pause, now int64) contract.Pause {
-	return contract.Pause{From: min(time.UnixMicro(p.StartedAt).Unix(), now), Until: p.Until}
-}
-
-// chargesAfterCredits is as Charges, but refunds paused days at the price that credit notes have left of them.
-func (l *Line) chargesAfterCredits(ctx context.Context, tx store.Tx, env *feature.Env, until int64) ([]change.Line, error) {
-	credited, err := creditedPeriods(ctx, tx, env, l.ID)
-	if err != nil {
-		return nil, err
-	}
-	bills, err := l.Walk(until)
-	for _, b := range bills {
-		for i := range b.Steps {
-			b.Steps[i].Amount -= creditedPart(credited, &b.Steps[i].Charge)
+// Resumed returns the line with a pause ended now, or cancelled if it has not begun. An empty id stands for all that run.
+func (l *Line) Resumed(pause string) *Line {
+	out := *l
+	out.pauses = slices.Clone(l.pauses)
+	for i := range l.LivePauses {
+		p := &l.LivePauses[i]
+		k := slices.Index(out.pauses, l.pauseOf(p))
+		switch {
+		case k < 0:
+		case p.State == orders.PauseActive && (p.ID == pause || pause == ""):
+			out.pauses[k].Until = l.now + 1
+		case p.ID == pause:
+			out.pauses = slices.Delete(out.pauses, k, k+1)
 		}
 	}
-	return l.linesOf(bills), err
+	return &out
 }
 
-// CreditedPauses returns how much of the refunds of paused days up to an instant credit notes have given back already.
-func (l *Line) CreditedPauses(ctx context.Context, tx store.Tx, env *feature.Env, until int64) (sum money.Amount, _ error) {
-	credited, err := creditedPeriods(ctx, tx, env, l.ID)
-	if len(credited) == 0 {
-		return 0, err
+// pauseOf returns the time of a pause that runs or is scheduled.
+func (s *Schedule) pauseOf(p *orders.Pause) contract.Pause {
+	if p.State == orders.PauseActive {
+		return contract.Pause{From: min(time.UnixMicro(p.StartedAt).Unix(), s.now), Until: p.Until}
 	}
-	bills, err := l.Walk(until)
-	for _, b := range bills {
-		for i := range b.Steps {
-			sum += creditedPart(credited, &b.Steps[i].Charge)
-		}
-	}
-	return sum, err
+	return contract.Pause{From: max(p.From, s.now+1), Until: p.Until}
 }
 
-// creditedPeriods returns a service's periods, unless it has never had a credit note.
-func creditedPeriods(ctx context.Context, tx store.Tx, env *feature.Env, subscription string) ([]*Period, error) {
-	if never, err := neverCredited(ctx, tx, subscription); never || err != nil {
-		return nil, err
+// readCredits gives their past to those of some lines that have had a credit note.
+func readCredits(ctx context.Context, tx store.Tx, env *feature.Env, lines []*Line) error {
+	if len(lines) == 0 {
+		return nil
 	}
-	past, err := Past(ctx, tx, env, []string{subscription})
-	return past[subscription], err
+	if never, err := neverCredited(ctx, tx, lines[0].ID); never && len(lines) == 1 || err != nil {
+		return err
+	}
+	ids, err := creditedAmong(ctx, tx, db.Column(lines, func(l *Line) string { return l.ID }))
+	if len(ids) == 0 {
+		return err
+	}
+	past, err := Past(ctx, tx, env, ids)
+	for _, l := range lines {
+		l.credited = past[l.ID]
+	}
+	return err
 }
 
 // creditedPart returns how much of a refund of paused days has been given back by credit notes for whole periods.

@@ -9,6 +9,7 @@ import (
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/contract/addon"
 	"meridian/internal/pure/feed"
+	"meridian/internal/pure/rating"
 	"meridian/internal/pure/tariff"
 )
 
@@ -40,6 +41,7 @@ type Schedule struct {
 	LivePauses []coreorders.Pause  // as they were ordered
 
 	now     int64
+	before  rating.Before    // the old rules that its region applies
 	bought  uint32           // the version of its plan
 	changed int64            // when it last changed its plan, in Unix microseconds; 0 = never
 	lapsed  bool             // its region has reported an unpaid fee

@@ -7,11 +7,16 @@ import (
 	"meridian/internal/pure/tariff"
 )
 
+// Uncovered is the refusal of a plan change that would stop a prepaid service on paid days.
+const Uncovered = "the balance does not cover the change, so the service would stop on paid days"
+
 // Plan is what a request would do.
 type Plan struct {
 	Request
 	At      time.Time // zero for at once
 	Refusal error
+
+	Shortfall money.Amount // of a plan change that waits for the period's end: the payment that would start it now
 
 	// Set if the request is Priced and not refused. They are the centre's estimate, and assume that fees are paid on time.
 	Bills []Bill // of the service and of the add-ons that follow it, from now until each fee has renewed after the change

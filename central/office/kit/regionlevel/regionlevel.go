@@ -19,11 +19,8 @@ import (
 // which the centre does not import. Levels up to fleet.MinLevel need no check, because the link holds a lower region's feed.
 const Punctual = 10
 
-// Sold is the level from which a personal discount follows its service to another plan.
+// Sold is the level from which a personal discount follows its service, and a pause leaves its period paid.
 const Sold = 10
-
-// PaidPause is the level from which a pause leaves its period paid.
-const PaidPause = 10
 
 // Moves is the level whose service states a region of a lower level cannot take whole.
 const Moves = 10

@@ -7,6 +7,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
+	"meridian/central/core/buckets"
 	"meridian/central/core/orders"
 	"meridian/central/office/sales/dealers"
 	"meridian/central/office/sales/termination"
@@ -74,7 +75,7 @@ func (s *service) carryOut(ctx context.Context, tx store.Tx, o *record, saved st
 		return s.connect(ctx, tx, o)
 	case o.Process == PlanChange:
 		return s.command(ctx, tx, o, feed.Order{ID: o.commandID, Action: feed.ActionChange, Offering: o.Offering,
-			NotBefore: o.notBefore, Expires: o.expires})
+			Bucket: buckets.CashID(o.Account), NotBefore: o.notBefore, Expires: o.expires})
 	case o.Process == Termination:
 		t, err := s.Termination.Start(ctx, tx, termination.Request{Order: saved, Subscriptions: []string{o.Subscription},
 			Reason: o.Reason, Note: o.Note, AsOf: o.past, Cause: o.Cause, Command: o.commandID})

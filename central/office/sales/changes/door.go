@@ -81,7 +81,7 @@ func (s *service) plan(ctx context.Context, tx store.Tx, p *change.Plan) error {
 		if err != nil {
 			return err
 		}
-		p.At = d.at
+		p.At, p.Shortfall = d.at, d.shortfall
 	}
 	if !p.Priced {
 		return nil

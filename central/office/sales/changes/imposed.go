@@ -215,7 +215,8 @@ func (s *service) sendMove(ctx context.Context, tx store.Tx, o *record, due time
 		}
 		o.notBefore = at.Unix()
 	}
-	if planned.Renewal { // afterwards the old plan's next period is paid
+	// After the renewal, the old plan's next period is paid. A cheaper plan still counts from its date: see late.go.
+	if planned.Renewal && planned.Rise >= 0 {
 		o.expires = planned.At.Unix()
 	}
 	if o.move.KeepsAddOns() {

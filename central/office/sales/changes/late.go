@@ -1,6 +1,7 @@
 package changes
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -32,8 +33,8 @@ const (
 // delayOf returns the time by which an answered order has missed its date. It is not ok for one that was on time.
 func delayOf(o *orders.Order) (_ timeline.Delay, ok bool) {
 	d := timeline.Delay{Date: time.UnixMicro(o.PlacedAt), Arrived: time.UnixMicro(o.DoneAt)}
-	if order, date := parseStandbyID(o.ID); order != "" {
-		d.Date = date
+	if order, date := feed.ParseStandbyID(o.ID); order != "" {
+		d.Date = time.Unix(date, 0)
 	} else if from := time.Unix(o.NotBefore, 0); from.After(d.Date) {
 		d.Date = from
 	}
@@ -153,18 +154,62 @@ func (s *service) arrearsDue(ctx context.Context, tx store.Tx, command string) (
 	if err != nil || sub.Terminated {
 		return due, err
 	}
-	line, err := timeline.LoadOne(ctx, tx, s.Env, &sub)
+	account, err := addons.Read(ctx, tx, s.Env, sub.Account)
+	if err != nil {
+		return due, err
+	}
+	lines, err := timeline.Load(ctx, tx, s.Env, append(account.Ending(nil, sub.ID), sub))
 	if err != nil {
 		return due, err
 	}
 	missed := func(x contract.Step) bool { return x.Arrears && x.From < o.Expires }
-	bills, err := line.Walk(line.Horizon(1))
-	for _, b := range bills {
-		if slices.ContainsFunc(b.Steps, missed) {
-			return time.Unix(b.At, 0), err
+	for _, line := range lines {
+		bills, err := line.Walk(line.Horizon(1))
+		if err != nil {
+			return due, err
+		}
+		for _, b := range bills {
+			if slices.ContainsFunc(b.Steps, missed) && b.At > due.Unix() {
+				due = time.Unix(b.At, 0)
+			}
 		}
 	}
-	return due, err
+	return due, nil
+}
+
+// creditedDownUntil returns the end of a period that a late plan change has credited down to the present plan's price,
+// if it would run on under a dearer plan. Otherwise it returns the zero time. at is zero for now.
+func (s *service) creditedDownUntil(
+	ctx context.Context, tx store.Tx, subscription, offering string, at time.Time,
+) (until time.Time, _ error) {
+	executed, err := s.DB.Orders(tx).ChangesOf(ctx, []string{subscription})
+	if err != nil {
+		return until, fmt.Errorf("read the orders of service %s: %w", subscription, err)
+	}
+	for i := range executed {
+		delay, late := delayOf(&executed[i])
+		if !late || executed[i].Action != feed.ActionChange {
+			continue
+		}
+		credited, err := bundles.InForce(ctx, tx, s.Env, executed[i].Offering)
+		if err != nil {
+			return until, err
+		}
+		to, err := bundles.InForce(ctx, tx, s.Env, offering)
+		if err != nil {
+			return until, err
+		}
+		past, err := timeline.Past(ctx, tx, s.Env, []string{subscription})
+		if err != nil {
+			return until, err
+		}
+		if p := delay.RunningOn(past[subscription], cmp.Or(at, s.Now())); p != nil {
+			if contract.Dearer(credited, to) && !contract.Dearer(p.Plan.Offering, to) {
+				return p.Stop, nil
+			}
+		}
+	}
+	return until, nil
 }
 
 func (s *service) creditDelay(ctx context.Context, job *jobs.Run) error {

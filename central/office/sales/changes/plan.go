@@ -54,15 +54,17 @@ func (s *service) price(ctx context.Context, tx store.Tx, plan *change.Plan) err
 	return err
 }
 
-// withRequest returns a line as a request would leave it. It does not foresee the end of a pause.
+// withRequest returns a line as a request would leave it.
 func (s *service) withRequest(
 	ctx context.Context, tx store.Tx, line *timeline.Line, r *change.Request, at time.Time,
 ) (_ *timeline.Line, err error) {
 	order := timeline.Order{At: at.Unix(), Action: r.Action, Offering: r.Offering}
 	switch r.Action {
 	case feed.ActionPause:
-		return line.WithPause(contract.Pause{From: r.NotBefore, Until: r.Expires}), nil
-	case feed.ActionResume, feed.ActionMove, feed.ActionRenew:
+		return line.WithPause(ctx, tx, s.Env, contract.Pause{From: r.NotBefore, Until: r.Expires})
+	case feed.ActionResume:
+		return line.Resumed(r.To), nil
+	case feed.ActionMove, feed.ActionRenew:
 		return line, nil
 	case feed.ActionChange:
 		c := &candidate{Request: *r, account: line.Account, region: line.Home, service: line.Subscription}

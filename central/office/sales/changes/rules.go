@@ -11,7 +11,6 @@ import (
 	"meridian/central/core/orders"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/care"
-	"meridian/central/office/customers/timeline"
 	"meridian/central/office/kit/change"
 	"meridian/central/office/kit/regionlevel"
 	"meridian/internal/pure/feed"
@@ -81,8 +80,9 @@ func (s *service) check(ctx context.Context, tx store.Tx, c *candidate) error {
 		{sells && c.stage == asked && c.PromoCode != "", s.checkPromoCode},
 		{changes || connects && !c.guided, s.checkNetPrices}, // a new account can become postpaid during the steps
 		{changes && dated, s.checkCarriedValue},
+		{changes && dated, s.checkDiscountLimit},
 		{ordered && changes && c.stage == asked, s.checkCreditedFee},
-		{ordered && changes && c.stage == asked && c.at.IsZero() && c.Cause.Rules().SetUp, s.checkSetUpIsCovered},
+		{changes && c.stage == asked && c.at.IsZero() && !c.guided && c.Cause.Rules().SetUp, s.checkCovered},
 	} {
 		if !r.applies {
 			continue
@@ -203,33 +203,36 @@ func (s *service) checkCarriedValue(ctx context.Context, tx store.Tx, c *candida
 	return s.Billing.CheckCarriedValue(ctx, tx, c.Subscription, c.Offering, c.at)
 }
 
-// checkCreditedFee refuses to carry over a fee that is credited in full.
+func (s *service) checkDiscountLimit(ctx context.Context, tx store.Tx, c *candidate) error {
+	return s.Billing.CheckDiscountLimit(ctx, tx, &c.service, c.Offering, c.at)
+}
+
+// checkCreditedFee refuses to let a fee that was credited pay for another plan.
 func (s *service) checkCreditedFee(ctx context.Context, tx store.Tx, c *candidate) error {
-	reuse, err := timeline.ReusedByOrder(ctx, tx, s.Env, c.Subscription, c.Offering, c.at)
-	if err != nil || reuse.Until.IsZero() {
+	until, err := s.creditedUntil(ctx, tx, c.Subscription, c.Offering, c.at)
+	if err != nil || until.IsZero() {
 		return err
 	}
-	return fault.New(fault.Conflict, "date", c.date, "the running fee is credited in full, so it cannot pay for another plan",
+	return fault.New(fault.Conflict, "date", c.date, "the running fee is credited, so it cannot pay for this plan",
 		"change the plan at the end of the period")
 }
 
-// checkSetUpIsCovered refuses a change whose unpaid set-up charge would stop a paid period that runs on.
-func (s *service) checkSetUpIsCovered(ctx context.Context, tx store.Tx, c *candidate) error {
-	plan, err := timeline.OnSale(ctx, tx, c.Offering, s.Now())
-	if err != nil || len(plan.OneTime) == 0 {
+// checkCovered refuses a plan change that would stop a prepaid service on paid days. The region applies the same rule
+// when it carries an order out. A single command may give the paid days up for a fee, but not for a set-up charge.
+func (s *service) checkCovered(ctx context.Context, tx store.Tx, c *candidate) error {
+	short, err := s.shortfall(ctx, tx, c)
+	if err != nil || short.ToPay == 0 || c.order == "" && !short.OnlySetUp {
 		return err
 	}
-	paidUntil, err := care.NotRefundedUntil(ctx, tx, s.Env, &c.service, s.Now())
-	if err != nil || paidUntil.IsZero() {
-		return err
+	return fault.New(fault.Conflict, "date", c.date, change.Uncovered,
+		web.Mark("pay first, or change the plan at the end of the period"))
+}
+
+func (s *service) shortfall(ctx context.Context, tx store.Tx, c *candidate) (care.Shortfall, error) {
+	sold, err := s.promotion(ctx, tx, c)
+	if err != nil {
+		return care.Shortfall{}, err
 	}
-	order := feed.QuoteRequest{Subscription: c.Subscription, Action: feed.ActionChange, Offering: c.Offering}
-	cost, err := care.EstimateOrder(ctx, tx, s.Env, order, time.Time{})
-	ofFee := func(l care.PreviewLine) bool { return l.Kind != change.OneTime }
-	if err != nil || !cost.Short || cost.Carried != "" || slices.ContainsFunc(cost.Lines, ofFee) {
-		return err
-	}
-	return fault.New(fault.Conflict, "date", c.date,
-		web.Mark("the balance does not cover the set-up charge, so the service would stop on paid days"),
-		web.Mark("take a payment first, or change the plan at the end of the period"))
+	order := feed.QuoteRequest{Subscription: c.Subscription, Action: c.Action, Offering: c.Offering, Promotion: sold}
+	return care.ShortfallOf(ctx, tx, s.Env, c.account, order)
 }

@@ -34,6 +34,7 @@ import (
 	"meridian/central/office/sales/termination"
 	"meridian/central/office/support/notify"
 	"meridian/central/office/support/tickets"
+	"meridian/internal/pure/money"
 )
 
 // States of an order.
@@ -170,6 +171,8 @@ type record struct {
 	trial     bool        // the move is only checked, so it reserves nothing
 	overtakes bool        // the service already waits for another such change, which gives way
 	replaced  bool        // this one is cancelled because it gives way
+
+	shortfall money.Amount // of a plan change that waits for the period's end: the payment that would start it now
 
 	past      time.Time // the start of the first day of service, or the end of the last, if that is before today
 	takenOver *handover // of a connection that continues another customer's service

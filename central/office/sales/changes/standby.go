@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"meridian/central/base/fault"
@@ -13,6 +11,7 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/core/accounts"
+	"meridian/central/core/buckets"
 	"meridian/central/core/orders"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/jobs"
@@ -23,11 +22,10 @@ import (
 )
 
 // The region gets a copy of a scheduled termination or plan change, and carries it out if it is offline on the date: see
-// feed.Standby. An imposed move has none, because its date and its terms are decided on its day.
+// feed.Standby. What the operator has decided has none, because it can be withdrawn while the region is offline.
 
 const (
-	standbyPrefix = "scheduled."
-	reviewJob     = "sales.review"
+	reviewJob = "sales.review"
 
 	// lastCall is how long before its date the rules check a copy.
 	lastCall = 24 * time.Hour
@@ -35,25 +33,15 @@ const (
 
 // standbyID returns the id of the command for the order's present date, or "" if the order needs no copy.
 func (o *record) standbyID() string {
-	if o.ScheduledAt == nil || o.move != nil || o.Process != PlanChange && o.Process != Termination {
+	imposed := o.move != nil || o.Cause == orders.ByOperator
+	if o.ScheduledAt == nil || imposed || o.Process != PlanChange && o.Process != Termination {
 		return ""
 	}
-	return fmt.Sprintf("%s%d.%s", standbyPrefix, o.ScheduledAt.Unix(), o.ID)
-}
-
-// parseStandbyID returns the sales order and the date of a command. The order is "" for any other command.
-func parseStandbyID(command string) (order string, date time.Time) {
-	rest, ok := strings.CutPrefix(command, standbyPrefix)
-	seconds, order, _ := strings.Cut(rest, ".")
-	at, err := strconv.ParseInt(seconds, 10, 64)
-	if !ok || err != nil {
-		return "", time.Time{}
-	}
-	return order, time.Unix(at, 0)
+	return feed.StandbyID(o.ID, o.ScheduledAt.Unix())
 }
 
 func (o *record) owns(command string) bool {
-	order, _ := parseStandbyID(command)
+	order, _ := feed.ParseStandbyID(command)
 	return order == o.ID
 }
 
@@ -86,7 +74,7 @@ func (s *service) sendStandby(ctx context.Context, tx store.Tx, o *record) error
 	}
 	standby := feed.Standby{ID: o.standby, At: o.ScheduledAt.Unix(), Cause: string(o.Cause)}
 	if o.Process == PlanChange {
-		standby.Offering, standby.Promotion = o.Offering, o.Promotion
+		standby.Offering, standby.Promotion, standby.Bucket = o.Offering, o.Promotion, buckets.CashID(o.Account)
 	}
 	for _, region := range []string{sub.Home, sub.MovingTo} {
 		if region == "" {
@@ -126,7 +114,7 @@ func (s *service) reviewStandby(ctx context.Context, job *jobs.Run) error {
 	if err := job.Decode(&command); err != nil {
 		return err
 	}
-	id, _ := parseStandbyID(command)
+	id, _ := feed.ParseStandbyID(command)
 	return job.Commit(ctx, func(ctx context.Context, tx store.Tx, _ *jobs.Job, progress *jobs.Progress) error {
 		progress.Finished = true
 		o, err := s.load(ctx, tx, access.Principal{}, id)
@@ -179,7 +167,7 @@ func (s *service) watchStandbys(ctx context.Context, tx store.Tx, changes []obse
 			continue
 		}
 		var err error
-		if id, _ := parseStandbyID(c.Order); id != "" {
+		if id, _ := feed.ParseStandbyID(c.Order); id != "" {
 			err = s.standbyRan(ctx, tx, id, c)
 		} else if c.Action == string(feed.ActionMove) {
 			err = s.moveStandbys(ctx, tx, c)
@@ -208,8 +196,8 @@ func (s *service) moveStandbys(ctx context.Context, tx store.Tx, move *observe.C
 	return nil
 }
 
-// standbyRan makes an order due that the centre has not sent. One that was withdrawn without reaching the region, as when
-// its author was disabled, is opened again and costs no exit fee.
+// standbyRan makes an order due that the centre has not sent. One that was withdrawn just as the region went offline is
+// opened again, and costs no exit fee.
 func (s *service) standbyRan(ctx context.Context, tx store.Tx, id string, result *observe.Change) error {
 	states, err := db.Values[string](ctx, tx, "find an order that was not sent", `SELECT state FROM sales_orders
 		WHERE id = $1 AND state IN ('open', 'cancelled') AND activated_at IS NULL AND sealed IS NOT NULL`, id)

@@ -176,10 +176,7 @@ func (s *Service) quote(
 			return Preview{}, err
 		}
 		credits = append(credits, credit)
-		feesUntil, err := s.feesUntil(ctx, &subs[i], &quote, at)
-		if err != nil {
-			return Preview{}, err
-		}
+		feesUntil, _ := money.Parse(quote.FeesUntil) // absent if there are none
 		fees := untaxed{offering: subs[i].Offering, amount: feesUntil - credit.Unbilled - credit.Outages}
 		toTax = slices.Concat(toTax, lines, feesBefore(ahead, at, fees))
 		change, quoted.Exact = change-total-feesUntil-fee.Amount, quoted.Exact && quote.Exact

@@ -2,13 +2,11 @@ package termination
 
 import (
 	"context"
-	"time"
 
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
 	"meridian/central/office/billing/invoices/charged"
 	"meridian/central/office/customers/care"
-	"meridian/central/office/customers/timeline"
 	"meridian/internal/pure/money"
 )
 
@@ -18,22 +16,6 @@ func (s *Service) creditsOf(
 	return store.Read(ctx, s.env.DB, "termination.past", func(ctx context.Context, tx store.Tx) (charged.EndCredits, error) {
 		return s.billing.EndCredits(ctx, tx, sub, end, closing)
 	})
-}
-
-// feesUntil is the charges less refunds before a later end, with paused days at their price after credit notes.
-func (s *Service) feesUntil(ctx context.Context, sub *accounts.Subscription, quote *care.Preview, end time.Time) (money.Amount, error) {
-	if quote.FeesUntil == "" {
-		return 0, nil
-	}
-	fees, _ := money.Parse(quote.FeesUntil) // care has written it
-	credited, err := store.Read(ctx, s.env.DB, "termination.pauses", func(ctx context.Context, tx store.Tx) (money.Amount, error) {
-		line, err := timeline.LoadOne(ctx, tx, s.env, sub)
-		if err != nil {
-			return 0, err
-		}
-		return line.CreditedPauses(ctx, tx, s.env, end.Unix()-1)
-	})
-	return fees + credited, err
 }
 
 // withCredits adds the services' credits to a change of their account's balance, and the late fees that they undo.

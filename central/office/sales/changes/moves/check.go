@@ -102,17 +102,13 @@ func amountOf(text string) money.Amount {
 	return amount
 }
 
-func inPaidDays(c contract.Position) bool {
-	return !c.Unpaid && c.State.Paused == 0 && c.State.PaidUntil(c.Plan) > c.Now
-}
-
 // uncovered reports whether checkPaidDays will refuse a move for a later day, unless money comes in until then.
 func (p *Planner) uncovered(ctx context.Context, tx store.Tx, a *Arrival, cost *care.OrderPreview) (bool, error) {
 	then, fees, err := a.now.Forward(a.at.Unix())
 	if err != nil {
 		return false, err
 	}
-	if !inPaidDays(then) {
+	if !then.InPaidDays(then.Now) {
 		return false, nil
 	}
 	b, err := p.balance(ctx, tx, a.line.Account)
@@ -158,7 +154,7 @@ func (p *Planner) checkAnnounced(ctx context.Context, tx store.Tx, x *Subject, m
 
 // checkPaidDays refuses a move that would stop a service whose present period is paid.
 func (p *Planner) checkPaidDays(ctx context.Context, tx store.Tx, x *Subject, now contract.Position, target string) error {
-	if !inPaidDays(now) {
+	if !now.InPaidDays(now.Now) {
 		return nil
 	}
 	cost, err := p.estimate(ctx, tx, x, feed.ActionChange, target, time.Time{})
