@@ -188,17 +188,19 @@ func (p *Plan) ceiling(d Discount, c *Charge) (_ money.Amount, limited bool, _ e
 	return (money.Amount(most) + unit/2) / unit * unit, limited, nil
 }
 
-// YearlyAfter returns what a year of the plan's fees costs after the personal discounts of an instant.
-func (p *Plan) YearlyAfter(discounts []Discount, at int64) (sum money.Amount, _ error) {
-	for i := range p.Recurring {
-		fee := &p.Recurring[i]
+// AfterDiscounts returns a copy of an offering whose fees have the prices that personal discounts leave of them at an instant.
+func AfterDiscounts(o *tariff.Offering, discounts []Discount, at int64) (*tariff.Offering, error) {
+	p, out := Plan{Offering: o}, *o
+	out.Recurring = slices.Clone(o.Recurring)
+	for i := range out.Recurring {
+		fee := &out.Recurring[i]
 		c := Charge{Kind: Fee, Component: fee.Name, From: at, Due: at, Days: 1, Of: 1, Amount: fee.Price}
 		if err := p.discount(&Facts{Discounts: discounts}, &c); err != nil {
-			return 0, err
+			return o, err
 		}
-		sum += yearly(&tariff.Recurring{Price: c.Amount, Every: fee.Every})
+		fee.Price = c.Amount
 	}
-	return sum, nil
+	return &out, nil
 }
 
 // Saving returns what a discount will take off, and off how many fees, if the service runs from now on.

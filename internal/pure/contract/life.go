@@ -187,7 +187,10 @@ func (p *Plan) arrears(s *State, f *Facts, l term, at int64, why closedBy) (c Ch
 	r, x, cancel := l.rule(l.fee), l.Part, why == byCancel
 	leaves := why != bySuspension && s.Paused == 0
 	toEnd := leaves && !p.Before.ArrearsByUsedDays && !prorates(l.fee)
+	stoppedEarlier := false // the day of a bar was served, and does not belong to the plan of a later change
 	if s.Paused != 0 {
+		days := p.clock(r, x.Anchor)
+		stoppedEarlier = why == byChange && !p.Before.DaysByHour && days.day(s.Paused) < days.day(at)
 		at = min(at, s.Paused)
 	}
 	if x.Next >= at {
@@ -195,7 +198,7 @@ func (p *Plan) arrears(s *State, f *Facts, l term, at int64, why closedBy) (c Ch
 	}
 	w := p.span(r, x)
 	if at < w.until {
-		w = p.cut(r, x, w, at, cancel)
+		w = p.cut(r, x, w, at, cancel || stoppedEarlier)
 		if cancel && s.Paused == 0 {
 			w.to = max(min(p.clock(r, x.Anchor).used(at), w.next), w.from)
 		}

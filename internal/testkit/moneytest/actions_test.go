@@ -177,6 +177,9 @@ func changePlan(t *turn) string {
 	if p == nil {
 		return ""
 	}
+	if t.prepaid && p.setUp > t.money() && len(t.service.kept()) > 0 {
+		return "" // it is refused if nothing else is due, as in TestAPreviewAndItsChangeGiveOneAnswer
+	}
 	t.order(object{"action": "change_offering", "offering": p.id()})
 	t.service.change(p, nil)
 	return "change to " + p.name

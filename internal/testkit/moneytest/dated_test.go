@@ -49,11 +49,15 @@ func downgrade(date string) object {
 
 func TestAnOrderCountsFromItsDate(t *testing.T) {
 	t.Parallel()
-	w := newDated(t, "notice late-notice stays too-late late-pause missed-pause mass-notice mass-pause mass-end",
-		"downgrade late-downgrade blocked moved")
+	w := newDated(t, "notice late-notice stays too-late late-pause missed-pause mass-notice mass-pause mass-end late-end",
+		"downgrade late-downgrade blocked moved discounted imposed")
 	w.post("/v1/offerings", outagePlan("later", "every: month, price: 30.00, due: arrears, proration: actual-days"))
 	inArrears := &customer{client: w.client(), site: w.sandbox, t: t, id: "in-arrears"}
 	inArrears.open("later")
+	w.post("/v1/offerings", outagePlan("tv", "every: month, price: 30.00, due: arrears, proration: actual-days")+"\nrequires: [home]\n")
+	w.post("/v1/subscriptions", object{"id": "tv", "account": "stays", "home": mainRegion, "login": "tv",
+		"password": "secret", "offering": "tv"})
+	w.post("/v1/subscriptions/discounted/discounts", object{"amount": "10.00", "until": "2028-12-31", "reason": "loyal"})
 	w.post("/v1/accounts/in-arrears/collection-holds", object{"reason": "no late fees"})
 	cancel := func(order string) { w.post("/v1/service-changes/"+order+"/cancel", object{}) }
 	notice := w.order("notice", leaving("2028-04-30"))
@@ -79,6 +83,8 @@ func TestAnOrderCountsFromItsDate(t *testing.T) {
 	clerk = &client{url: c.url, token: made.Token}
 	clerk.mass(object{"action": "terminate", "when": "2028-04-30", "caused_by": "operator"}, "subscriptions", "too-late")
 	w.must(clerk.err)
+	c.mass(object{"action": "terminate", "when": "2028-04-30", "caused_by": "operator"}, "subscriptions", "late-end")
+	c.mass(object{"action": "change_plan", "offering": "home", "when": "period_end"}, "subscriptions", "imposed")
 
 	w.moveTo(april(27, 12, 0))
 	w.setCut(true)
@@ -90,6 +96,7 @@ func TestAnOrderCountsFromItsDate(t *testing.T) {
 	w.post("/v1/subscriptions/missed-pause/pauses", object{"from": "2028-04-28", "until": "2028-04-30"})
 	w.moveTo(april(29, 6, 0))
 	w.order("late-downgrade", downgrade(""))
+	w.order("discounted", downgrade(""))
 	w.moveTo(april(30, 20, 0))
 	w.order("late-notice", leaving(""))
 	w.moveTo(april(30, 23, 45))
@@ -98,12 +105,15 @@ func TestAnOrderCountsFromItsDate(t *testing.T) {
 	w.moveTo(april(33, 3, 0))
 
 	for id, want := range map[string]string{
-		"notice": "-30.00", "late-notice": "-30.00", "stays": "-60.00", "too-late": "-30.00",
+		"notice": "-30.00", "late-notice": "-30.00", "stays": "-90.00", "too-late": "-60.00",
+		"late-end": "-30.00", "imposed": "-90.00", "discounted": "-80.00",
 		"downgrade": "-90.00", "late-downgrade": "-90.00", "blocked": "-120.00", "moved": "-90.00",
 		"missed-pause": "-58.00", "mass-notice": "-30.00", "mass-pause": "-50.00", "mass-end": "-60.00",
 	} {
 		c.want("the balance of "+id, c.balance(id), want)
 	}
+	back := object{"process": "plan_change", "subscription": "late-downgrade", "offering": "big", "date": "now"}
+	c.wantOneRefusal(back, "the running fee is credited")
 	for _, id := range []string{notice, changed} {
 		var order struct{ State string }
 		c.get("/v1/sales-orders/"+id, &order)
@@ -118,11 +128,14 @@ func TestAnOrderCountsFromItsDate(t *testing.T) {
 	c.want("27 days of April, and June", c.balance("late-pause"), "-57.00")
 
 	w.setCut(true)
-	w.post("/v1/subscriptions/in-arrears/pauses", object{"from": "2028-06-02", "until": "2028-06-04"})
+	for _, id := range []string{"in-arrears", "stays"} {
+		w.post("/v1/subscriptions/"+id+"/pauses", object{"from": "2028-06-02", "until": "2028-06-04"})
+	}
 	w.moveTo(time.Date(2028, time.June, 4, 3, 0, 0, 0, time.UTC))
 	w.setCut(false)
 	w.moveTo(time.Date(2028, time.July, 1, 12, 0, 0, 0, time.UTC))
 	c.want("April, May, and June without a missed pause", c.balance("in-arrears"), "-88.00")
+	c.want("four fees and three of an add-on, without two days of each", c.balance("stays"), "-206.00")
 	w.wantNoWrongFees()
 	w.verify()
 }

@@ -64,10 +64,16 @@ func TestAPreviewAndItsChangeGiveOneAnswer(t *testing.T) {
 
 	short := s.prepaidWith("fay", "pass", "60.00")
 	short.wantOneRefusal(short.changeOn("wired", "now"), "would stop on paid days")
+	short.wantChangeRefused("wired", "would stop on paid days")
 	short.pay("9.00", "")
 	short.do("/v1/service-changes", short.changeOn("wired", "now"), nil)
 
+	s.changesWithoutMoney()
+	s.discountsBetweenTaxBases()
+
 	s.advance(object{"to": "2027-01-20"})
+	prepaid.want("a line whose change on the 15th was not covered", of["ann"].planOf("ivy"), "home")
+	prepaid.want("its paid days", (&customer{client: s.client(), id: "ivy"}).state(), "[{active}]")
 	// Ann has 62.00 twice at 19 %, and 20.00 at 21 %. Bob has 59.00 at 19 %, and 10.00 at 21 %.
 	debts := map[string]string{"ann": "171.76", "bob": "82.31"}
 	for id, debt := range debts {
@@ -99,4 +105,44 @@ func TestAPreviewAndItsChangeGiveOneAnswer(t *testing.T) {
 		s.must(c.err)
 	}
 	s.must(prepaid.err)
+}
+
+func (c *customer) planOf(subscription string) string {
+	var sub struct{ Offering string }
+	c.get("/v1/subscriptions/"+subscription, &sub)
+	return sub.Offering
+}
+
+// changesWithoutMoney asks for 60.00 a month on lines that have paid 49.90 for January, and have nothing left.
+func (s *sandbox) changesWithoutMoney() {
+	s.post("/v1/offerings", speedPlan("fast", 10, "60.00, cancel: unused, "+calendarMonth, ""))
+	c := s.prepaidWith("hal", "home", "49.90")
+	c.wantOneRefusal(c.changeOn("fast", "now"), "would stop on paid days")
+	var shown struct {
+		At    time.Time
+		ToPay string `json:"to_start_now"`
+	}
+	c.post("/v1/service-changes/preview", c.changeOn("fast", ""), &shown)
+	c.want("without a date it waits", []any{shown.At.In(berlin()).Format(time.DateOnly), shown.ToPay}, "[2027-02-01 10.10]")
+	c.pay("10.10", "")
+	c.do("/v1/service-changes", c.changeOn("fast", ""), nil)
+	c.want("with that payment it starts", []any{c.planOf(c.id), c.state(), c.balance(c.id)}, "[fast [{active}] 0.00]")
+
+	c = s.prepaidWith("ivy", "home", "49.90")
+	c.do("/v1/service-changes", c.changeOn("fast", "2027-01-15"), nil)
+	s.must(c.err)
+}
+
+// discountsBetweenTaxBases gives half off 100.00 net, and half off 49.90 with tax.
+func (s *sandbox) discountsBetweenTaxBases() {
+	half := object{"percent": "50", "until": "2027-12-31", "reason": "loyal"}
+	of := map[string]*customer{}
+	for id, plan := range map[string]string{"joe": "business", "kim": "home"} {
+		of[id] = &customer{client: s.client(), site: s, t: s.t, id: id}
+		of[id].open(plan)
+		of[id].do("/v1/subscriptions/"+id+"/discounts", half, nil)
+	}
+	of["kim"].wantChangeRefused("business", "the limit of the personal discount")
+	of["joe"].do("/v1/service-changes", of["joe"].changeOn("home", "now"), nil)
+	of["joe"].want("a discount that stays within its limit follows", of["joe"].planOf("joe"), "home")
 }

@@ -117,6 +117,7 @@ func (l *storyLine) buyExtra(x storyStep) string {
 // storyPreview is the preview of a sale, a plan change or a termination.
 type storyPreview struct {
 	shownChange
+	Card         storyCard
 	ChargedAgain amount `json:"charged_again"`
 	Termination  struct {
 		Services []struct {
@@ -146,7 +147,9 @@ func (l *storyLine) submit(previewed func(), path string, request object, made a
 
 func (l *storyLine) submitChange(request object) (shown storyPreview, done bool) {
 	previewed := func() { l.post("/v1/service-changes/preview", request, &shown) }
-	done = l.submit(previewed, "/v1/service-changes", request, nil)
+	if done = l.submit(previewed, "/v1/service-changes", request, nil); done {
+		l.expectCard(shown.Card)
+	}
 	return shown, done
 }
 

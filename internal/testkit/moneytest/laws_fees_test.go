@@ -62,6 +62,7 @@ func (l *storyLine) expectBills() {
 	if !l.s.ample() {
 		return
 	}
+	l.expectNextBill()
 	var sum amount
 	bills := l.timeline()
 	for i, b := range bills {

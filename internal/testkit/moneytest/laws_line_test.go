@@ -30,6 +30,7 @@ type storyLine struct {
 	downloads   []volumeAt
 	packs       []volumeAt
 	forecasts   []feeForecast
+	promised    nextBill
 	invoiced    bool            // there may be a new document
 	paidFor     map[string]bool // documents
 
@@ -101,13 +102,15 @@ type statementLine struct {
 // feeLines returns a service's fees and refunds in the statement. A minimum is charged like a fee, and is left out.
 func (l *storyLine) feeLines(service string, from, until time.Time) (fees []amount) {
 	for _, x := range l.statement {
-		fee := slices.Contains([]string{"recurring", "one_time", "credit", "owed"}, x.Kind) && !strings.Contains(x.Text, "/data/")
+		fee := slices.Contains([]string{"recurring", "one_time", "credit", "owed"}, x.Kind) && !isMinimum(x)
 		if fee && x.Subscription == service && !x.At.Before(from) && x.At.Before(until) {
 			fees = append(fees, x.Owed-x.Amount)
 		}
 	}
 	return fees
 }
+
+func isMinimum(x statementLine) bool { return strings.Contains(x.Text, "/data/") }
 
 func (l *storyLine) feesOf(service string, from, until time.Time) (sum amount) {
 	for _, fee := range l.feeLines(service, from, until) {
@@ -236,6 +239,7 @@ func (l *storyLine) take(x storyStep) {
 	}
 	now := l.world.now
 	l.forecasts = slices.DeleteFunc(l.forecasts, func(f feeForecast) bool { return f.until.After(now) })
+	l.promised = nextBill{}
 	l.costBefore(x)
 	text := x.action.do(l, x)
 	if text == "" {

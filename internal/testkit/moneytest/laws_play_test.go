@@ -175,6 +175,7 @@ func (t *storyTable) cutLinkOverMidnight() {
 	for _, s := range t.stories {
 		if s.twist == keepsLink {
 			s.line.note("Connect the region again. Its link was cut at 22:00.")
+			s.line.promised = nextBill{}
 			s.line.forecasts = nil // law 6 compares its fees, which may be booked later and in other pieces
 		}
 	}
@@ -197,6 +198,7 @@ func (s *story) judge() {
 	l := s.line
 	l.timeline()
 	l.checkForecasts()
+	l.checkNextBill()
 	l.checkVolumeIsPaid()
 	l.checkFreeVolume()
 	l.checkNeighboursFees()

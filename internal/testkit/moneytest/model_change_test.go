@@ -62,9 +62,11 @@ func (s *service) canTake(p *plan) bool {
 	return s.canTakeLater(p) && (p.net == s.plan.net || !carries)
 }
 
-// canTakeLater is canTake at the end of the period, when only value from earlier changes can be left.
+// canTakeLater is canTake at the end of the period, when only value from earlier changes can be left. The limit of a
+// personal discount does not pass to the other tax basis either.
 func (s *service) canTakeLater(p *plan) bool {
-	return p != s.plan && (p.net == s.plan.net || s.carried+s.withheld == 0 && s.countedOn == 0)
+	limited := slices.ContainsFunc(s.personal, func(d personalDiscount) bool { return d.until > s.owner.now })
+	return p != s.plan && (p.net == s.plan.net || s.carried+s.withheld == 0 && s.countedOn == 0 && !limited)
 }
 
 // changeTime is now, or the end of a period that is in its last 30 minutes.

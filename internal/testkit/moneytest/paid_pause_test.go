@@ -42,10 +42,13 @@ func TestAPauseNeverMakesAPeriodDearer(t *testing.T) {
 	credited.get("/v1/subscriptions/credited/pause-preview?from=2028-04-12&until=2028-04-19", &cost)
 	credited.want("a week costs 5.73, of which 2.87 are credited", cost, "{0.00 -2.86}")
 	credited.do("/v1/subscriptions/credited/pauses", object{"from": "2028-04-12", "until": "2028-04-19"}, nil)
+	var ahead struct{ Bills []struct{ Total string } }
+	credited.get("/v1/subscriptions/credited/timeline", &ahead)
+	credited.want("the timeline's refund", ahead.Bills[0], "{-2.86}")
 
-	var taxed map[string]string
+	var taxed object
 	business.get("/v1/subscriptions/business/pause-preview?from=2028-04-15&until=2028-04-25", &taxed)
-	business.want("ten days at a net price", []string{taxed["at_end"], taxed["tax"]}, "[-10.00 -1.90]")
+	business.want("ten days at a net price", []any{taxed["at_end"], taxed["tax"]}, "[-10.00 -1.90]")
 	business.do("/v1/subscriptions/business/pauses", object{"from": "2028-04-15", "until": "2028-04-25"}, nil)
 
 	for i, c := range []*customer{morning, afternoon} {

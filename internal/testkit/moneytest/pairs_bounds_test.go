@@ -94,6 +94,9 @@ func (l *pairLine) checkBounds(cost amount) {
 		least += plan.least + b.addOns[d].least
 		most += plan.most + b.addOns[d].most
 	}
+	if l.pair.has("pause", "late-payment") { // paused days are refunded at the price that a credit note has left of them
+		most += b.credited * stopDays / amount(enteredOn-soldOn)
+	}
 	if cost < least || cost > most {
 		l.failf("the line has cost %s, and its days are worth %s to %s", cost, least, most)
 	}

@@ -30,7 +30,7 @@ func listedRefusals() []listedRefusal {
 		{"late-payment pause bar upgrade downgrade scheduled move discount handover end backdated-end", "is terminated", ended},
 		{"add-on", "requires offering", ended},
 		{"upgrade downgrade scheduled move handover", "already has a running order", waiting},
-		{"scheduled", "no paid period is running", func(l *pairLine) bool { return l.stoppedBy("pause") }},
+		{"scheduled", "no paid period is running", func(l *pairLine) bool { return len(l.stops) > 0 }},
 		{"pause", "already has a pause", after("pause")},
 		{"late-payment", "already has a pause", after("late-payment")},
 		{"discount", "already has a discount", after("discount")},

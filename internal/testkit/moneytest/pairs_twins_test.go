@@ -38,8 +38,8 @@ func (p *pair) twinSkips(i int) bool {
 		return false
 	}
 	switch name := p.actions[i].name; {
-	case name == "move":
-		return true
+	case name == "move": // a plan change returns the later days, and a barred service pays the new plan from its unbar
+		return i == 0 || first.name != "bar" || !p.refunds(second) && p.days[0] != p.days[1]
 	case name != "handover":
 		return false
 	case i == 1: // a stop and a scheduled change end with the holder
@@ -94,8 +94,7 @@ func (p *pair) comparePaidDays() {
 	own, _ := p.line.overview()
 	twins, _ := p.twin.overview()
 	p.line.want("the next fee's day against the twin's", dayOf(own.NextFeeAt.In(berlin())), dayOf(twins.NextFeeAt.In(berlin())))
-	moved := p.actions[0].name == "move" || p.actions[1].name == "move"
-	if moved && p.kind.name == "arrears" && own.NextFee != twins.NextFee { // a plan change charges the days before it
+	if p.has("move", "handover") && p.kind.name == "arrears" && own.NextFee != twins.NextFee { // both charge the days before
 		p.line.want("the cost with the next fee against the twin's", p.line.cost()+own.NextFee, p.twin.cost()+twins.NextFee)
 		return
 	}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"meridian/central/base/store"
-	"meridian/central/core/accounts"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/kit/change"
 	"meridian/central/office/platform/projection"
@@ -14,13 +13,13 @@ import (
 	"meridian/internal/pure/zones"
 )
 
-// TaxOf returns the tax on a service's previewed lines. It returns nil if no offering has net prices.
-func (s *Service) TaxOf(ctx context.Context, tx store.Tx, sub *accounts.Subscription) (change.Tax, error) {
+// TaxOf returns the tax on an account's previewed lines. It returns nil if no offering has net prices.
+func (s *Service) TaxOf(ctx context.Context, tx store.Tx, account string) (change.Tax, error) {
 	net, err := NetOfferings(ctx, tx)
 	if len(net) == 0 {
 		return nil, err
 	}
-	tax, err := s.AddedTax(ctx, tx, sub.Account, sub.Home)
+	tax, err := s.AddedTax(ctx, tx, account, "")
 	return tax.on, err
 }
 
@@ -39,7 +38,7 @@ func (s *Service) taxOfPlans(ctx context.Context, tx store.Tx, account, region, 
 
 // on taxes a previewed line as an invoice would.
 func (t AddedTax) on(l change.Line) (sum money.Amount, _ error) {
-	if l.Plan == nil || !t.Net(l.Plan.ID) {
+	if !l.AtPlanPrices() || !t.Net(l.Plan.ID) {
 		return 0, nil
 	}
 	rows, err := ChargesOf(l)
@@ -69,6 +68,7 @@ func ChargesOf(l change.Line) ([]projection.Unbilled, error) {
 		return nil, err
 	}
 	c := invoices.ForecastCharge(l.Plan, projection.OneTime, l.Component, l.Amount, l.Supplied.In(zone))
+	c.Discount = l.Discount + l.Counted
 	if l.Kind == change.Fee {
 		c.Kind, c.PeriodStart, c.PeriodEnd = projection.Fee, l.From.In(zone), l.To.In(zone)
 	}

@@ -2,9 +2,6 @@ package addons
 
 import (
 	"context"
-	"strings"
-
-	"github.com/a-h/templ"
 
 	"meridian/internal/web"
 )
@@ -35,49 +32,7 @@ func translated(ctx context.Context) context.Context {
 	return web.WithLocale(ctx, locale)
 }
 
-// Notices warns of each add-on that ends, with what that costs.
-func Notices(ctx context.Context, list []EndingAddOn, currency string) templ.Component {
-	ctx = translated(ctx)
-	var notices []templ.Component
-	for _, x := range list {
-		text := totalText(ctx, x.Total, currency)
-		if x.ExitFee != "" {
-			text += " " + web.T(ctx, "Its fee for leaving early is {amount}.", web.Money(ctx, x.ExitFee, currency))
-		}
-		notices = append(notices, web.Notice(web.Warn, web.T(ctx, "The add-on {plan} ends with this plan.",
-			web.Join(ctx, x.Plan, x.Login)), text))
-	}
-	return web.Group(notices...)
-}
-
-// PauseText says what a pause does to an add-on: what happens, and what it costs.
-func PauseText(ctx context.Context, x PausedAddOn, currency string) (title, cost string) {
-	ctx = translated(ctx)
-	var sentences []string
-	if !IsZero(x.AtStart) {
-		sentences = append(sentences, totalText(ctx, x.AtStart, currency))
-	}
-	if strings.HasPrefix(x.AtEnd, "-") {
-		sentences = append(sentences, totalText(ctx, x.AtEnd, currency))
-	} else if !IsZero(x.AtEnd) {
-		sentences = append(sentences, web.T(ctx, "{amount} is charged when it resumes.", web.Money(ctx, x.AtEnd, currency)))
-	}
-	return web.T(ctx, "The add-on {plan} is paused too.", x.Plan), strings.Join(sentences, " ")
-}
-
-// IsZero reports whether the text of an amount is zero or empty.
-func IsZero(amount string) bool { return strings.Trim(amount, "0.") == "" }
-
-// totalText words charges less refunds. They are empty for a user who may not see amounts.
-func totalText(ctx context.Context, total, currency string) string {
-	refund, negative := strings.CutPrefix(total, "-")
-	switch {
-	case total == "":
-		return ""
-	case negative:
-		return web.T(ctx, "{amount} is refunded for it.", web.Money(ctx, refund, currency))
-	case IsZero(total):
-		return web.T(ctx, "Nothing is refunded for it.")
-	}
-	return web.T(ctx, "{amount} is charged for it.", web.Money(ctx, total, currency))
+// PauseText says that a pause suspends an add-on.
+func PauseText(ctx context.Context, plan string) string {
+	return web.T(translated(ctx), "The add-on {plan} is paused too.", plan)
 }

@@ -35,6 +35,7 @@ type opening struct {
 	continues bool         // it continues another customer's service, which has paid until paidUntil
 	paidUntil time.Time
 	barred    bool // that service is, so this one begins barred
+	card      bool // the preview is to have one
 }
 
 // sale checks a new service and estimates its first charges. with has the promo code, or the id of a reservation.
@@ -70,7 +71,11 @@ func (s *service) sale(
 	if err != nil {
 		return out, err
 	}
-	before, first := f.available, how.deposit+past.apart
+	unpaid, err := timeline.DueBeforeAddOn(ctx, tx, s.Env, in.Account, out.offering)
+	if err != nil {
+		return out, err
+	}
+	before, first := f.available, how.deposit+past.apart+unpaid
 	f.available, f.debts = max(before-first, 0), f.debts+max(first-before, 0)
 	now := max(s.Now().Unix(), out.offering.ValidFrom, how.at)
 	plan, err := catalog.Sold(offering, now)
@@ -110,6 +115,13 @@ func (s *service) sale(
 		}
 		out.preview.Tax = unlessZero(tax.apart())
 	}
+	if how.card {
+		card, err := s.cardOfSale(ctx, tx, in.Account, catalog, x, q.Opening, past, how)
+		if err != nil {
+			return out, err
+		}
+		out.preview.setCard(card)
+	}
 	out.preview.Plan.Parts, err = bundles.Parts(ctx, tx, s.Env, out.offering)
 	return out, err
 }
@@ -129,6 +141,8 @@ type servicePreviewRequest struct {
 	Continues bool      `doc:"It is handed over by another customer, so it has no setup fee or promotion." json:"-" query:"continues"`
 	PaidUntil time.Time `doc:"With continues: the end of what that customer has paid." json:"-" query:"paid_until"`
 	Barred    bool      `doc:"With continues: the service is barred, and stays so." json:"-" query:"barred"`
+
+	Card bool `doc:"Add the card, with the account's next bill." json:"-" query:"card"`
 }
 
 func (s *service) previewService(
@@ -143,7 +157,7 @@ func (s *service) previewService(
 	}
 	sale, err := s.sale(ctx, tx, offersRequest{Customer: in.Customer, Region: in.Region, Account: in.Account}, in.Offering,
 		accounts.Sale{ID: in.SalesOrder, Code: in.PromoCode},
-		opening{deposit, s.later(in.At), in.Since, in.Continues, in.PaidUntil, in.Barred})
+		opening{deposit, s.later(in.At), in.Since, in.Continues, in.PaidUntil, in.Barred, in.Card})
 	return sale.preview, err
 }
 

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"meridian/central/core/regions"
+	"meridian/central/office/kit/feature"
+	"meridian/internal/pure/contract"
 	"meridian/internal/pure/feed"
 )
 
@@ -66,6 +68,18 @@ func (a *asker) ask(ctx context.Context, region, kind, subject string, out any) 
 		return noReply
 	}
 	return answered
+}
+
+// quote returns what a region would charge for an order now. It is not ok if the region does not say.
+func (a *asker) quote(ctx context.Context, region string, order feed.QuoteRequest) (q contract.Quote, ok bool) {
+	subject, _ := json.Marshal(order) // strings always encode
+	ok = a.ask(ctx, region, feed.QueryQuote, string(subject), &q) == answered
+	return q, ok
+}
+
+// AskQuote is for other features what the previews here ask a region.
+func AskQuote(ctx context.Context, env *feature.Env, region string, order feed.QuoteRequest) (contract.Quote, bool) {
+	return newAsker(env.Core.Regions).quote(ctx, region, order)
 }
 
 // patience returns how long to wait for a region, and 0 if it is not worth asking.

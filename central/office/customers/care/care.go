@@ -55,6 +55,8 @@ func Register(env *feature.Env, base *records.Service) {
 	api.Post(env.API, op("/v1/customers/{id}/notes", "add-note", "Add a note to a customer's history", access.CustomersWrite, customer), s.addNote)
 	readtx.Get(env, op("/v1/accounts/{id}/activity", "get-account-activity",
 		"Get an account's charges and payments, with usage summed by day", access.MoneyRead, api.Refs{"id": api.AccountRef}), s.activity)
+	readtx.Get(env, op("/v1/accounts/{id}/next-bill", "get-next-bill",
+		"Get an account's next invoice or debit, with its lines", access.MoneyRead, api.Refs{"id": api.AccountRef}), s.nextBill)
 
 	readtx.Get(env, op("/v1/customers/{id}/offers", "list-customer-offers", "List the plans that a customer may buy", access.CustomersRead, offers), s.offers)
 	readtx.Get(env, op("/v1/customers/{id}/service-preview", "preview-service",

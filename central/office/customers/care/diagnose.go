@@ -234,7 +234,8 @@ func (x *serviceFacts) addLive(out *status.Service, now time.Time) {
 		out.Refusals = append(out.Refusals, status.Refusal{At: unix(r.At), Count: r.Count, NAS: r.NAS, Reason: r.Reason, Message: r.Message})
 	}
 	for _, b := range x.live.Balances {
-		if !b.Unit.IsMoney() && (b.Expires == 0 || b.Expires > now.Unix()) && x.offering.Allowance(b.Allowance) != nil {
+		usable := x.offering.Allowance(b.Allowance) != nil || b.Free > 0 // a pack outlasts its plan
+		if !b.Unit.IsMoney() && (b.Expires == 0 || b.Expires > now.Unix()) && usable {
 			left := b.Free + b.Held
 			out.Allowances = append(out.Allowances, status.Allowance{Name: b.Allowance, Unit: string(b.Unit),
 				Left: left, Size: b.Given, Until: unix(b.Expires)})

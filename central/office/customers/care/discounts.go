@@ -196,7 +196,11 @@ func (x *newDiscount) gift(in *discounts.DiscountRequest) giveaway.Gift {
 func (s *service) previewDiscount(
 	ctx context.Context, tx store.Tx, _ *api.Call, in discounts.DiscountRequest,
 ) (discounts.ServiceDiscount, error) {
-	return EstimateDiscount(ctx, tx, s.Env, &in)
+	x, err := s.draftDiscount(ctx, tx, "", &in)
+	if err == nil {
+		x.shown.Card, err = s.cardOfDiscount(ctx, tx, &x)
+	}
+	return x.shown, err
 }
 
 // EstimateDiscount checks a discount, and returns it with its worth.

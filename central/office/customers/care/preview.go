@@ -2,7 +2,6 @@ package care
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"time"
 
@@ -53,6 +52,8 @@ type Preview struct {
 	NoUsageMoney bool     `doc:"The plan charges for usage, and no money is left for it." json:"no_usage_money"`
 	LimitNeeded  string   `doc:"Set if the account's fixed credit limit is too small: what the fees can reach." json:"limit_needed,omitempty" needs:"money:read"`
 	Warnings     []string `doc:"The same in sentences." json:"warnings,omitempty" needs:"money:read"`
+
+	Card *change.CostCard `doc:"The whole result for the account, if it was asked for." json:"card,omitempty" needs:"money:read"`
 }
 
 // PreviewLine is one charge or refund.
@@ -134,6 +135,7 @@ type orderPreviewRequest struct {
 	At           time.Time `doc:"When the order will be carried out. The default is now." json:"-" query:"at"`
 	PromoCode    string    `json:"-" maxLength:"100" query:"promo_code"`
 	SalesOrder   string    `doc:"The order that was promised a promotion." json:"-" maxLength:"200" query:"sales_order"`
+	Card         bool      `doc:"Add the card, with the account's next bill." json:"-" query:"card"`
 }
 
 // request is the order of POST /v1/orders that is previewed. at is in Unix seconds.
@@ -197,6 +199,7 @@ func (s *service) previewOrder(ctx context.Context, _ *api.Call, in orderPreview
 		return Preview{}, err
 	}
 	req, at := feed.QuoteRequest{Subscription: in.Subscription, Action: feed.Action(in.Action), Offering: in.Offering}, s.later(in.At)
+	var card *change.CostCard
 	facts, err := store.Read(ctx, s.DB, "care.preview_order", func(ctx context.Context, tx store.Tx) (_ orderFacts, err error) {
 		if req.Promotion, err = s.promotionOfChange(ctx, tx, &in); err != nil {
 			return orderFacts{}, err
@@ -205,33 +208,42 @@ func (s *service) previewOrder(ctx context.Context, _ *api.Call, in orderPreview
 		if err != nil {
 			return facts, err
 		}
-		plans, err := s.Door.Preview(ctx, tx, []change.Request{in.request(at)})
+		request := in.request(at)
+		request.Sold = req.Promotion
+		plans, err := s.Door.Preview(ctx, tx, []change.Request{request})
 		if err != nil {
 			return facts, err
 		}
 		facts.ends = plans[0].Ends
-		return facts, plans[0].Refusal
+		if plans[0].Refusal != nil || !in.Card {
+			return facts, plans[0].Refusal
+		}
+		card, err = s.Door.Card(ctx, tx, plans[0])
+		return facts, err
 	})
 	if err != nil {
 		return Preview{}, err
 	}
-	if at != 0 {
-		return facts.preview(facts.estimate), nil
+	quote, exact := facts.estimate, false
+	if at == 0 {
+		var asked contract.Quote
+		if asked, exact = s.asker.quote(ctx, facts.sub.Home, req); exact {
+			err = facts.tax.addTo(&asked)
+			quote = asked
+		}
 	}
-	subject, err := json.Marshal(req)
-	if err != nil {
-		return Preview{}, err
+	out := facts.preview(quote)
+	out.Exact = exact
+	out.setCard(card)
+	return out, err
+}
+
+// setCard adds a card, which may be nil. A prepaid account that is short of money is not charged, so it has no new balance.
+func (p *Preview) setCard(card *change.CostCard) {
+	p.Card = card
+	if card != nil && p.Short && (card.NextBill == nil || card.NextBill.Prepaid) {
+		card.BalanceAfter = ""
 	}
-	var exact contract.Quote
-	if s.asker.ask(ctx, facts.sub.Home, feed.QueryQuote, string(subject), &exact) != answered {
-		return facts.preview(facts.estimate), nil
-	}
-	if err := facts.tax.addTo(&exact); err != nil {
-		return Preview{}, err
-	}
-	out := facts.preview(exact)
-	out.Exact = true
-	return out, nil
 }
 
 // promotionOfChange returns the promotion that a previewed order would bring.

@@ -2,7 +2,6 @@ package care
 
 import (
 	"context"
-	"encoding/json"
 
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
@@ -25,12 +24,8 @@ func CheckRenewal(ctx context.Context, tx store.Tx, env *feature.Env, sub *accou
 		return fault.New(fault.Conflict, "", "", web.Mark("this plan's next period cannot begin early"),
 			web.Mark("buy a pack, or change the plan"))
 	}
-	subject, err := json.Marshal(feed.QuoteRequest{Subscription: sub.ID, Action: feed.ActionRenew})
-	if err != nil {
-		return err
-	}
-	var q contract.Quote
-	if newAsker(env.Core.Regions).ask(ctx, sub.Home, feed.QueryQuote, string(subject), &q) != answered {
+	q, exact := AskQuote(ctx, env, sub.Home, feed.QuoteRequest{Subscription: sub.ID, Action: feed.ActionRenew})
+	if !exact {
 		e, err := line.Estimate(timeline.Order{Action: feed.ActionRenew}, 0)
 		if err != nil {
 			return err

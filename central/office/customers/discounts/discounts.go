@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"meridian/central/base/fault"
+	"meridian/central/office/kit/change"
 	"meridian/central/office/kit/events"
 	"meridian/internal/format/sheet"
 	"meridian/internal/pure/contract"
@@ -58,6 +59,8 @@ type ServiceDiscount struct {
 	Cancels time.Time `doc:"It cancels the move of a retirement that is due then." json:"cancels_move_at,omitzero"`
 
 	Held *HeldDiscount `doc:"Set if its author is disabled, and it has not begun. Give it again to adopt it." json:"held,omitempty"`
+
+	Card *change.CostCard `doc:"Of a preview: the next bill with the discount and without." json:"card,omitempty" needs:"money:read"`
 }
 
 // HeldDiscount has the days with which a held discount is given again.

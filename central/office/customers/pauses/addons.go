@@ -14,6 +14,7 @@ import (
 type PreviewWithAddOns struct {
 	care.PausePreview
 	AddOns []addons.PausedAddOn `doc:"The add-ons that are suspended meanwhile. Their amounts come on top." json:"add_ons,omitempty"`
+	Card   *change.CostCard     `doc:"The whole result for the account." json:"card,omitempty" needs:"money:read"`
 }
 
 // PreviewAll is Preview for the service and its add-ons.
@@ -26,7 +27,7 @@ func (s *Service) PreviewAll(ctx context.Context, tx store.Tx, in Request) (out 
 	if err != nil {
 		return out, err
 	}
-	if _, err := change.Check(ctx, tx, s.env.Door, change.Pause(p)); err != nil {
+	if out.Card, err = change.CardOf(ctx, tx, s.env.Door, change.Pause(p)); err != nil {
 		return out, err
 	}
 	if out.PausePreview, err = care.PreviewPause(ctx, tx, s.env, &sub, p.From, p.Until); err != nil {

@@ -3,7 +3,6 @@ package pauses
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/a-h/templ"
@@ -70,7 +69,7 @@ func page(r *console.Request) error {
 				return finish(r, o, s, p)
 			}
 		case r.Check(r.Get(web.URL(web.Path("/v1/subscriptions", s.ID, "pause-preview"), "from", in.From, "until", in.Until), &cost)):
-			content = confirmForm(f, costFacts(r, in.From, in.Until, cost), frame.Link(o.ID, ""))
+			content = confirmForm(f, pauseFacts(r, in.From, in.Until, cost), cost.Card, frame.Link(o.ID, ""))
 		}
 	}
 	var offline templ.Component
@@ -81,30 +80,16 @@ func page(r *console.Request) error {
 	return r.Render(title, web.Header(head), offline, content)
 }
 
-// costFacts shows the days and the cost of a pause.
-func costFacts(ctx context.Context, from, until string, cost PreviewWithAddOns) []web.Fact {
-	money := func(label, amount string) web.Fact {
-		return web.Fact{Label: label, Value: web.Text(web.Money(ctx, amount, cost.Currency)), Hide: amount == ""}
-	}
-	start := money(web.T(ctx, "Charged at the start"), cost.AtStart)
-	if refund, negative := strings.CutPrefix(cost.AtStart, "-"); negative {
-		start = money(web.T(ctx, "Refunded at the start"), refund)
-	}
-	start.Hide = addons.IsZero(cost.AtStart)
-	end := money(web.T(ctx, "Charged when service resumes"), cost.AtEnd)
-	if refund, negative := strings.CutPrefix(cost.AtEnd, "-"); negative {
-		end = money(web.T(ctx, "Refunded by the end of the pause"), refund)
-	}
+// pauseFacts shows the days of a pause, and the add-ons that it suspends.
+func pauseFacts(ctx context.Context, from, until string, cost PreviewWithAddOns) []web.Fact {
 	facts := []web.Fact{
 		{Label: web.T(ctx, "First day without service"), Value: web.Text(web.Day(ctx, from))},
 		{Label: web.T(ctx, "Service resumes on"), Value: web.Text(web.Day(ctx, until))},
-		start, end,
 	}
 	for _, x := range cost.AddOns {
-		title, amounts := addons.PauseText(ctx, x, cost.Currency)
-		facts = append(facts, web.Fact{Label: web.T(ctx, "Add-on"), Value: web.Text(title).WithNote(amounts)})
+		facts = append(facts, web.Fact{Label: web.T(ctx, "Add-on"), Value: web.Text(addons.PauseText(ctx, x.Plan))})
 	}
-	return append(facts, money(web.T(ctx, "Tax that the invoice adds"), cost.Tax))
+	return facts
 }
 
 // finish waits briefly for an order that is due at once, and leads to the customer's page with its outcome.

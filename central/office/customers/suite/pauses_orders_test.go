@@ -80,7 +80,7 @@ func TestPauses(t *testing.T) {
 	route, page := "/v1/subscriptions/"+s.Subscription+"/pauses", "/console/customers/"+s.Customer+"/pause?service="+s.Subscription
 
 	c.Contains(c.SubmitPage(admin, page, "from", c.day(5), "until", c.day(3)).Text(), "would end before it starts")
-	c.Contains(c.SubmitPage(admin, page, "from", c.day(5), "until", c.day(15)).Text(), "Refunded at the start", "Charged when service resumes")
+	c.Contains(c.SubmitPage(admin, page, "from", c.day(5), "until", c.day(15)).Text(), "Refund for unused days", "First bill after the change")
 	c.SubmitPage(admin, page, "_step", "confirm", "from", c.day(5), "until", c.day(15), "reason", "<script>sea</script>")
 	c.wantState(s, orders.PauseScheduled)
 	c.Contains(c.Page(admin, page).Text(), "Scheduled", "<script>sea</script>", "Cancel the pause")

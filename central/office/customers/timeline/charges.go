@@ -7,20 +7,47 @@ import (
 
 	"meridian/central/office/kit/change"
 	"meridian/internal/pure/contract"
+	"meridian/internal/pure/tariff"
 )
 
 // Charges returns the lines of Walk, without tax. Carried value is no line, because it moves no money.
 func (l *Line) Charges(until int64) ([]change.Line, error) {
 	bills, err := l.Walk(until)
-	return l.linesOf(bills), err
+	return linesOf(l.ID, l.Catalog, l.present.State, bills), err
 }
 
-func (l *Line) linesOf(bills []Bill) (lines []change.Line) {
+// ChargesOfSale returns the charges of a service that is yet to be sold, after a quote's first ones and up to an instant.
+func (c *Catalog) ChargesOfSale(x contract.Position, until int64) ([]change.Line, error) {
+	x, _, err := x.Running()
+	if err != nil {
+		return nil, err
+	}
+	_, steps, err := x.Walk(until)
+	return linesOf("", c, x.State, billsOf(steps)), err
+}
+
+// Quoted returns the lines of a quote that a plan charges at an instant.
+func (c *Catalog) Quoted(subscription string, plan *tariff.Offering, quoted []contract.QuoteLine, at time.Time) (lines []change.Line) {
+	for _, q := range quoted {
+		l := change.Line{
+			Subscription: subscription, Kind: KindOf(q.Kind), Plan: plan, Component: q.Component,
+			From: time.Unix(q.From, 0).UTC(), To: time.Unix(q.To, 0).UTC(), Due: at, Supplied: at,
+			Amount: contract.Total([]contract.QuoteLine{q}), Discount: q.Discount, Counted: q.Counted,
+		}
+		if versions := c.Versions(q.Offering); q.Offering != plan.ID && len(versions) > 0 {
+			l.Plan = tariff.OnSale(versions, q.From)
+		}
+		lines = append(lines, l)
+	}
+	return lines
+}
+
+func linesOf(subscription string, plans *Catalog, state *contract.State, bills []Bill) (lines []change.Line) {
 	began := map[string]int64{} // the start of each fee's running period
-	for _, f := range l.present.State.Former {
+	for _, f := range state.Former {
 		began[f.Component] = f.From
 	}
-	for _, p := range l.present.State.Parts {
+	for _, p := range state.Parts {
 		began[p.Component] = cmp.Or(p.From, began[p.Component])
 	}
 	instant := func(seconds int64) time.Time { return time.Unix(seconds, 0).UTC() }
@@ -37,9 +64,9 @@ func (l *Line) linesOf(bills []Bill) (lines []change.Line) {
 				began[s.Component] = s.At
 			}
 			lines = append(lines, change.Line{
-				Subscription: l.ID, Kind: KindOf(s.Kind), Plan: cmp.Or(l.Catalog.Version(s.Offering, s.Version), s.Plan),
+				Subscription: subscription, Kind: KindOf(s.Kind), Plan: cmp.Or(plans.Version(s.Offering, s.Version), s.Plan),
 				Component: s.Component, From: instant(s.From), To: instant(s.To), Due: instant(s.At),
-				Supplied: instant(supplied), Amount: s.Net(),
+				Supplied: instant(supplied), Amount: s.Net(), Discount: s.Discount(), Counted: s.Counted,
 			})
 		}
 	}

@@ -18,12 +18,16 @@ type Bill struct {
 }
 
 // Walk returns the service's bills from now up to an instant, if each is paid on time.
-func (l *Line) Walk(until int64) (bills []Bill, _ error) {
+func (l *Line) Walk(until int64) ([]Bill, error) {
 	x, err := l.Position()
 	if err != nil {
 		return nil, err
 	}
 	_, steps, err := l.walk(x, until)
+	return billsOf(steps), err
+}
+
+func billsOf(steps []contract.Step) (bills []Bill) {
 	for i := range steps {
 		if i == 0 || steps[i].At != steps[i-1].At {
 			bills = append(bills, Bill{At: steps[i].At})
@@ -31,7 +35,7 @@ func (l *Line) Walk(until int64) (bills []Bill, _ error) {
 		b := &bills[len(bills)-1]
 		b.Total, b.Steps = b.Total+steps[i].Net(), append(b.Steps, steps[i])
 	}
-	return bills, err
+	return bills
 }
 
 // walk is Position.Walk, but refunds paused days at the price that credit notes have left of them.

@@ -151,6 +151,16 @@ func (l *Line) With(o Order) *Line {
 	return out
 }
 
+// Beside returns the line with another service of its account as a preview has changed it.
+func (l *Line) Beside(other *Line) *Line {
+	out := *l
+	out.account = slices.Clone(l.account)
+	if i := slices.IndexFunc(out.account, func(s *Schedule) bool { return s.ID == other.ID }); i >= 0 {
+		out.account[i] = &other.Schedule
+	}
+	return &out
+}
+
 // Discounted lists the promotions and the personal discount that have reduced a running period of the present plan.
 func (l *Line) Discounted() (running []contract.Running) {
 	for i := range l.entries {

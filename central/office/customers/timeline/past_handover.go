@@ -57,7 +57,7 @@ func handoverDate(
 	plan.TakeOver(&next, until)
 	for i, part := range next.Parts {
 		const day = 24 * 3600 // fees count their days from different hours
-		if max(part.Next-paid[i], paid[i]-part.Next) > day {
+		if max(part.Next-paid[i], paid[i]-part.Next) >= day {
 			return refuse(web.Mark("the new holder's fees cannot all begin where the paid days end"),
 				web.Mark("terminate the service at the end of its period, and connect the new holder from then"))
 		}

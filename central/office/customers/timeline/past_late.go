@@ -39,11 +39,10 @@ func (d Delay) OfChange(periods []*Period, to *tariff.Offering) (out []Overcharg
 			continue
 		}
 		// A personal discount would have applied to the new plan too. The new plan's promotion runs from its arrival.
-		plan := contract.Plan{Offering: to}
-		yearly, _ := plan.YearlyAfter(p.discounts, max(d.Date.Unix(), p.From.Unix())) // the catalog bounds prices
+		reduced, _ := contract.AfterDiscounts(to, p.discounts, max(d.Date.Unix(), p.From.Unix())) // prices cannot overflow
 		whole := p.days.Count(p.From.Unix(), p.Until.Unix())
 		listed := fractionOf(p.Value+p.Discount, p.days.Count(days.From, days.To), whole)
-		timely := fractionOf(listed, int64(yearly), int64(contract.Yearly(p.Plan.Offering)))
+		timely := fractionOf(listed, int64(contract.Yearly(reduced)), int64(contract.Yearly(p.Plan.Offering)))
 		if paid > timely {
 			out = append(out, Overcharge{p, paid - timely, days})
 		}

@@ -9,6 +9,7 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/core/orders"
+	"meridian/internal/pure/contract"
 	"meridian/internal/pure/feed"
 )
 
@@ -19,6 +20,9 @@ type Service interface {
 	// Submit carries a request out, or schedules it. It refuses what Preview refuses. The calls of the rows of a
 	// readahead.Batch share their statements, so a mass change makes this same call.
 	Submit(ctx context.Context, tx store.Tx, request Request) (Receipt, error)
+	// Card draws the whole result of a plan that is not refused, and may ask the service's region. A plan that has only
+	// an Account gives that account's next bill.
+	Card(ctx context.Context, tx store.Tx, plan *Plan) (*CostCard, error)
 	// Withdraw cancels a sales order that Submit has scheduled.
 	Withdraw(ctx context.Context, tx store.Tx, salesOrder string) error
 }
@@ -34,7 +38,10 @@ type Request struct {
 	// the request is a single command, which is sent at once and waits in its region until NotBefore.
 	Sale *Sale
 
-	Priced bool // a preview is to have its bills and losses
+	Priced bool   // a preview is to have its lines and losses
+	Sold   string // the promotion with which a plan change is priced; the default is the best one
+
+	Discount *contract.Discount // asks Card for one more personal discount, in place of an Action
 }
 
 // Sale is what a sales order has beyond its command.
@@ -74,4 +81,25 @@ func Check(ctx context.Context, tx store.Tx, door Service, request Request) (tim
 		return time.Time{}, err
 	}
 	return plans[0].At, plans[0].Refusal
+}
+
+// CardOf previews one request. It returns its card, or its refusal as the error.
+func CardOf(ctx context.Context, tx store.Tx, door Service, request Request) (*CostCard, error) {
+	plans, err := door.Preview(ctx, tx, []Request{request})
+	if err != nil {
+		return nil, err
+	}
+	if plans[0].Refusal != nil {
+		return nil, plans[0].Refusal
+	}
+	return door.Card(ctx, tx, plans[0])
+}
+
+// NextBillOf returns an account's next bill, or nil if none is in sight.
+func NextBillOf(ctx context.Context, tx store.Tx, door Service, account string) (*NextBill, error) {
+	card, err := door.Card(ctx, tx, &Plan{Account: account})
+	if err != nil {
+		return nil, err
+	}
+	return card.NextBill, nil
 }

@@ -5,10 +5,13 @@ import (
 
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
+	"meridian/internal/web"
 )
 
 // Uncovered is the refusal of a plan change that would stop a prepaid service on paid days.
-const Uncovered = "the balance does not cover the change, so the service would stop on paid days"
+func Uncovered() string {
+	return web.Mark("the balance does not cover the change, so the service would stop on paid days")
+}
 
 // Plan is what a request would do.
 type Plan struct {
@@ -18,16 +21,13 @@ type Plan struct {
 
 	Shortfall money.Amount // of a plan change that waits for the period's end: the payment that would start it now
 
-	// Set if the request is Priced and not refused. They are the centre's estimate, and assume that fees are paid on time.
-	Bills []Bill // of the service and of the add-ons that follow it, from now until each fee has renewed after the change
-	Ends  []Loss
-}
+	// These are set if the request is Priced and not refused. A plan without a Subscription brings its own to Card.
+	Account string    // empty for one that is yet to be opened
+	Until   time.Time // the change's own lines are those that are due from At until then; zero for those of At
+	Lines   []Line    // from now until each fee has renewed after the change, if all are paid on time
+	Ends    []Loss
 
-// Bill is all that is charged and refunded at one instant.
-type Bill struct {
-	At    time.Time
-	Lines []Line
-	Total money.Amount // with tax
+	Services []string // whose charges Lines replace
 }
 
 // Kinds of lines.
@@ -35,21 +35,32 @@ const (
 	Fee     = "fee"
 	OneTime = "one_time"
 	Refund  = "refund"
-	ExitFee = "exit_fee"
+
+	// The amounts of these include tax.
+	ExitFee      = "exit_fee"
+	ChargedAgain = "charged_again" // for unused days that a credit note has given back already
+	Credit       = "credit"        // a credit note
+	Deposit      = "deposit"
+
+	End = "end" // no charge: the service ends
 )
 
 // Line is one charge or refund.
 type Line struct {
 	Subscription string
 	Kind         string
-	Plan         *tariff.Offering // whose price it is; nil for an exit fee
+	Plan         *tariff.Offering // whose price it is, or else that of the service
 	Component    string
 	From, To     time.Time
 	Due          time.Time
 	Supplied     time.Time    // decides the tax rate: Due, or of a refund the start of the period that it reduces
-	Amount       money.Amount // at the plan's own prices; negative for a refund
-	Tax          money.Amount // that is added to a net price
+	Amount       money.Amount // negative for a refund or a credit
+	Discount     money.Amount // already deducted
+	Counted      money.Amount // paid by unused days of an earlier plan, and already deducted
 }
+
+// AtPlanPrices reports whether the amount is without tax if its plan has net prices.
+func (l *Line) AtPlanPrices() bool { return l.Kind == Fee || l.Kind == OneTime || l.Kind == Refund }
 
 // Kinds of losses.
 const (

@@ -86,7 +86,7 @@ func (s *service) plan(ctx context.Context, tx store.Tx, p *change.Plan) error {
 	if !p.Priced {
 		return nil
 	}
-	return s.price(ctx, tx, p)
+	return s.price(ctx, tx, s.newPricing(p))
 }
 
 // commandOf describes a single command to the rules.

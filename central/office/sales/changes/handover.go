@@ -189,9 +189,12 @@ func (s *service) previewHandover(ctx context.Context, c *api.Call, in *ChangeRe
 	if err != nil {
 		return out, err
 	}
+	if out.Card, err = s.cardOfEnd(ctx, h.sub.ID, time.Time{}, out.Termination); err != nil {
+		return out, err
+	}
 	target := web.URL(web.Path("/v1/customers", o.Customer, "service-preview"), "offering", o.Offering, "account", o.Account,
 		"region", o.Region, "deposit", equipment.Deposits(h.rented).String(), "continues", "true", "paid_until",
-		timeText(h.paidUntil), "barred", strconv.FormatBool(h.sub.Barred))
+		timeText(h.paidUntil), "barred", strconv.FormatBool(h.sub.Barred), "card", "true")
 	_, err = s.API.Do(ctx, c.User, api.Local{Method: http.MethodGet, Target: target, From: c.From}, out.Cost)
 	return out, err
 }

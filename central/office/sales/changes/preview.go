@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"slices"
 	"time"
 
 	"meridian/central/api"
@@ -13,6 +14,7 @@ import (
 	"meridian/central/office/customers/care"
 	"meridian/central/office/customers/care/status"
 	"meridian/central/office/customers/offerings/minterm"
+	"meridian/central/office/kit/change"
 	"meridian/central/office/sales/equipment"
 	"meridian/central/office/sales/termination"
 	"meridian/internal/pure/feed"
@@ -25,12 +27,15 @@ type Preview struct {
 	At          time.Time            `doc:"When it will be carried out. Absent for at once." json:"at,omitzero"`
 	Guided      bool                 `doc:"Confirming only starts an order, which a person must finish." json:"guided,omitempty"`
 	Steps       []Step               `doc:"The optional steps of that order." json:"steps,omitempty"`
+	Card        *change.CostCard     `doc:"The whole result for the account. Of a handover: for the previous holder's." json:"card,omitempty" needs:"money:read"`
 	Cost        *care.Preview        `doc:"Of a connection or a plan change." json:"cost,omitempty"`
 	Termination *termination.Preview `json:"termination,omitempty"`
 	Term        *Term                `doc:"The service's running minimum term." json:"term,omitempty"`
 
 	AddOns []addons.EndingAddOn `doc:"The add-ons that end with a plan change. Those of a termination are among its services." json:"add_ons,omitempty"`
-	Waits  bool                 `doc:"No date was given, and the change waits for the end of a paid period that is not refunded." json:"waits_for_period_end,omitempty"`
+	Waits  bool                 `doc:"No date was given, and the change waits for the end of a paid period." json:"waits_for_period_end,omitempty"`
+
+	ToStartNow string `doc:"Set if it waits because the balance does not cover it: the payment that would start it now." json:"to_start_now,omitempty" needs:"money:read"`
 
 	NewTerm   minterm.MinimumTerm `doc:"The minimum term that the offer begins." json:"new_term,omitzero"`
 	PaidUntil time.Time           `doc:"Of a handover: the previous holder has paid until then." json:"paid_until,omitzero"`
@@ -77,6 +82,7 @@ func (s *service) previewOrder(ctx context.Context, c *api.Call, in orderPreview
 // quote has customer care price a draft, as the user. That may ask the region, so it is outside a transaction.
 func (s *service) quote(ctx context.Context, c *api.Call, d draft) (Preview, error) {
 	out, at := Preview{At: d.at, Waits: d.Date == "" && !d.at.IsZero()}, timeText(d.at)
+	out.ToStartNow = unlessZero(d.shortfall)
 	var deposits money.Amount
 	err := s.DB.View(ctx, "sales.quote", func(ctx context.Context, tx store.Tx) error {
 		if d.Process == NewConnection {
@@ -99,7 +105,11 @@ func (s *service) quote(ctx context.Context, c *api.Call, d draft) (Preview, err
 	}
 	if d.Process == Termination {
 		p, err := s.Termination.QuoteFor(ctx, c, []string{d.Subscription}, cmp.Or(d.past, d.at), d.Cause)
+		if err != nil {
+			return out, err
+		}
 		out.Termination = &p
+		out.Card, err = s.cardOfEnd(ctx, d.Subscription, d.at, &p)
 		return out, err
 	}
 	if d.Cause == orders.ByTakeover { // the route below refuses a grandfathered plan, which is not on sale
@@ -111,16 +121,17 @@ func (s *service) quote(ctx context.Context, c *api.Call, d draft) (Preview, err
 		return out, err
 	}
 	target := web.URL(web.Path("/v1/subscriptions", d.Subscription, "order-preview"), "offering", d.Offering, "channel", d.channel(), "at", at,
-		"promo_code", d.PromoCode, "sales_order", d.ID)
+		"promo_code", d.PromoCode, "sales_order", d.ID, "card", "true")
 	if d.Process == NewConnection {
 		target = web.URL(web.Path("/v1/customers", d.Customer, "service-preview"),
 			"offering", d.Offering, "account", d.Account, "region", d.Region, "deposit", deposits.String(), "at", at,
-			"since", timeText(d.past), "promo_code", d.PromoCode, "sales_order", d.ID)
+			"since", timeText(d.past), "promo_code", d.PromoCode, "sales_order", d.ID, "card", "true")
 	}
 	var cost care.OrderPreview
 	if _, err = s.API.Do(ctx, c.User, api.Local{Method: http.MethodGet, Target: target, From: c.From}, &cost); err != nil {
 		return out, err
 	}
+	out.Card, cost.Card = cost.Card, nil
 	out.Cost, out.AddOns, out.ChargedAgain = &cost.Preview, cost.AddOns, cost.ChargedAgain
 	if d.Version == 0 || d.Offered { // a saved order has the term of its sale
 		out.NewTerm = status.TermOf(cost.Plan.Term, cost.Promotions)
@@ -128,7 +139,32 @@ func (s *service) quote(ctx context.Context, c *api.Call, d draft) (Preview, err
 	if !d.Cause.Rules().ExitFee {
 		return out, nil
 	}
-	return out, s.addExitFees(ctx, out.AddOns, cmp.Or(d.at, s.Now()))
+	return out, s.addExitFees(ctx, &out, cmp.Or(d.at, s.Now()))
+}
+
+// cardOfEnd draws a termination. Its preview has the credit for days in the past, and the exit fees of its last day.
+func (s *service) cardOfEnd(
+	ctx context.Context, subscription string, at time.Time, end *termination.Preview,
+) (*change.CostCard, error) {
+	order := feed.Order{Subscription: subscription, Action: feed.ActionTerminate}
+	plan := &change.Plan{Request: change.Request{Order: order}, At: at}
+	settle := func(p *pricing) {
+		p.Lines = slices.DeleteFunc(p.Lines, func(l change.Line) bool { return l.Kind == change.ExitFee })
+		for _, x := range end.Services {
+			i := slices.IndexFunc(p.Lines, func(l change.Line) bool { return l.Kind == change.End && l.Subscription == x.Subscription })
+			fee, _ := money.Parse(x.ExitFee) // both are absent if they are zero
+			credit, _ := money.Parse(x.PastDays)
+			for _, l := range []change.Line{{Kind: change.Credit, Amount: -credit}, {Kind: change.ExitFee, Amount: fee}} {
+				if i >= 0 && l.Amount != 0 {
+					l.Subscription, l.Plan, l.Due = x.Subscription, p.Lines[i].Plan, p.at
+					p.Lines = append(p.Lines, l)
+				}
+			}
+		}
+	}
+	return store.Read(ctx, s.DB, "sales.card", func(ctx context.Context, tx store.Tx) (*change.CostCard, error) {
+		return s.card(ctx, tx, plan, settle)
+	})
 }
 
 // timeText is empty for the zero time.
@@ -140,7 +176,8 @@ func timeText(at time.Time) string {
 }
 
 // addExitFees adds what the add-ons' minimum terms ask if they end at an instant.
-func (s *service) addExitFees(ctx context.Context, ending []addons.EndingAddOn, at time.Time) error {
+func (s *service) addExitFees(ctx context.Context, p *Preview, at time.Time) error {
+	ending := p.AddOns
 	for i := range ending {
 		fee, err := store.Read(ctx, s.DB, "sales.exit_fee", func(ctx context.Context, tx store.Tx) (termination.ExitFee, error) {
 			return termination.ExitFeeAt(ctx, tx, ending[i].Subscription, at)
@@ -148,8 +185,9 @@ func (s *service) addExitFees(ctx context.Context, ending []addons.EndingAddOn, 
 		if err != nil {
 			return err
 		}
-		if fee.Amount > 0 {
-			ending[i].ExitFee = fee.Amount.String()
+		ending[i].ExitFee = unlessZero(fee.Amount)
+		if left, err := money.Parse(p.Cost.Left); err == nil { // it is absent if the money is not enough
+			p.Cost.Left = max(left-fee.Amount, 0).String()
 		}
 	}
 	return nil

@@ -213,8 +213,8 @@ func (s *service) checkCreditedFee(ctx context.Context, tx store.Tx, c *candidat
 	if err != nil || until.IsZero() {
 		return err
 	}
-	return fault.New(fault.Conflict, "date", c.date, "the running fee is credited, so it cannot pay for this plan",
-		"change the plan at the end of the period")
+	return fault.New(fault.Conflict, "date", c.date, web.Mark("the running fee is credited, so it cannot pay for this plan"),
+		web.Mark("change the plan at the end of the period"))
 }
 
 // checkCovered refuses a plan change that would stop a prepaid service on paid days. The region applies the same rule
@@ -224,7 +224,7 @@ func (s *service) checkCovered(ctx context.Context, tx store.Tx, c *candidate) e
 	if err != nil || short.ToPay == 0 || c.order == "" && !short.OnlySetUp {
 		return err
 	}
-	return fault.New(fault.Conflict, "date", c.date, change.Uncovered,
+	return fault.New(fault.Conflict, "date", c.date, change.Uncovered(),
 		web.Mark("pay first, or change the plan at the end of the period"))
 }
 

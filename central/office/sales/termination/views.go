@@ -3,15 +3,15 @@ package termination
 import (
 	"cmp"
 	"context"
-	"strings"
 
 	"github.com/a-h/templ"
 
 	"meridian/central/core/access"
 	"meridian/central/database/db"
 	"meridian/central/office/billing/invoices"
-	"meridian/central/office/customers/addons"
 	"meridian/central/office/customers/care/frame"
+	"meridian/central/office/kit/change"
+	"meridian/central/office/kit/change/costcard"
 	"meridian/central/office/kit/console"
 	"meridian/central/office/sales/equipment"
 	"meridian/internal/pure/money"
@@ -71,23 +71,12 @@ func notFinal(ctx context.Context) templ.Component {
 		web.T(ctx, "Other services stay on the same invoice. The last charges go on the next regular one, and the balance stays on the account."))
 }
 
-// View shows a preview.
-func View(r *console.Request, p *Preview) templ.Component {
-	facts := []web.Fact{p.fact(r, web.T(r, "Balance"), p.Balance)}
-	var ending []addons.EndingAddOn
+// View shows a preview, with its card.
+func View(r *console.Request, p *Preview, card *change.CostCard) templ.Component {
+	var facts []web.Fact
 	for _, x := range p.Services {
-		if x.AddOn {
-			ending = append(ending, addons.EndingAddOn{Plan: x.Plan, Login: x.Login})
-		}
-		label := web.T(r, "Unused fees")
-		if strings.HasPrefix(x.Change, "-") {
-			label = web.T(r, "Closing charges")
-		}
-		fee := p.fact(r, web.T(r, "Fee for leaving early"), x.ExitFee)
-		fee.Value.Note = web.T(r, "Not due from {date}.", web.Date(r, x.FreeFrom))
-		facts = append(facts, p.fact(r, web.T(r, "Fees until then"), x.FeesUntil),
-			web.Fact{Label: label, Value: p.cell(r, x.Change).WithNote(web.Join(r, x.Plan, x.Login))},
-			p.fact(r, web.T(r, "Credit note for unused days"), x.PastDays), fee)
+		free := web.Text(web.T(r, "Not due from {date}.", web.Date(r, x.FreeFrom))).WithNote(x.Plan)
+		facts = append(facts, web.Fact{Label: web.T(r, "Fee for leaving early"), Value: free, Hide: x.ExitFee == ""})
 	}
 	facts = append(append(facts, p.outcome(r)...), p.fact(r, web.T(r, "Credit limit withdrawn"), p.Credit),
 		web.Fact{Label: web.T(r, "Automatic payment"), Value: web.Text(web.T(r, "The saved card is removed.")), Hide: !p.Card})
@@ -102,7 +91,7 @@ func View(r *console.Request, p *Preview) templ.Component {
 		notice = web.Group(notice,
 			web.Notice(web.Warn, "", web.T(r, "The region does not respond. The fees are an estimate, and the service runs until the region is back.")))
 	}
-	return web.Group(addons.Notices(r, ending, p.Currency), notice, web.Facts(facts...), p.rentals(r))
+	return web.Group(notice, costcard.View(card), web.Facts(facts...), p.rentals(r))
 }
 
 // StatusView shows how far a termination is, and what to do next.

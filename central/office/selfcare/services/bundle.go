@@ -2,19 +2,28 @@ package services
 
 import (
 	"context"
+	"slices"
 
 	"github.com/a-h/templ"
 
 	"meridian/central/base/store"
 	"meridian/central/office/customers/addons/bundles"
 	"meridian/central/office/selfcare/portal"
+	"meridian/internal/pure/contract"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
 )
 
-// describe is line.describe with a bundle's parts.
+// describe is line.describe with the customer's own prices, and a bundle's parts.
 func (s *service) describe(ctx context.Context, tx store.Tx, l *line, o *tariff.Offering) (out ServicePlan, err error) {
 	out = l.describe(o)
+	own, err := contract.AfterDiscounts(o, l.discounts, s.Now().Unix())
+	if err != nil {
+		return out, err
+	}
+	if fees := feesOf(own); !slices.Equal(fees, out.Fees) {
+		out.OwnFees = fees
+	}
 	out.Parts, err = bundles.Parts(ctx, tx, s.Env, o)
 	return out, err
 }

@@ -16,6 +16,7 @@ import (
 	"meridian/central/office/customers/pauses"
 	"meridian/central/office/customers/timeline"
 	"meridian/central/office/sales/changes"
+	"meridian/internal/pure/contract"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
@@ -47,6 +48,8 @@ type line struct {
 	due     []orders.Order // open, and neither for later nor expired
 	ordered int64          // in the last 24 hours
 	offline bool
+
+	discounts []contract.Discount // personal ones
 
 	term       changes.Term // zero without one
 	nextChange time.Time    // zero if the customer may change the plan now
@@ -101,7 +104,7 @@ func (s *service) line(ctx context.Context, tx store.Tx, id string) (_ *line, er
 			l.nextChange, l.inTerm = time.Time{}, false
 		}
 	}
-	if l.plan, err = s.held(ctx, tx, &l.Subscription); err != nil {
+	if err := s.readTerms(ctx, tx, l); err != nil {
 		return nil, err
 	}
 	if l.net, err = runs.NetOfferings(ctx, tx); err != nil {
@@ -117,19 +120,20 @@ func (s *service) line(ctx context.Context, tx store.Tx, id string) (_ *line, er
 	return l, err
 }
 
-// held returns the version of its plan that a subscription has now. For a terminated one it is the version on sale.
-func (s *service) held(ctx context.Context, tx store.Tx, sub *accounts.Subscription) (*tariff.Offering, error) {
-	if sub.Terminated {
-		return timeline.OnSale(ctx, tx, sub.Offering, s.Now())
+// readTerms gives a line the version of its plan that it has now, and its discounts. A terminated one gets the version on sale.
+func (s *service) readTerms(ctx context.Context, tx store.Tx, l *line) (err error) {
+	if l.Terminated {
+		l.plan, err = timeline.OnSale(ctx, tx, l.Offering, s.Now())
+		return err
 	}
-	found, err := timeline.Schedules(ctx, tx, s.Env, []accounts.Subscription{*sub})
-	if err != nil {
-		return nil, err
+	found, err := timeline.Schedules(ctx, tx, s.Env, []accounts.Subscription{l.Subscription})
+	if err == nil {
+		l.plan, l.discounts = found[0].Held(), found[0].Discounts
 	}
-	return found[0].Held(), nil
+	return err
 }
 
-// latest returns the newest version of offerings, by id. Like held, it names them in the reader's language.
+// latest returns the newest version of offerings, by id. Like readTerms, it names them in the reader's language.
 func (s *service) latest(ctx context.Context, tx store.Tx, ids []string) (map[string]tariff.Offering, error) {
 	versions, err := s.DB.Catalog(tx).Latest(ctx, slices.Compact(slices.Sorted(slices.Values(ids))))
 	out := make(map[string]tariff.Offering, len(versions))

@@ -151,6 +151,11 @@ func planPage(p *page) error {
 	title, offering, date := web.T(p, "Change plan"), p.Query("offering"), p.Query("date")
 	code := p.Query("promo_code")
 	var order ServiceOrder
+	if preview := otherTerms(p); preview != "" {
+		return p.Redirect(preview, "")
+	}
+	p.Form.Values.Del("date") // termsForm shows both
+	p.Form.Values.Del("promo_code")
 	switch {
 	case p.Submitted() && p.Submit(p.route("plan"), PlanChange{Offering: offering, Date: date, PromoCode: code, Promotion: p.Form.Get("promotion")}, &order):
 		if !order.StartsAt.IsZero() {
@@ -165,6 +170,8 @@ func planPage(p *page) error {
 			back := p.link("plan")
 			if code != "" {
 				back = web.URL(back, "offering", offering, "date", date)
+			} else if date != "" {
+				back = web.URL(back, "offering", offering)
 			}
 			return p.RedirectWith(back, web.Bad, p.Explain(err))
 		}
@@ -215,7 +222,7 @@ func pausePage(p *page) error {
 			return p.Redirect(p.link("pause"), web.T(p, "The pause is scheduled."))
 		}
 	case p.Check(p.Get(web.URL(p.route("pause-preview"), "from", in.From, "until", in.Until), &cost)):
-		return p.show(web.T(p, "Holiday pause"), pauseCostView(p, pauseCostItems(p, in, cost)))
+		return p.show(web.T(p, "Holiday pause"), pauseCostView(p, &cost))
 	}
 	var list HolidayPauses
 	if err := p.Get(p.route("pauses"), &list); err != nil {
@@ -252,14 +259,22 @@ func passwordPage(p *page) error {
 	return p.Redirect(p.link(), web.T(p, "The password is changed. Now enter it in your router."))
 }
 
-// dateForm asks for the cost of a plan change on another day.
-func dateForm(p *page) *web.Form {
+// termsForm has the day and the promo code of the plan change that is previewed.
+func termsForm(p *page) *web.Form {
 	date := p.Query("date")
-	return web.NewForm("offering", p.Query("offering"), "promo_code", p.Query("promo_code"),
-		"date", only(date != changes.PeriodEnd && date != changes.Now, date))
+	return web.NewForm("promo_code", p.Query("promo_code"), "date", only(date != changes.PeriodEnd && date != changes.Now, date))
 }
 
-// codeForm asks for the cost of a plan change with a promo code.
-func codeForm(p *page) *web.Form {
-	return web.NewForm("offering", p.Query("offering"), "promo_code", p.Query("promo_code"), "date", p.Query("date"))
+// otherTerms returns the address of the preview for a day or a promo code that was typed since the last one, or "".
+// A customer never confirms a change whose cost they have not seen.
+func otherTerms(p *page) string {
+	shown, typed := termsForm(p), p.Form
+	date, code := typed.Get("date"), typed.Get("promo_code")
+	if date == shown.Get("date") {
+		date = p.Query("date")
+	}
+	if !p.Submitted() || !typed.Checked("show") && date == p.Query("date") && code == shown.Get("promo_code") {
+		return ""
+	}
+	return web.URL(p.link("plan"), "offering", p.Query("offering"), "date", date, "promo_code", code)
 }

@@ -9,6 +9,7 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/orders"
 	"meridian/central/office/customers/pauses"
+	"meridian/central/office/kit/change"
 	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/feed"
 	"meridian/internal/web"
@@ -120,7 +121,8 @@ type PauseCost struct {
 // pauseEstimate is a pause's cost, with that of the add-ons.
 type pauseEstimate struct {
 	PauseCost
-	AddOns []addOnCost `doc:"The add-ons that are suspended meanwhile. Their amounts come on top." json:"add_ons,omitempty"`
+	AddOns []addOnCost      `doc:"The add-ons that are suspended meanwhile. Their amounts come on top." json:"add_ons,omitempty"`
+	Card   *change.CostCard `doc:"The whole result for the account." json:"card,omitempty"`
 }
 
 // addOnCost is what a pause will refund and charge for an add-on.
@@ -140,7 +142,7 @@ type pausePreviewRequest struct {
 func (s *service) previewPause(ctx context.Context, tx store.Tx, _ *portal.Call, in pausePreviewRequest) (out pauseEstimate, err error) {
 	err = s.onPause(ctx, tx, NewHolidayPause(in), func(_ *line, request pauses.Request) error {
 		cost, err := s.pauses.PreviewAll(ctx, tx, request)
-		out.PauseCost = PauseCost(cost.PausePreview)
+		out.PauseCost, out.Card = PauseCost(cost.PausePreview), cost.Card
 		for _, x := range cost.AddOns {
 			out.AddOns = append(out.AddOns, addOnCost(x))
 		}

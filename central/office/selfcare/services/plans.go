@@ -34,6 +34,7 @@ type ServicePlan struct {
 	Name     string     `json:"name"`
 	Currency string     `json:"currency"`
 	Fees     []PlanFee  `doc:"List prices, summed by period." json:"fees,omitempty"`
+	OwnFees  []PlanFee  `doc:"The same after the service's personal discount, if it has one." json:"own_fees,omitempty"`
 	Includes []Included `json:"includes,omitempty"`
 	DownBps  int64      `json:"down_bps,omitempty"`
 	Metered  bool       `doc:"Usage costs money too." json:"metered"`
@@ -113,11 +114,16 @@ func (l *line) describe(o *tariff.Offering) ServicePlan {
 			out.Usage = UsagePrice{u.Rates[0].Price.Amount.String(), string(u.Unit), u.Rates[0].Price.Per}
 		}
 	}
+	out.Fees = feesOf(o)
+	return out
+}
+
+func feesOf(o *tariff.Offering) (fees []PlanFee) {
 	periods, sums := timeline.ListPrices(o)
 	for _, every := range periods {
-		out.Fees = append(out.Fees, PlanFee{Every: periodOf(&every), Amount: sums[every].String()})
+		fees = append(fees, PlanFee{Every: periodOf(&every), Amount: sums[every].String()})
 	}
-	return out
+	return fees
 }
 
 // offers returns those of the offerings that the customer may change a service to, by name. The list, the preview
@@ -275,7 +281,11 @@ type PlanPreview struct {
 	NextFee      string            `json:"next_fee,omitempty"`
 	NextFeeAt    time.Time         `json:"next_fee_at,omitzero"`
 
-	Waits bool `doc:"No date was given, and the change waits for the end of a paid period that is not refunded." json:"waits_for_period_end,omitempty"`
+	Waits bool `doc:"No date was given, and the change waits for the end of a paid period." json:"waits_for_period_end,omitempty"`
+
+	ToStartNow string `doc:"Set if it waits because the balance does not cover it: the payment that would start it now." json:"to_start_now,omitempty"`
+
+	Card *change.CostCard `doc:"The whole result for the account." json:"card,omitempty"`
 
 	Promotions []status.Promotion `doc:"The promotions that reduce the first or the next fee." json:"promotions,omitempty"`
 	Promotion  string             `doc:"The id of the promotion that comes with the change." json:"promotion,omitempty"`
@@ -306,9 +316,14 @@ func (s *service) previewPlan(ctx context.Context, c *portal.Call, in previewReq
 		if out.Plan, err = s.offer(ctx, tx, l, in.Offering); err != nil {
 			return out, err
 		}
-		if out.At, err = change.Check(ctx, tx, s.Door, planChange(l.ID, in.Offering, in.Date)); err != nil {
-			return out, forCustomer(err)
+		plans, err := s.Door.Preview(ctx, tx, []change.Request{planChange(l.ID, in.Offering, in.Date)})
+		if err != nil {
+			return out, err
 		}
+		if plans[0].Refusal != nil {
+			return out, forCustomer(plans[0].Refusal)
+		}
+		out.At, out.ToStartNow = plans[0].At, only(plans[0].Shortfall > 0, plans[0].Shortfall.String())
 		out.Waits = in.Date == "" && !out.At.IsZero()
 		out.NoWayBack, err = s.noWayBack(ctx, tx, *l, in.Offering)
 		return out, err
@@ -319,7 +334,8 @@ func (s *service) previewPlan(ctx context.Context, c *portal.Call, in previewReq
 	var p care.OrderPreview
 	at := only(!out.At.IsZero(), out.At.Format(time.RFC3339))
 	err = c.Get(ctx, web.URL(web.Path("/v1/subscriptions", in.Subscription, "order-preview"), "offering", in.Offering, "channel", Channel, "at", at,
-		"promo_code", in.PromoCode), &p)
+		"promo_code", in.PromoCode, "card", "true"), &p)
+	out.Card = p.Card
 	out.Plan.Promotions, out.Promotion, out.Carried = p.Promotions, p.Promotion, p.Carried
 	out.Plan.Term, out.ChargedAgain, out.Tax, out.Ends = p.Plan.Term, p.ChargedAgain, p.Tax, p.Ends
 	out.Exact, out.Total, out.Left, out.ToPay, out.Owed = p.Exact, p.Total, p.Left, p.ToPay, p.Owed
@@ -388,6 +404,9 @@ func forCustomer(err error) error {
 		return err
 	case faults[0].Field == accounts.PromoCodeField || faults[0].Field == "promotion":
 		return err
+	case faults[0].Message == change.Uncovered():
+		return fault.New(fault.Conflict, "date", "", web.Mark("your balance does not cover this change"),
+			web.Mark("top up first, or change at the end of the paid period"))
 	case faults[0].Field == "date":
 		return fault.Bad("date", faults[0].Value, web.Mark("the plan cannot change on this date"), web.Mark("choose a day within a year"))
 	case faults[0].Field == "subscription":

@@ -22,15 +22,17 @@ type Renewal struct {
 	Currency string    `json:"currency"`
 	Until    time.Time `doc:"The end of the new period." json:"until"`
 	ToPay    string    `doc:"The payment that is needed first." json:"to_pay,omitempty"`
+
+	Card *change.CostCard `doc:"The whole result for the account." json:"card,omitempty"`
 }
 
 func (*service) previewRenewal(ctx context.Context, c *portal.Call, in serviceRef) (Renewal, error) {
 	var p care.Preview
 	preview := web.Path("/v1/subscriptions", in.Subscription, "order-preview")
-	if err := c.Get(ctx, web.URL(preview, "action", string(feed.ActionRenew)), &p); err != nil {
+	if err := c.Get(ctx, web.URL(preview, "action", string(feed.ActionRenew), "card", "true"), &p); err != nil {
 		return Renewal{}, err
 	}
-	out := Renewal{Total: p.Total, Currency: p.Currency, ToPay: p.ToPay}
+	out := Renewal{Total: p.Total, Currency: p.Currency, ToPay: p.ToPay, Card: p.Card}
 	for _, l := range p.Lines {
 		out.Until = l.To
 	}

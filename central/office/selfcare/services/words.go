@@ -2,14 +2,11 @@ package services
 
 import (
 	"context"
-	"strings"
 	"time"
 
 	"meridian/central/core/orders"
 	"meridian/central/database/db"
-	"meridian/central/office/customers/addons"
 	"meridian/central/office/customers/addons/bundles"
-	"meridian/central/office/customers/care/frame"
 	"meridian/central/office/customers/offerings/naming"
 	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/tariff"
@@ -71,11 +68,19 @@ func speedText(ctx context.Context, bps int64) string {
 	return only(bps > 0, web.T(ctx, "Up to {speed}", web.Speed(ctx, bps)))
 }
 
+// feeText states what the customer pays.
 func feeText(ctx context.Context, p *ServicePlan) string {
-	if len(p.Fees) == 0 {
+	if len(p.OwnFees) > 0 {
+		return feesText(ctx, p.OwnFees, p.Currency)
+	}
+	return feesText(ctx, p.Fees, p.Currency)
+}
+
+func feesText(ctx context.Context, fees []PlanFee, currency string) string {
+	if len(fees) == 0 {
 		return web.T(ctx, "No fixed fee")
 	}
-	return web.Join(ctx, db.Column(p.Fees, func(f PlanFee) string { return per(ctx, web.Money(ctx, f.Amount, p.Currency), f.Every) })...)
+	return web.Join(ctx, db.Column(fees, func(f PlanFee) string { return per(ctx, web.Money(ctx, f.Amount, currency), f.Every) })...)
 }
 
 func usageText(ctx context.Context, p *ServicePlan) string {
@@ -157,75 +162,11 @@ func pauseItem(ctx context.Context, p *HolidayPause) portal.Item {
 	return item
 }
 
-func previewItems(ctx context.Context, p *PlanPreview) []portal.Item {
-	return db.Column(p.Lines, func(l PlanPreviewLine) portal.Item {
-		title := map[string]string{"fee": web.Mark("Plan fee"), "one_time": web.Mark("One-time fee"), "refund": web.Mark("Refund for unused days")}[l.Kind]
-		return portal.Item{Title: web.T(ctx, title), Value: web.Money(ctx, l.Amount, p.Plan.Currency),
-			Note: web.Join(ctx, l.Plan, only(l.Kind == "fee", web.T(ctx, "until {date}", web.Date(ctx, l.Until))))}
-	})
-}
-
-func totalItems(ctx context.Context, p *PlanPreview) (items []portal.Item) {
-	add := func(title, note, value string) {
-		if value != "" {
-			items = append(items, portal.Item{Title: title, Note: note, Value: web.Money(ctx, value, p.Plan.Currency)})
-		}
-	}
-	charged, refunded := web.T(ctx, "Charged now"), web.T(ctx, "Refunded now")
-	if !p.At.IsZero() {
-		charged, refunded = web.T(ctx, "Charged on {date}", web.Date(ctx, p.At)), web.T(ctx, "Refunded on {date}", web.Date(ctx, p.At))
-	}
-	if refund, negative := strings.CutPrefix(p.Total, "-"); negative {
-		add(refunded, "", refund)
-	} else {
-		add(charged, "", p.Total)
-	}
-	add(web.T(ctx, "Tax that the invoice adds"), "", p.Tax)
-	add(web.T(ctx, "Unused days"), web.T(ctx, "They count towards the new plan's fees, and are not refunded."), p.Carried)
-	add(web.T(ctx, "Charged again"), web.T(ctx, "These unused days were already credited."), p.ChargedAgain)
-	add(web.T(ctx, "Available afterwards"), "", p.Left)
-	add(web.T(ctx, "Next fee"), web.Date(ctx, p.NextFeeAt), p.NextFee)
-	if len(p.Promotions) > 0 {
-		items = append(items, portal.Item{Title: web.T(ctx, "Promotion"), Note: frame.Promotions(ctx, p.Promotions)})
-	}
-	if term := p.Plan.termText(ctx); term != "" {
-		items = append(items, portal.Item{Title: web.T(ctx, "Contract"), Note: term})
-	}
-	return items
-}
-
 func endLabel(ctx context.Context, p *HolidayPause) string {
 	if p.State == orders.PauseScheduled {
 		return web.T(ctx, "Cancel the pause")
 	}
 	return web.T(ctx, "Resume now")
-}
-
-func pauseCostItems(ctx context.Context, in NewHolidayPause, cost pauseEstimate) []portal.Item {
-	start := web.T(ctx, "Charged at the start")
-	amount, negative := strings.CutPrefix(cost.AtStart, "-")
-	if negative {
-		start = web.T(ctx, "Refunded at the start")
-	}
-	var items []portal.Item
-	if !addons.IsZero(amount) {
-		items = append(items, portal.Item{Title: start, Note: web.Day(ctx, in.From), Value: web.Money(ctx, amount, cost.Currency)})
-	}
-	end := web.T(ctx, "Charged when service resumes")
-	amount, negative = strings.CutPrefix(cost.AtEnd, "-")
-	if negative {
-		end = web.T(ctx, "Refunded by the end of the pause")
-	}
-	items = append(items, portal.Item{Title: end, Note: web.Day(ctx, in.Until), Value: web.Money(ctx, amount, cost.Currency)})
-	for _, x := range cost.AddOns {
-		title, amounts := addons.PauseText(ctx, addons.PausedAddOn(x), cost.Currency)
-		items = append(items, portal.Item{Title: title, Note: amounts})
-	}
-	if cost.Tax != "" {
-		tax := web.Money(ctx, cost.Tax, cost.Currency)
-		items = append(items, portal.Item{Title: web.T(ctx, "Tax that the invoice adds"), Value: tax})
-	}
-	return items
 }
 
 func changeTitle(ctx context.Context, p *PlanPreview) string {

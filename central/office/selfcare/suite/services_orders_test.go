@@ -210,7 +210,7 @@ func (w servicesWorld) pausesAndBars() {
 	} {
 		w.Want(bad[0], c.Refused(http.StatusBadRequest, "POST", c.route+"/pauses", object{"from": bad[1], "until": bad[2]}).Field)
 	}
-	w.Contains(c.SubmitPage(c.page+"/pause", "from", w.day(2), "until", w.day(9)).Text(), "Refunded at the start", "Schedule the pause")
+	w.Contains(c.SubmitPage(c.page+"/pause", "from", w.day(2), "until", w.day(9)).Text(), "Refund for unused days", "Schedule the pause")
 	w.twice(c, c.page+"/pause", "from", w.day(2), "until", w.day(9))
 	w.Contains(c.SubmitPage(c.page+"/pause", "from", w.day(4), "until", w.day(12)).Text(), "You have a pause in these days")
 	holiday := w.report(c, feed.ActionPause, "executed")

@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/customers/care/frame"
 	"meridian/central/office/customers/timeline"
+	"meridian/central/office/kit/change/costcard"
 	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
@@ -91,6 +92,7 @@ func standingCards(r *portal.Request, accounts ...Standing) templ.Component {
 				container = web.Live("standing", 10*time.Second)
 			}
 		}
+		parts = append(parts, when(a.NextBill != nil, inside(web.Card(web.T(r, "Next bill")), costcard.Bill(a.NextBill))))
 		parts = append(parts, buttons(web.Action{
 			Label: web.T(r, "More services"), Href: web.URL(web.Path(accountsPath, a.ID), "after", a.Next),
 			Hide: a.Next == "",

@@ -12,6 +12,7 @@ import (
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/customers/care/status"
 	"meridian/central/office/customers/timeline"
+	"meridian/central/office/kit/change"
 	"meridian/central/office/kit/readtx"
 	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/feed"
@@ -37,6 +38,7 @@ type Standing struct {
 	Next          string            `doc:"The value of after for more services." json:"next,omitempty"`
 
 	OpenItems []invoices.OpenItem `doc:"What is owed, in the order in which a payment settles it." json:"open_items,omitempty"`
+	NextBill  *change.NextBill    `doc:"The next invoice, or the next debit of a prepaid account." json:"next_bill,omitempty"`
 }
 
 // ServiceStanding says whether a service works, and why not.
@@ -108,6 +110,9 @@ func (s *service) standing(ctx context.Context, c *portal.Call, in standingReque
 
 func (s *service) recordedStanding(ctx context.Context, tx store.Tx, c *portal.Call, account string) (out Standing, err error) {
 	if out.OwnAccount, err = readAccount(ctx, tx, c, account); err != nil {
+		return out, err
+	}
+	if out.NextBill, err = change.NextBillOf(ctx, tx, s.Door, account); err != nil {
 		return out, err
 	}
 	terms, err := s.promiseTerms(ctx, tx, c, byAccount{account})

@@ -15,6 +15,7 @@ import (
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/customers/offerings/naming"
 	"meridian/central/office/customers/records"
+	"meridian/central/office/kit/change"
 	"meridian/central/office/kit/events"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
@@ -59,11 +60,12 @@ type facts struct {
 	account  records.Account
 	invoice  *invoices.Invoice
 	earlier  earlierDebt
+	nextBill *change.NextBill
 	login    string
 	offering tariff.Offering // the newest version; zero without a service
 }
 
-// onEvents queues the messages of events. Its number of statements does not depend on the number of events.
+// onEvents queues the messages of events. Only addNextBills needs statements for each event.
 func (s *Service) onEvents(ctx context.Context, tx store.Tx, list []events.Event) error {
 	list = slices.DeleteFunc(slices.Clone(list), func(e events.Event) bool { return topicOf(&e) == nil })
 	if len(list) == 0 {
@@ -82,6 +84,9 @@ func (s *Service) onEvents(ctx context.Context, tx store.Tx, list []events.Event
 	}
 	stored, err := s.storedChannels(ctx, tx)
 	if err != nil {
+		return err
+	}
+	if err := s.addNextBills(ctx, tx, all, stored); err != nil {
 		return err
 	}
 	var rows, outdated []row
@@ -201,7 +206,7 @@ func (f *facts) values(language string) map[string]string {
 				amount(d["discount"])).Replace(phrase(language, name))
 		}
 	}
-	v["effects"] = planEffects(ctx, language, d)
+	v["effects"], v["next_bill"] = planEffects(ctx, language, d), nextBillWords(ctx, language, f.nextBill)
 	if f.Kind == "plan.altered" && f.Amount > 0 {
 		rise := strings.ReplaceAll(phrase(language, "effect_rise"), "{value}", v["amount"])
 		v["effects"] = strings.TrimSpace(rise + " " + v["effects"])

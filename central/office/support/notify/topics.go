@@ -64,7 +64,7 @@ var ofEvents = []topic{
 	{"service.suspended", ordinary, warningLife, "login plan"},
 	{"service.limit_reached", ordinary, warningLife, "login plan"},
 	{"service.resumed", immediate, warningLife, "login plan"},
-	{"plan.changed", ordinary, messageLife, "login plan"},
+	{"plan.changed", ordinary, messageLife, "login plan next_bill"},
 	{"price.changed", ordinary, messageLife, "login plan amount old_price date free_exit"},
 	{"plan.retiring", ordinary, messageLife, "login plan amount old_price date discount free_exit effects"},
 	{"plan.altered", ordinary, messageLife, "login plan date effects free_exit"},

@@ -11,8 +11,6 @@ import (
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/feed"
 	"meridian/internal/web"
-
-	"github.com/a-h/templ"
 )
 
 // StateTag is a service's state in a word or two.
@@ -154,14 +152,4 @@ func Promotions(ctx context.Context, list []status.Promotion) string {
 // PromoCodeField is the input for a promotion's code.
 func PromoCodeField(ctx context.Context) web.Field {
 	return web.Field{Name: "promo_code", Label: web.T(ctx, "Promo code"), Code: true}
-}
-
-// EndingDiscounts warns of each discount that ends with a plan change.
-func EndingDiscounts(ctx context.Context, ends []status.EndingDiscount, currency string) templ.Component {
-	notices := make([]templ.Component, len(ends))
-	for i, x := range ends {
-		notices[i] = web.Notice(web.Warn, "", web.T(ctx, "The discount {name} ends. It is worth {amount} over the next year.",
-			x.Name, web.Money(ctx, x.Amount, currency)))
-	}
-	return web.Group(notices...)
 }

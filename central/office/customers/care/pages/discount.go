@@ -9,6 +9,7 @@ import (
 	"meridian/central/office/customers/care/frame"
 	"meridian/central/office/customers/care/status"
 	"meridian/central/office/customers/discounts"
+	"meridian/central/office/kit/change/costcard"
 	"meridian/central/office/kit/console"
 	"meridian/internal/web"
 )
@@ -47,7 +48,7 @@ func discountPage(r *console.Request, o *status.Overview, s *status.Service) err
 		}
 	case r.Submit(route+"/preview", in, &preview):
 		confirm := f.Confirm(web.Confirmation{Label: web.T(r, "Give the discount"), Back: true, Cancel: back})
-		return render(inside(confirm, discountWarning(r, &preview), discountFacts(r, &preview)))
+		return render(inside(confirm, discountWarning(r, &preview), discountFacts(r, &preview), costcard.View(preview.Card)))
 	}
 	d, err := liveDiscount(r, route)
 	if err != nil {
@@ -60,7 +61,7 @@ func discountPage(r *console.Request, o *status.Overview, s *status.Service) err
 		return renderAction(r, o, s, title, heldNotice(r, d), end)
 	}
 	return render(inside(f.Post(""),
-		paragraph(web.T(r, "It reduces the recurring fees that begin from now on, while the service keeps its plan.")),
+		paragraph(web.T(r, "It reduces the recurring fees that begin from now on, also after a change of plan.")),
 		f.Input(web.Field{Name: "percent", Type: "decimal", Label: web.T(r, "Percentage off"), Unit: "%"}),
 		f.Input(web.Field{Name: "amount", Type: "decimal", Label: web.T(r, "Or an amount off each period"),
 			Unit: o.Account(s.Account).Currency}),

@@ -3,7 +3,6 @@ package pages
 import (
 	"context"
 	"path"
-	"strings"
 	"time"
 
 	"github.com/a-h/templ"
@@ -15,7 +14,7 @@ import (
 	"meridian/central/office/customers/care"
 	"meridian/central/office/customers/care/frame"
 	"meridian/central/office/customers/care/status"
-	"meridian/central/office/customers/offerings/naming"
+	"meridian/central/office/kit/change/costcard"
 	"meridian/central/office/kit/console"
 	"meridian/internal/pure/feed"
 	"meridian/internal/web"
@@ -112,35 +111,19 @@ func PlanFact(ctx context.Context, label string, p status.Plan) web.Fact {
 	return web.Fact{Label: label, Value: web.Text(p.Name).WithNote(priceOf(ctx, p))}
 }
 
-// Costs shows what an order will charge, and warns if the balance does not cover it.
-func Costs(r *console.Request, customer, account string, p *care.Preview) templ.Component {
-	fact := func(label, value string) web.Fact {
-		return web.Fact{Label: label, Value: web.Text(web.Money(r, value, p.Currency)), Hide: value == ""}
-	}
-	charged, refunded := web.T(r, "Charged now"), web.T(r, "Refunded now")
-	if !p.At.IsZero() {
-		charged, refunded = web.T(r, "Charged on {date}", web.Date(r, p.At)), web.T(r, "Refunded on {date}", web.Date(r, p.At))
-	}
-	total := fact(charged, p.Total)
-	if refund, negative := strings.CutPrefix(p.Total, "-"); negative {
-		total = fact(refunded, refund)
-	}
-	pay := web.Action{
-		Label: web.T(r, "Take payment first"), Href: frame.Link(customer, "pay", "account", account, "amount", p.ToPay),
+// PayFirst leads to the payment of an amount.
+func PayFirst(r *console.Request, customer, account, amount string) web.Action {
+	return web.Action{
+		Label: web.T(r, "Take payment first"), Href: frame.Link(customer, "pay", "account", account, "amount", amount),
 		Hide: account == "" || !r.Can(access.PaymentsTake),
 	}
+}
+
+// Costs shows what an order will charge, and warns if the balance does not cover it.
+func Costs(r *console.Request, customer, account string, p *care.Preview) templ.Component {
+	pay := PayFirst(r, customer, account, p.ToPay)
 	return web.Group(
 		when(len(p.Plan.Parts) > 0, web.Notice(web.Info, "", bundles.Text(r, p.Plan.Parts))),
-		when(len(p.Lines) > 0, web.Table([]web.Column[care.PreviewLine]{
-			{Title: web.T(r, "Item"), Cell: func(l care.PreviewLine) web.Cell { return previewItem(r, l, p.Currency) }},
-			{Title: web.T(r, "Amount"), Numeric: true, Cell: func(l care.PreviewLine) web.Cell { return web.AmountCell(r, l.Amount, p.Currency) }},
-		}, p.Lines, "")),
-		web.Facts(fact(web.T(r, "Fees until then"), p.FeesUntil), total, fact(web.T(r, "Tax that the invoice adds"), p.Tax),
-			fact(web.T(r, "Deposit for equipment"), p.Deposit), fact(web.T(r, "Available now"), p.Available), fact(web.T(r, "Available afterwards"), p.Left),
-			fact(web.T(r, "Next fee, on {date}", web.Date(r, p.NextFeeAt)), p.NextFee), promotionFact(r, p.Promotions)),
-		when(p.Carried != "", web.Notice(web.Info, "",
-			web.T(r, "Unused days worth {amount} count towards the new plan's fees. They are not refunded.", web.Money(r, p.Carried, p.Currency)))),
-		frame.EndingDiscounts(r, p.Ends, p.Currency),
 		when(p.Short, web.Notice(web.Bad, web.T(r, "The balance does not cover this."),
 			web.T(r, "Logins will be refused until {amount} is paid.", web.Money(r, p.ToPay, p.Currency)), pay)),
 		limitNotice(r, customer, account, p),
@@ -150,25 +133,8 @@ func Costs(r *console.Request, customer, account string, p *care.Preview) templ.
 		when(p.Owed != "",
 			web.Notice(web.Warn, "", web.T(r, "{amount} for past service cannot be paid, and becomes a debt.",
 				web.Money(r, p.Owed, p.Currency)))),
+		when(len(p.Promotions) > 0, web.Facts(promotionFact(r, p.Promotions))), costcard.View(p.Card),
 		when(!p.Exact, smallPrint(web.T(r, "This is an estimate from the centre's records. The region computes the final amounts."))))
-}
-
-func previewItem(ctx context.Context, l care.PreviewLine, currency string) web.Cell {
-	text, period, discount := web.Join(ctx, l.Plan, naming.Of(ctx, l.Component, l.Names)), "", ""
-	if l.Kind == "refund" {
-		text = web.Join(ctx, web.T(ctx, "Refund for unused days"), l.Plan)
-	}
-	if l.To.After(l.From) {
-		period = web.T(ctx, "{from} to {to}", web.Date(ctx, l.From), web.Date(ctx, l.To))
-	}
-	if l.Discount != "" {
-		discount = web.T(ctx, "after a discount of {amount}", web.Money(ctx, l.Discount, currency))
-	}
-	counted := ""
-	if l.Counted != "" {
-		counted = web.T(ctx, "less {amount} for unused days", web.Money(ctx, l.Counted, currency))
-	}
-	return web.Text(text).WithNote(web.Join(ctx, period, discount, counted))
 }
 
 func reasonField(r *console.Request) templ.Component {
@@ -191,6 +157,10 @@ func barPage(r *console.Request, o *status.Overview, s *status.Service) error {
 		reasonField(r), dangerSubmit(title, frame.Link(o.ID, ""))))
 }
 
+func previewOf(s *status.Service, action feed.Action) string {
+	return web.URL(web.Path("/v1/subscriptions", s.ID, "order-preview"), "action", string(action), "card", "true")
+}
+
 func unbarPage(r *console.Request, o *status.Overview, s *status.Service) error {
 	if r.Submitted() {
 		if done, err := place(r, o, s, order{Action: feed.ActionUnbar}, web.T(r, "The bar is lifted.")); done {
@@ -198,7 +168,7 @@ func unbarPage(r *console.Request, o *status.Overview, s *status.Service) error 
 		}
 	}
 	var p care.Preview
-	if err := r.Get(web.URL(web.Path("/v1/subscriptions", s.ID, "order-preview"), "action", string(feed.ActionUnbar)), &p); err != nil {
+	if err := r.Get(previewOf(s, feed.ActionUnbar), &p); err != nil {
 		return err
 	}
 	title := web.T(r, "Lift the bar")
@@ -214,7 +184,7 @@ func renewPage(r *console.Request, o *status.Overview, s *status.Service) error 
 	}
 	var p care.Preview
 	title := web.T(r, "Begin the next period now")
-	err := r.Get(web.URL(web.Path("/v1/subscriptions", s.ID, "order-preview"), "action", string(feed.ActionRenew)), &p)
+	err := r.Get(previewOf(s, feed.ActionRenew), &p)
 	if fault.Is(err, fault.Conflict) {
 		return renderAction(r, o, s, title, web.Notice(web.Warn, "", r.Explain(err)))
 	}

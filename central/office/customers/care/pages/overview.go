@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/customers/care"
 	"meridian/central/office/customers/care/frame"
 	"meridian/central/office/customers/care/status"
+	"meridian/central/office/kit/change/costcard"
 	"meridian/central/office/kit/console"
 	"meridian/central/office/platform/projection"
 	"meridian/internal/web"
@@ -47,7 +48,7 @@ func overviewPage(r *console.Request) error {
 		main = append(main, inside(web.Card(web.T(r, "Traffic per day, GB")), orProblem(r, trafficErr, trafficChart(r, traffic))))
 	}
 	if r.Can(access.MoneyRead) && len(o.Accounts) > 0 {
-		main = append(main, recentCard(r, o))
+		main = append(main, nextBills(r, o), recentCard(r, o))
 	}
 	side := inside(web.Card(web.T(r, "History"), addNote(r, o)), orProblem(r, historyErr, timeline(r, o, history.Items)),
 		when(history.Next != "", web.TextButton(web.Action{Label: web.T(r, "Whole history"), Href: frame.Link(o.ID, "history")})))
@@ -132,6 +133,23 @@ func trafficChart(ctx context.Context, t projection.DailyTraffic) templ.Componen
 		}
 	}
 	return web.BarChart(chart)
+}
+
+// nextBills shows the next bill of each of the first accounts that has one.
+func nextBills(r *console.Request, o *status.Overview) templ.Component {
+	var cards []templ.Component
+	for _, account := range o.Accounts[:min(len(o.Accounts), recentAccounts)] {
+		var next care.ComingBill
+		err := r.Get(web.Path("/v1/accounts", account.ID, "next-bill"), &next)
+		title := web.T(r, "Next bill")
+		if len(o.Accounts) > 1 {
+			title = web.Join(r, title, account.Label())
+		}
+		if err != nil || next.Bill != nil {
+			cards = append(cards, inside(web.Card(title), orProblem(r, err, costcard.Bill(next.Bill))))
+		}
+	}
+	return web.Group(cards...)
 }
 
 func recentCard(r *console.Request, o *status.Overview) templ.Component {

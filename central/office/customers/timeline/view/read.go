@@ -14,6 +14,7 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/customers/offerings/naming"
 	"meridian/central/office/customers/timeline"
+	"meridian/central/office/kit/change"
 	"meridian/central/office/kit/feature"
 	"meridian/central/office/kit/readtx"
 	"meridian/internal/pure/contract"
@@ -54,8 +55,8 @@ func read(ctx context.Context, tx store.Tx, env *feature.Env, in timelineRequest
 	if err := t.readPast(ctx, tx, env, in.Periods); err != nil {
 		return t, err
 	}
-	if sub.Terminated {
-		return t, nil
+	if t.NextBill, err = change.NextBillOf(ctx, tx, env.Door, sub.Account); err != nil || sub.Terminated {
+		return t, err
 	}
 	line, err := timeline.LoadOne(ctx, tx, env, &sub)
 	if err != nil {

@@ -4,6 +4,8 @@ package view
 import (
 	"slices"
 	"time"
+
+	"meridian/central/office/kit/change"
 )
 
 // ServiceTimeline is what a service has cost, and what comes next. Amounts are at the plan's prices, so they are without
@@ -16,6 +18,8 @@ type ServiceTimeline struct {
 	Pauses       []TimelinePause  `doc:"Past, running and scheduled." json:"pauses,omitempty"`
 	Orders       []TimelineOrder  `doc:"That are still to be carried out." json:"orders,omitempty"`
 	Bills        []TimelineBill   `doc:"The next three, if each is paid on time. Usage and exit fees are not in them." json:"bills" nullable:"false"`
+
+	NextBill *change.NextBill `doc:"Of the whole account, with unbilled charges, exit fees and tax." json:"next_bill,omitempty" needs:"money:read"`
 }
 
 // TimelineFee is a charge or a refund for some time.

@@ -10,7 +10,6 @@ import (
 
 	"meridian/central/core/access"
 	"meridian/central/database/db"
-	"meridian/central/office/customers/addons"
 	"meridian/central/office/customers/addons/bundles"
 	"meridian/central/office/customers/care/frame"
 	carepages "meridian/central/office/customers/care/pages"
@@ -145,20 +144,34 @@ func costView(r *console.Request, customer, account string, p *changes.Preview) 
 		web.Notice(web.Info, web.T(r, "It will be carried out on {time}.", web.DateTime(r, p.At)),
 			web.T(r, "Nothing is charged before then, and it can be cancelled until then.")))}
 	if p.Termination != nil {
-		return web.Group(append(parts, termination.View(r, p.Termination),
+		return web.Group(append(parts, termination.View(r, p.Termination, p.Card),
 			when(p.At.IsZero() && !p.Guided, web.Notice(web.Warn, web.T(r, "This cannot be undone."),
 				web.T(r, "Open sessions are disconnected, and the login cannot be used again. To stop the service for a while, bar it."))))...)
 	}
-	parts = append(parts, addons.Notices(r, p.AddOns, p.Cost.Currency), termNotice(r, p),
+	parts = append(parts, termNotice(r, p),
 		when(p.Cost.PastDays != "", web.Notice(web.Info, "",
 			web.T(r, "{amount} of this is for the days before today.", web.Money(r, p.Cost.PastDays, p.Cost.Currency)))),
-		when(p.Waits, paragraph(web.T(r, "The paid period is not refunded, and the new plan costs no more. The change therefore waits for the period's end."))))
-	if parts = append(parts, carepages.Costs(r, customer, account, p.Cost)); p.Term != nil {
+		when(p.Waits, waitNotice(r, customer, account, p)))
+	cost := *p.Cost
+	cost.Card = p.Card
+	parts = append(parts, carepages.Costs(r, customer, account, &cost))
+	if p.Term != nil {
 		parts = append(parts,
 			paragraph(web.T(r, "The minimum term runs on until {date}. A plan change costs no fee for leaving early.",
 				web.Date(r, p.Term.EndsAt))))
 	}
 	return web.Group(parts...)
+}
+
+// waitNotice says why a plan change without a date does not start at once.
+func waitNotice(r *console.Request, customer, account string, p *changes.Preview) templ.Component {
+	if p.ToStartNow == "" {
+		return paragraph(web.T(r, "The paid period is not refunded. The change therefore waits for the period's end."))
+	}
+	amount := web.Money(r, p.ToStartNow, p.Cost.Currency)
+	return web.Notice(web.Warn, web.T(r, "The balance does not cover this."),
+		web.T(r, "The change waits for the end of the paid period. To start it now, {amount} must be paid first.", amount),
+		carepages.PayFirst(r, customer, account, p.ToStartNow))
 }
 
 func termNotice(ctx context.Context, p *changes.Preview) templ.Component {
@@ -205,9 +218,6 @@ func changePlanFlow(r *console.Request, o *status.Overview, s *status.Service) f
 					paragraph(web.T(r, "The period that is already paid keeps running, so the new plan's fee is first charged on {date}.",
 						web.Date(r, p.Cost.NextFeeAt)))),
 				when(len(s.Plan.Parts) > 0 && r.Query("part") == "", web.Notice(web.Warn, "", bundles.Leaving(r, s.Plan.Parts, p.Cost.Plan.ID))),
-				when(p.ChargedAgain != "", paragraph(web.T(r,
-					"Unused days were already credited, so {amount} is charged again.",
-					web.Money(r, p.ChargedAgain, p.Cost.Currency)))),
 				when(s.Barred, paragraph(web.T(r, "The service is barred. The new plan is charged when the bar is lifted."))))
 		},
 		done: func(made *changes.Change) error {

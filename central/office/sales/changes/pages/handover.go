@@ -146,7 +146,7 @@ func handoverView(r *console.Request, old, next *status.Overview, p *changes.Pre
 	fee, _ := money.Parse(p.Cost.NextFee) // either is absent if there is none
 	left, _ := money.Parse(p.Cost.Left)
 	return web.Group(
-		panel(web.Join(r, web.T(r, "Previous holder"), frame.Title(r, old)), termination.View(r, p.Termination)),
+		panel(web.Join(r, web.T(r, "Previous holder"), frame.Title(r, old)), termination.View(r, p.Termination, p.Card)),
 		panel(web.Join(r, web.T(r, "New holder"), frame.Title(r, next)), web.Facts(facts...), termNotice(r, p),
 			carepages.Costs(r, next.ID, r.Form.Get("account"), p.Cost),
 			when(!p.Cost.Short && left < fee, web.Notice(web.Warn, "",

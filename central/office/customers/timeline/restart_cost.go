@@ -1,0 +1,59 @@
+package timeline
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"meridian/central/base/store"
+	"meridian/central/office/kit/feature"
+	"meridian/internal/pure/contract"
+	"meridian/internal/pure/contract/addon"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+)
+
+// DueBeforeAddOn returns what an account must pay before a new add-on can start: the fees of the unpaid plan that it
+// would wait for, and of the add-ons that resume with that plan.
+func DueBeforeAddOn(
+	ctx context.Context, tx store.Tx, env *feature.Env, account string, addOn *tariff.Offering,
+) (sum money.Amount, _ error) {
+	if account == "" || len(addOn.Requires) == 0 {
+		return 0, nil
+	}
+	subs, err := env.DB.Accounts(tx).SubscriptionsOf(ctx, account)
+	if err != nil {
+		return 0, fmt.Errorf("list the services of account %s: %w", account, err)
+	}
+	lines, err := Load(ctx, tx, env, subs)
+	if err != nil {
+		return 0, err
+	}
+	const sold = "new"
+	services := []addon.Service{{ID: sold, Offering: addOn}}
+	for i := range subs {
+		if l := lines[subs[i].ID]; l != nil {
+			services = append(services, addon.Service{ID: l.ID, Offering: l.Held(), Stopped: l.lapsed})
+		}
+	}
+	waiting := addon.Suspended(services)
+	i := slices.IndexFunc(waiting, func(d addon.Dependent) bool { return d.ID == sold })
+	if i < 0 {
+		return 0, nil
+	}
+	resuming := []string{waiting[i].Plan}
+	for _, d := range waiting {
+		if d.Plan == waiting[i].Plan && d.ID != sold {
+			resuming = append(resuming, d.ID)
+		}
+	}
+	for _, id := range resuming {
+		e, err := lines[id].Estimate(Order{Action: feed.ActionUnbar}, 0)
+		if err != nil {
+			return 0, err
+		}
+		sum += contract.Total(e.Opening)
+	}
+	return sum, nil
+}
