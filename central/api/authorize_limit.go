@@ -43,6 +43,10 @@ type HeldRequest struct {
 	Object      string            `json:"object,omitempty"`       // what the amount is for, if not for an account
 	Used        money.Amount      `json:"used,omitempty"`         // of Limit, earlier that day
 	AllAccounts bool              `json:"all_accounts,omitempty"` // Limit is the sender's total over all accounts
+
+	About []string `json:"about,omitempty"` // its subjects; see Concerns
+	Gifts []Gift   `json:"gifts,omitempty"`
+	Rules []string `json:"rules,omitempty"` // of approval, which it has met
 }
 
 func (h HeldRequest) limit() access.Permission { return cmp.Or(h.LimitOf, h.Permission) }
@@ -60,6 +64,9 @@ func (h HeldRequest) Field(name string) string {
 	return cmp.Or(fieldsOf(request{body: h.Body}).inBody(name)...)
 }
 
+// Values returns the request's body as maps, lists, texts and json.Number. It is nil for an upload.
+func (h HeldRequest) Values() any { return fieldsOf(request{body: h.Body}).body }
+
 // acceptedBody is the response, with status 202, to a request that waits for approval.
 type acceptedBody struct {
 	Proposal *proposalBody `json:"proposal"`
@@ -71,6 +78,7 @@ type overLimitError struct {
 	demand demand
 	amount money.Amount // of the whole request
 	held   any
+	tried  attempt
 }
 
 func (*overLimitError) Error() string { return "the amount is above the limit" }
@@ -83,16 +91,19 @@ func (a *API) change(r *http.Request, route *Route, req request, record access.A
 	}
 	d := route.demandOf(req)
 	var second demand
+	var tried attempt
 	answer, err := a.once(r, req, record, func(ctx context.Context, tx store.Tx, req request) (outcome, error) {
 		if err := a.admit(ctx, tx, route, req.user, d); err != nil {
 			return outcome{}, err
 		}
 		collecting, asks := access.CollectAsks(ctx)
-		did, values, err := metered(collecting, tx, route, req, d.permission)
+		did, m, err := metered(collecting, tx, route, req, d.permission)
 		if err != nil {
 			return did, err
 		}
-		if second = d.of(did.approver).asking(route, *asks); did.second {
+		values := m.values
+		second, tried = d.of(did.approver).asking(route, *asks), attempt{m, *asks}
+		if did.second {
 			return did, errTried
 		}
 		allowance := a.AllowanceOf(req.user)
@@ -101,15 +112,19 @@ func (a *API) change(r *http.Request, route *Route, req request, record access.A
 		case err != nil:
 			return did, err
 		case !within:
-			return did, &overLimitError{excess, second, sumUnder(excess.Limit, values), did.held}
+			return did, &overLimitError{excess, second, sumUnder(excess.Limit, values), did.held, tried}
 		case len(*asks) > 0:
 			second.permission = access.BalancesAdjust
 			return did, errTried
+		case len(m.gifts) > 0: // otherwise it would be given again when the one that waits is approved
+			if err := a.refuseRepeat(ctx, tx, heldOf(route, req).identity()); err != nil {
+				return did, err
+			}
 		}
 		return did, allowance.Save(ctx, tx)
 	})
 	if errors.Is(err, errTried) {
-		return a.proposeRequest(r, route, req, record, second)
+		return a.proposeRequest(r, route, req, record, second, tried)
 	}
 	over, is := errors.AsType[*overLimitError](err)
 	if !is {
@@ -122,12 +137,11 @@ func (a *API) change(r *http.Request, route *Route, req request, record access.A
 
 // hold stores a request as a proposal.
 func (a *API) hold(ctx context.Context, tx store.Tx, route *Route, req request, over *overLimitError) (outcome, error) {
-	held := HeldRequest{
-		Route: route.Pattern(), Path: map[string]string{}, Query: req.query, Body: req.body,
-		Summary:    cmp.Or(over.demand.summary, route.Summary),
-		Permission: over.demand.permission, Refs: over.demand.refs, Account: over.Account, Amount: over.amount, Limit: over.Most, Currency: over.Currency,
-		LimitOf: over.Limit, Object: over.Object, Used: over.Used, AllAccounts: over.AllAccounts,
-	}
+	held := heldOf(route, req)
+	held.describe(route, over.demand, over.tried)
+	held.Account, held.Amount, held.Limit, held.Currency = over.Account, over.amount, over.Most, over.Currency
+	held.LimitOf, held.Object, held.Used, held.AllAccounts = over.Limit, over.Object, over.Used, over.AllAccounts
+	held.Summary = cmp.Or(over.demand.summary, route.Summary)
 	if route.MaxBody > MaxBody || hasSecret(fieldsOf(req).body) {
 		return outcome{}, fault.New(fault.Forbidden, route.Amount, over.Amount.String(), "the amount is above your limit of "+held.Limit.String()+
 			", and an import or a request with a password cannot wait for approval", "ask a colleague with a higher limit, or send the amount by itself")
@@ -137,9 +151,6 @@ func (a *API) hold(ctx context.Context, tx store.Tx, route *Route, req request, 
 		if held.Body, err = json.Marshal(over.held); err != nil {
 			return outcome{}, fmt.Errorf("encode the request: %w", err)
 		}
-	}
-	for _, m := range pathParameter.FindAllStringSubmatch(route.Path, -1) {
-		held.Path[m[1]] = req.path(m[1])
 	}
 	if held.Account != "" {
 		account, err := a.Accounts.Account(ctx, tx, "account", held.Account)
@@ -167,7 +178,7 @@ func (a *API) hold(ctx context.Context, tx store.Tx, route *Route, req request, 
 	if err != nil {
 		return outcome{}, fmt.Errorf("encode the request: %w", err)
 	}
-	p, err := a.Approvals.ProposeTx(ctx, tx, req.user.Operator, OverLimit, body, "", held.says(req.user.Login))
+	p, err := a.keep(ctx, tx, req.user, OverLimit, body, "", held.says(req.user.Login))
 	return outcome{object: "proposal/" + p.ID, after: acceptedBody{proposalOf(p)}, accepted: true}, err
 }
 
@@ -230,12 +241,12 @@ func (a *API) release(ctx context.Context, tx store.Tx, approver *Call, p approv
 	} else if err != nil {
 		return outcome{}, err
 	}
-	did, values, err := metered(access.WithPrincipal(ctx, sender), tx, route, req, held.Permission)
+	did, m, err := metered(access.WithPrincipal(ctx, sender), tx, route, req, held.Permission)
 	if err != nil {
 		return outcome{}, err
 	}
 	// A request may leave its amount to a default or to the account's state, which can change while it waits.
-	if now := sumUnder(held.limit(), values); p.Action == OverLimit && now > held.Amount {
+	if now := sumUnder(held.limit(), m.values); p.Action == OverLimit && now > held.Amount {
 		return outcome{},
 			fault.New(fault.Conflict, "id", p.ID, "the request would now move "+now.String()+
 				", more than was asked for", "reject it, and have it sent again")

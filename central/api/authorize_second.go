@@ -20,30 +20,32 @@ var errTried = errors.New("the request needs a second person")
 // changeByTwo stores a valid request as a proposal. While dual approval is waived, it also carries the request out.
 func (a *API) changeByTwo(r *http.Request, route *Route, req request, record access.Answer) (access.Answer, error) {
 	d := route.demandOf(req)
+	var tried attempt
 	answer, err := a.once(r, req, record, func(ctx context.Context, tx store.Tx, req request) (outcome, error) {
 		if err := a.admit(ctx, tx, route, req.user, d); err != nil {
 			return outcome{}, err
 		}
-		if _, err := route.write(ctx, tx, req); err != nil {
+		_, m, err := metered(ctx, tx, route, req, d.permission)
+		if err != nil {
 			return outcome{}, err
 		}
+		tried.meter = m
 		return outcome{}, errTried
 	})
 	if !errors.Is(err, errTried) {
 		return answer, err
 	}
-	return a.proposeRequest(r, route, req, record, d)
+	return a.proposeRequest(r, route, req, record, d, tried)
 }
 
 // proposeRequest stores a request as a DualApproval proposal.
-func (a *API) proposeRequest(r *http.Request, route *Route, req request, record access.Answer, d demand) (access.Answer, error) {
-	held := HeldRequest{
-		Route: route.Pattern(), Path: map[string]string{}, Query: req.query, Body: req.body, Summary: route.Summary,
-		Permission: d.permission, Refs: d.refs,
-	}
+func (a *API) proposeRequest(
+	r *http.Request, route *Route, req request, record access.Answer, d demand, tried attempt,
+) (access.Answer, error) {
+	held := heldOf(route, req)
+	held.describe(route, d, tried)
 	says := []string{route.Summary}
 	for _, m := range pathParameter.FindAllStringSubmatch(route.Path, -1) {
-		held.Path[m[1]] = req.path(m[1])
 		says[0] += ": " + req.path(m[1])
 	}
 	if d.summary != "" {

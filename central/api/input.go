@@ -187,6 +187,7 @@ func plainly(expected string) (message, remedy string) {
 		{"expected number <= ", "the number is too large", "use at most %s"},
 		{"expected array length >= ", "the list is too short", "give at least %s"},
 		{"expected array length <= ", "the list is too long", "give at most %s"},
+		{"expected string to be ", "the text has the wrong form", "use %s"},
 		{"expected value to be one of ", "the value is not one of the choices", "use one of %s"},
 	} {
 		if rest, ok := strings.CutPrefix(expected, rule.prefix); ok {

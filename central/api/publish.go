@@ -26,12 +26,13 @@ type proposalBody struct {
 	DecidedBy  string   `json:"decided_by,omitempty"`
 	DecidedAt  string   `json:"decided_at,omitempty"`
 	Outcome    string   `json:"outcome,omitempty"`
+	Answer     string   `doc:"The decider's reason." json:"answer,omitempty"`
 	Waived     string   `json:"waived,omitempty"` // why no second admin approved it
 }
 
 func proposalOf(p approvals.Proposal) *proposalBody {
 	b := &proposalBody{ID: p.ID, Action: p.Action, Says: p.Says, Reason: p.Reason, ProposedBy: p.ProposedBy, ProposedAt: instant(p.ProposedAt),
-		DecidedBy: p.DecidedBy, DecidedAt: instant(p.DecidedAt), Outcome: string(p.Outcome)}
+		DecidedBy: p.DecidedBy, DecidedAt: instant(p.DecidedAt), Outcome: string(p.Outcome), Answer: p.Answer}
 	if p.Waived() {
 		b.Waived = waiverReason
 	}
@@ -178,7 +179,7 @@ func (a *API) decide(ctx context.Context, tx store.Tx, c *Call, in DecideRequest
 	if in.Outcome != approvals.Approved && in.Outcome != approvals.Rejected {
 		return decidedBody{}, fault.Bad("outcome", string(in.Outcome), "unknown outcome", "use approved or rejected")
 	}
-	p, err := a.decideOn(ctx, tx, c, in.ID, in.Outcome)
+	p, err := a.decideOn(ctx, tx, c, in)
 	if err != nil {
 		return decidedBody{}, err
 	}

@@ -66,7 +66,7 @@ func testZeroPrice(t *testing.T, c *client) {
 	c.post(201, "/v1/offerings", adminToken, offering)
 	out = c.post(201, "/v1/offerings", adminToken, strings.Replace(offering, "1.00 per GB", "0 per GB", 1))
 	p = out["proposal"].(map[string]any)
-	c.post(201, "/v1/proposals/decide", adminToken, `{"id":"`+p["id"].(string)+`","outcome":"rejected"}`)
+	c.post(201, "/v1/proposals/decide", adminToken, `{"id":"`+p["id"].(string)+`","outcome":"rejected","reason":"not now"}`)
 	if n := versions(c); n != 2 || openProposals(c) != 0 {
 		t.Errorf("after a proposal was taken back: %d versions", n)
 	}

@@ -128,6 +128,7 @@ type RemoveNASRequest struct {
 type DecideRequest struct {
 	ID      string            `json:"id"`
 	Outcome approvals.Outcome `json:"outcome"`
+	Reason  string            `doc:"For the proposer. Required to reject another user's proposal. Leave personal data out." json:"reason,omitempty"`
 }
 
 // ResealRequest is the request to encrypt a region's credentials again.

@@ -28,12 +28,14 @@ type Value struct {
 type meter struct {
 	permission access.Permission // of the request
 	values     []Value
+	gifts      []Gift
+	subjects   []string
 }
 
 type meterKey struct{}
 
-// metered runs a route's write, and returns the values that it has created.
-func metered(ctx context.Context, tx store.Tx, route *Route, req request, permission access.Permission) (outcome, []Value, error) {
+// metered runs a route's write, and returns what it has created.
+func metered(ctx context.Context, tx store.Tx, route *Route, req request, permission access.Permission) (outcome, *meter, error) {
 	m := &meter{permission: permission}
 	did, err := route.write(context.WithValue(ctx, meterKey{}, m), tx, req)
 	if did.moved != nil {
@@ -43,7 +45,7 @@ func metered(ctx context.Context, tx store.Tx, route *Route, req request, permis
 	if permission == access.RegionsManage { // recovery books what regions have done, under approvals of its own
 		m.values = nil
 	}
-	return did, m.values, err
+	return did, m, err
 }
 
 // unmetered is the context of work that a second person has approved.

@@ -27,7 +27,7 @@ func (a *API) waived(ctx context.Context, tx store.Tx) (bool, error) {
 func (a *API) propose(
 	ctx context.Context, tx store.Tx, c *Call, action string, body []byte, reason string, says []string,
 ) (p approvals.Proposal, did *outcome, err error) {
-	if p, err = a.Approvals.ProposeTx(ctx, tx, c.User.Operator, action, body, reason, says); err != nil {
+	if p, err = a.keep(ctx, tx, c.User, action, body, reason, says); err != nil {
 		return p, nil, err
 	}
 	waived, err := a.waived(ctx, tx)
@@ -43,15 +43,15 @@ func (a *API) propose(
 }
 
 // decideOn records a decision. The only admin may approve a proposal made before the waiver was set.
-func (a *API) decideOn(ctx context.Context, tx store.Tx, c *Call, id string, decision approvals.Outcome) (approvals.Proposal, error) {
-	p, err := a.mayDecide(ctx, tx, c.User, id, decision)
+func (a *API) decideOn(ctx context.Context, tx store.Tx, c *Call, in DecideRequest) (approvals.Proposal, error) {
+	p, err := a.mayDecide(ctx, tx, c.User, in.ID, in.Outcome)
 	switch {
 	case err != nil:
 		return approvals.Proposal{}, err
-	case p.Proposer == c.User.ID && p.Outcome == "" && decision == approvals.Approved:
-		return a.approveAlone(ctx, tx, c, id)
+	case p.Proposer == c.User.ID && p.Outcome == "" && in.Outcome == approvals.Approved:
+		return a.approveAlone(ctx, tx, c, in.ID)
 	}
-	return a.Approvals.DecideTx(ctx, tx, c.User.Operator, id, decision)
+	return a.Approvals.DecideTx(ctx, tx, c.User.Operator, in.ID, in.Outcome, in.Reason)
 }
 
 // approveAlone approves the caller's own proposal and writes the waiver to the audit log.

@@ -120,6 +120,9 @@ func (s *Service) CreateUserTx(ctx context.Context, tx store.Tx, in NewUser) (be
 	before, err = s.find(ctx, tx, "", in.Login)
 	switch {
 	case errors.Is(err, store.ErrNotFound):
+		if err := s.refuseLookalike(ctx, tx, in.Login); err != nil {
+			return before, after, err
+		}
 		after = Operator{ID: s.newID(), Login: in.Login, CreatedAt: s.now().UnixMicro()}
 	case err != nil:
 		return before, after, err
@@ -141,6 +144,17 @@ func (s *Service) CreateUserTx(ctx context.Context, tx store.Tx, in NewUser) (be
 		}
 	}
 	return before, after, nil
+}
+
+// refuseLookalike refuses a new login that readers of the audit log would take for another user's, even a disabled one's.
+func (s *Service) refuseLookalike(ctx context.Context, tx store.Tx, login string) error {
+	all, err := s.stores(tx).Operators(ctx)
+	for i := range all {
+		if strings.EqualFold(all[i].Login, login) {
+			return fault.New(fault.Exists, "login", login, "another user's login differs only in letter case", "choose another login")
+		}
+	}
+	return err
 }
 
 // ChangeUserTx changes a staff user. An admin of all regions is always left. If ctx has a Principal,

@@ -31,6 +31,17 @@ const (
 	PaidFor      = AdjustmentKind(buckets.PaidFor) // the payer's side of PaidBy
 )
 
+// ExitFee debits an account for leaving within a minimum term. It is collected, invoiced and booked as a ManualCharge.
+const ExitFee AdjustmentKind = "exit_fee"
+
+// claim is the kind of claim that a debit makes.
+func (k AdjustmentKind) claim() buckets.ClaimKind {
+	if k == ExitFee {
+		return buckets.ManualCharge
+	}
+	return buckets.ClaimKind(k)
+}
+
 // Kinds that credit an account. None earns a top-up bonus.
 const (
 	ManualCredit AdjustmentKind = "manual_credit"
@@ -77,7 +88,7 @@ func (k AdjustmentKind) creditedFrom() string {
 }
 
 // IsDebit reports whether the kind lowers the balance.
-func (k AdjustmentKind) IsDebit() bool { return buckets.ClaimKind(k).Counterpart() != "" }
+func (k AdjustmentKind) IsDebit() bool { return k.claim().Counterpart() != "" }
 
 // Valid reports whether k is a kind of adjustment.
 func (k AdjustmentKind) Valid() bool { return k.IsDebit() || k.creditedFrom() != "" }
@@ -216,10 +227,14 @@ func (s *Service) adjust(ctx context.Context, tx store.Tx, st ledger.MovementSto
 		}
 		if a.Kind.IsDebit() {
 			c := buckets.Claim{
-				ID: m.ID, Bucket: state.ID, Account: a.Account, Unit: state.Unit, Kind: buckets.ClaimKind(a.Kind),
+				ID: m.ID, Bucket: state.ID, Account: a.Account, Unit: state.Unit, Kind: a.Kind.claim(),
 				Amount: int64(a.Amount), At: w.now, Reason: a.Reason,
 			}
-			state.Claims, w.claims, w.journals = append(state.Claims, c), append(w.claims, c), append(w.journals, c.Owed())
+			owed := c.Owed()
+			if a.Kind == ExitFee {
+				owed.Kind = m.Kind
+			}
+			state.Claims, w.claims, w.journals = append(state.Claims, c), append(w.claims, c), append(w.journals, owed)
 			taken[a.Account] += a.Amount
 			continue
 		}

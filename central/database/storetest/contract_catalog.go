@@ -61,14 +61,14 @@ func testProposals(t *testing.T, open Opener) {
 	ann, bob := access.Operator{ID: "ann", Login: "ann@desk"}, access.Operator{ID: "bob", Login: "bob@desk"}
 	propose := func() (p approvals.Proposal) {
 		w.must(w.Backend.Do(w.Ctx, "propose", func(ctx context.Context, tx store.Tx) (err error) {
-			p, err = w.Approvals.ProposeTx(ctx, tx, ann, approvals.Publish, []byte("id: x"), "the minister comes", []string{"x: is new"})
+			p, err = w.Approvals.ProposeTx(ctx, tx, ann, approvals.Publish, []byte("id: x"), "the minister comes", []string{"x: is new"}, "offerings/x")
 			return err
 		}))
 		return p
 	}
 	decide := func(by access.Operator, id string, outcome approvals.Outcome) (p approvals.Proposal, err error) {
 		err = w.Backend.Do(w.Ctx, "decide", func(ctx context.Context, tx store.Tx) (err error) {
-			p, err = w.Approvals.DecideTx(ctx, tx, by, id, outcome)
+			p, err = w.Approvals.DecideTx(ctx, tx, by, id, outcome, "not yet")
 			return err
 		})
 		return p, err
@@ -97,6 +97,10 @@ func testProposals(t *testing.T, open Opener) {
 		t.Errorf("taken back: %v", err)
 	}
 	w.must(w.Backend.Do(w.Ctx, "decide again", func(ctx context.Context, tx store.Tx) error {
+		about, err := w.Approvals.AboutTx(ctx, tx, 10, "offerings/x", "offerings/y")
+		if err != nil || len(about) != 3 || about[0].ID != third.ID || about[1].Answer != "not yet" {
+			t.Errorf("the proposals about x are %+v, %v", about, err)
+		}
 		p.Outcome = approvals.Rejected
 		if err := w.Backend.Approvals(tx).Decide(ctx, p); !errors.Is(err, store.ErrConflict) {
 			t.Errorf("decided twice at one moment: %v", err)

@@ -283,6 +283,10 @@ func (c *ctl) proposals() *cobra.Command {
 		d := api.DecideRequest{Outcome: outcome}
 		cmd := &cobra.Command{Use: use + " ID", Short: short, Args: cobra.ExactArgs(1), Example: "  meridian ctl proposal " + use + " PROPOSAL_ID --dir .demo"}
 		cmd.PreRun = func(_ *cobra.Command, args []string) { d.ID = args[0] }
+		if outcome == approvals.Rejected {
+			cmd.Example += ` --reason "the customer has had this credit"`
+			cmd.Flags().StringVar(&d.Reason, "reason", "", "why, for the person who asked; not needed for your own proposal")
+		}
 		c.write(cmd, "/v1/proposals/decide", &d)
 		return cmd
 	}

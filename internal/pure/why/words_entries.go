@@ -72,6 +72,7 @@ func englishEntries() entryWords {
 			"opening_debt":    "A debt of {amount} was imported from the previous billing system. Payments clear it first.",
 
 			"manual_charge":    "{amount} was charged: {reason}.",
+			"exit_fee":         "An exit fee of {amount} was charged.",
 			"late_fee":         "A late fee of {amount} was charged: {reason}.",
 			"invoice_tax":      "Tax of {amount} was added to net prices: {reason}.",
 			"debit_note":       "A debit note charged {amount}: {reason}.",
@@ -159,6 +160,7 @@ func russianEntries() entryWords {
 			"opening_debt":    "Долг {amount} перенесён из прежней биллинговой системы. Платежи сначала погашают его.",
 
 			"manual_charge":    "Начислено {amount}: {reason}.",
+			"exit_fee":         "Начислена плата за досрочное расторжение: {amount}.",
 			"late_fee":         "Начислена пеня {amount}: {reason}.",
 			"invoice_tax":      "К ценам без налога добавлен налог {amount}: {reason}.",
 			"debit_note":       "По дебет-ноте начислено {amount}: {reason}.",
@@ -246,6 +248,7 @@ func arabicEntries() entryWords {
 			"opening_debt":    "نُقل دين قدره {amount} من نظام الفوترة السابق. تسدده الدفعات أولاً.",
 
 			"manual_charge":    "خُصم مبلغ {amount}: {reason}.",
+			"exit_fee":         "فُرضت رسوم إنهاء مبكر قدرها {amount}.",
 			"late_fee":         "فُرضت غرامة تأخير قدرها {amount}: {reason}.",
 			"invoice_tax":      "أُضيفت ضريبة قدرها {amount} إلى الأسعار الصافية: {reason}.",
 			"debit_note":       "خُصم {amount} بإشعار مدين: {reason}.",

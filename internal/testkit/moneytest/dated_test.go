@@ -81,7 +81,7 @@ func TestAnOrderCountsFromItsDate(t *testing.T) {
 	w.post("/v1/users/leaver/disable", object{})
 	c.post("/v1/users", object{"login": "last", "role": "admin", "new_token": true}, &made)
 	clerk = &client{url: c.url, token: made.Token}
-	clerk.mass(object{"action": "terminate", "when": "2028-04-30", "caused_by": "operator"}, "subscriptions", "too-late")
+	held := clerk.mass(object{"action": "terminate", "when": "2028-04-30", "caused_by": "operator"}, "subscriptions", "too-late")
 	w.must(clerk.err)
 	c.mass(object{"action": "terminate", "when": "2028-04-30", "caused_by": "operator"}, "subscriptions", "late-end")
 	c.mass(object{"action": "change_plan", "offering": "home", "when": "period_end"}, "subscriptions", "imposed")
@@ -103,6 +103,9 @@ func TestAnOrderCountsFromItsDate(t *testing.T) {
 	w.moveTo(april(31, 3, 0))
 	w.setCut(false)
 	w.moveTo(april(33, 3, 0))
+	var shown struct{ State, Problem string }
+	c.get("/v1/mass-changes/"+held.ID, &shown)
+	c.want("a held change that the region has carried out", shown.State+shown.Problem, "done")
 
 	for id, want := range map[string]string{
 		"notice": "-30.00", "late-notice": "-30.00", "stays": "-90.00", "too-late": "-60.00",

@@ -16,14 +16,16 @@ func TestTheDiscountPageGivesShowsAndEndsADiscount(t *testing.T) {
 	defer b.Close()
 	b.Open(page)
 	b.Fill("Percentage off", "10")
-	b.Fill("Last day", "2028-12-31")
+	b.Fill("Last day", "2028-12-15") // December is reduced as a whole
 	b.Fill("Reason", "Loyal")
 	b.Click("Preview")
 	b.Click("Give the discount")
 	b.See("The discount was given.")
 
+	b.Open("/console/customers/ann/service?service=ann")
+	b.See("Personal discount until 31 Dec")
 	b.Open(page)
-	b.See("10%", "Loyal")
+	b.See("10%", "Loyal", "Discounted until 31 Dec")
 	b.Check("discount-given")
 	b.Click("End the discount")
 	b.See("The discount has ended.")
@@ -32,4 +34,5 @@ func TestTheDiscountPageGivesShowsAndEndsADiscount(t *testing.T) {
 
 	w.moveTo(april(30, 9, 0).AddDate(0, 0, 2))
 	c.want("May's fee, without the discount", paidAhead-c.balance(c.id), "35.70")
+	c.asksAndIsAnswered(b)
 }

@@ -46,7 +46,7 @@ func TestWhatFollowsFromAThingGoesWithIt(t *testing.T) {
 		{"days": 3, "action": "terminate"},
 	}})
 	later := []func(){w.exitFees(), w.lateFees(), w.reratedInvoice(), w.callCredit(), w.twoUnpaidInvoices(), w.freeExit(), w.imposedEnds(),
-		w.imposedEndOfCarriedDays(), w.addOnEndedByAMove()}
+		w.imposedEndOfCarriedDays(), w.addOnEndedByAMove(), w.restoringPayments()}
 	w.advance(object{"to": "2028-01-07T09:00:00+01:00"})
 	for _, check := range later {
 		check()

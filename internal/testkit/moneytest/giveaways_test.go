@@ -291,6 +291,7 @@ func (g *givers) leaveWorkBehind() (check func()) {
 		c := g.of["dropped"]
 		c.awaitMass(changes["dropped"], func() bool { return true })
 		c.want("the change that nobody adopted", changes["dropped"].Notes, "[{its user was disabled, and nobody adopted the change}]")
+		c.want("its state", changes["dropped"].State, "cancelled")
 		balances := []amount{c.balance("adopted"), c.balance("adopted-row"), c.balance("dropped"), c.balance("dropped-row")}
 		c.want("21 days of April, and May", balances, "[-57.12 -57.12 -60.69 -60.69]")
 		g.await("the end of the alarm", func() bool { return !g.alarmed() })

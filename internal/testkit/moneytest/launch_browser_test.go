@@ -69,7 +69,7 @@ func TestABundleWithAPromotionFromTheFormToItsInvoices(t *testing.T) {
 	fill("Code", s.signInCode())
 	b.Click("Sign in")
 	b.Open("/my/services/anna/plan")
-	b.See(name + " until 1 May: 24.95 EUR, then 49.90 EUR")
+	b.See(name + " until 30 Apr: 24.95 EUR, then 49.90 EUR")
 	b.Click("Choose Home bundle")
 	fill("Promo code", "WRONG")
 	b.Click("Apply the code")
@@ -78,7 +78,7 @@ func TestABundleWithAPromotionFromTheFormToItsInvoices(t *testing.T) {
 	b.Click("Change to Home bundle")
 	s.settle()
 	b.Open("/my")
-	b.See(name + " until 1 May: 24.95 EUR, then 49.90 EUR")
+	b.See(name + " until 30 Apr: 24.95 EUR, then 49.90 EUR")
 
 	b.Open("/console/catalog")
 	b.Click("Promotions")

@@ -202,7 +202,7 @@ func decliningExitFee(e *example) {
 		"login": c.id, "password": "secret", "region": mainRegion}, &sold)
 	e.on("2027-03-10")
 	c.do("/v1/terminations", object{"subscriptions": []string{sold.Subscription}, "reason": "moving"}, nil)
-	e.says("A fee of 120.00 for 12 months is %s during the third month.", -one(e, c.statementLines("manual_charge")))
+	e.says("A fee of 120.00 for 12 months is %s during the third month.", -one(e, c.statementLines("exit_fee")))
 }
 
 func (c *customer) statementLines(kind string) (sums []amount) {

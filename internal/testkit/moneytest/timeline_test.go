@@ -155,6 +155,7 @@ func (c *customer) looksAtTheTimeline() {
 	b.Open("/console/customers/" + c.id + "/service?service=" + c.id)
 	rows := []string{"Paused", "Refund of unused days", c.invoice.Number, "New plan: big", "20.00", "62.00"}
 	b.See(rows...)
+	b.See("At the customer's request · Entered by admin")
 	b.Check("service-timeline")
 	b.Click(c.invoice.Number)
 	c.want("the period's link", strings.Contains(b.Path(), c.invoice.ID+"/lines/"), "true")
@@ -163,6 +164,7 @@ func (c *customer) looksAtTheTimeline() {
 	b.Resize(375, 740)
 	b.Open("/my/services/" + c.id)
 	b.See(rows...)
+	b.NotSee("Entered by")
 	b.Check("self-care-timeline")
 	b.Click("New plan: big")
 	c.want("the change's link", strings.HasPrefix(b.Path(), "/my/scheduled"), "true")

@@ -11,7 +11,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
+	"unicode/utf8"
 
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
@@ -61,15 +63,18 @@ type Proposal struct {
 	DecidedBy string
 	DecidedAt int64
 	Outcome   Outcome
+	Answer    string // the decider's reason
 }
 
 // Store keeps proposals, for ever.
 type Store interface {
-	// Insert adds a proposal; store.ErrExists when the id is taken.
-	Insert(ctx context.Context, p Proposal) error
+	// Insert adds a proposal with the distinct subjects that it is about; store.ErrExists when the id is taken.
+	Insert(ctx context.Context, p Proposal, subjects []string) error
+	// About lists the proposals with one of some subjects, the waiting ones first and then the newest, at most limit.
+	About(ctx context.Context, subjects []string, limit int) ([]Proposal, error)
 	// Get reads one, store.ErrNotFound when there is none.
 	Get(ctx context.Context, id string) (Proposal, error)
-	// Decide writes decider, time and outcome of an open one; store.ErrConflict when
+	// Decide writes decider, time, outcome and answer of an open one; store.ErrConflict when
 	// it was decided before.
 	Decide(ctx context.Context, p Proposal) error
 	// Open lists those that were proposed at an instant or later and wait, by (proposed, id),
@@ -90,8 +95,10 @@ func New(runner store.Runner, stores func(store.Tx) Store, now func() time.Time,
 	return &Service{runner: runner, stores: stores, now: now, newID: newID}
 }
 
-// ProposeTx keeps a request until another operator decides.
-func (s *Service) ProposeTx(ctx context.Context, tx store.Tx, by access.Operator, action string, body []byte, reason string, says []string) (Proposal, error) {
+// ProposeTx keeps a request until another operator decides. AboutTx finds it by its subjects.
+func (s *Service) ProposeTx(
+	ctx context.Context, tx store.Tx, by access.Operator, action string, body []byte, reason string, says []string, subjects ...string,
+) (Proposal, error) {
 	if len(reason) > maxText {
 		return Proposal{}, fault.Bad("reason", reason[:maxText], "the reason is too long", fmt.Sprintf("use at most %d bytes", maxText))
 	}
@@ -103,7 +110,7 @@ func (s *Service) ProposeTx(ctx context.Context, tx store.Tx, by access.Operator
 		return Proposal{}, fault.New(fault.Conflict, "", "", fmt.Sprintf("too many proposals are waiting for approval: %d", len(open)), "approve or reject some of them first")
 	}
 	p := Proposal{ID: s.newID(), Action: action, Body: body, Says: says, Reason: reason, Proposer: by.ID, ProposedBy: by.Login, ProposedAt: s.now().UnixMicro()}
-	if err := s.stores(tx).Insert(ctx, p); err != nil {
+	if err := s.stores(tx).Insert(ctx, p, slices.Compact(slices.Sorted(slices.Values(subjects)))); err != nil {
 		return Proposal{}, fmt.Errorf("keep proposal %s: %w", p.ID, err)
 	}
 	return p, nil
@@ -121,22 +128,26 @@ func (s *Service) WaitingTx(ctx context.Context, tx store.Tx, kind func(Proposal
 	return Proposal{}, false, nil
 }
 
-// DecideTx approves or rejects a proposal. Nobody approves his own; he may take it
-// back by rejecting it. The caller carries an approved one out.
-func (s *Service) DecideTx(ctx context.Context, tx store.Tx, by access.Operator, id string, outcome Outcome) (Proposal, error) {
-	return s.decide(ctx, tx, by, id, outcome, false)
+// DecideTx approves or rejects a proposal. Its proposer cannot approve it, but may take it back by rejecting it.
+// Anybody else's rejection needs an answer. The caller carries an approved one out.
+func (s *Service) DecideTx(
+	ctx context.Context, tx store.Tx, by access.Operator, id string, outcome Outcome, answer string,
+) (Proposal, error) {
+	return s.decide(ctx, tx, by, id, outcome, strings.TrimSpace(answer), false)
 }
 
 // ApproveAloneTx approves a proposal even if by made it. The caller has checked that dual approval
 // is waived, and carries the proposal out.
 func (s *Service) ApproveAloneTx(ctx context.Context, tx store.Tx, by access.Operator, id string) (Proposal, error) {
-	return s.decide(ctx, tx, by, id, Approved, true)
+	return s.decide(ctx, tx, by, id, Approved, "", true)
 }
 
 // Waived reports whether the proposal was approved by its own proposer.
 func (p *Proposal) Waived() bool { return p.Outcome == Approved && p.Decider == p.Proposer }
 
-func (s *Service) decide(ctx context.Context, tx store.Tx, by access.Operator, id string, outcome Outcome, alone bool) (Proposal, error) {
+func (s *Service) decide(
+	ctx context.Context, tx store.Tx, by access.Operator, id string, outcome Outcome, answer string, alone bool,
+) (Proposal, error) {
 	p, err := s.stores(tx).Get(ctx, id)
 	if errors.Is(err, store.ErrNotFound) {
 		return p, fault.Missing("id", id, "the proposal", "check the id in the list of pending proposals")
@@ -152,7 +163,12 @@ func (s *Service) decide(ctx context.Context, tx store.Tx, by access.Operator, i
 		return p, fault.New(fault.Forbidden, "id", id, "you cannot approve your own proposal", "ask another admin to approve it")
 	case outcome == Approved && now.UnixMicro()-p.ProposedAt > Life.Microseconds():
 		return p, fault.New(fault.Conflict, "id", id, "the proposal is older than "+Life.String(), "reject it and make a new proposal")
+	case outcome == Rejected && p.Proposer != by.ID && answer == "":
+		return p, fault.Bad("reason", "", "a rejection needs a reason", "say why, for the person who asked")
+	case utf8.RuneCountInString(answer) > maxText:
+		return p, fault.Bad("reason", "", "the reason is too long", fmt.Sprintf("use at most %d characters", maxText))
 	}
+	p.Answer = answer
 	p.Decider, p.DecidedBy, p.DecidedAt, p.Outcome = by.ID, by.Login, now.UnixMicro(), outcome
 	if err := s.stores(tx).Decide(ctx, p); err != nil {
 		if errors.Is(err, store.ErrConflict) {

@@ -30,3 +30,8 @@ func (s *Service) OpenTx(ctx context.Context, tx store.Tx) ([]Proposal, error) {
 func (s *Service) Expired(p Proposal) bool {
 	return s.now().UnixMicro()-p.ProposedAt > Life.Microseconds()
 }
+
+// AboutTx lists at most limit proposals with one of some subjects: those without an outcome, and then the newest.
+func (s *Service) AboutTx(ctx context.Context, tx store.Tx, limit int, subjects ...string) ([]Proposal, error) {
+	return s.stores(tx).About(ctx, subjects, limit)
+}

@@ -3,6 +3,7 @@ package invoices
 import (
 	"context"
 
+	"meridian/central/api"
 	"meridian/central/base/store"
 	"meridian/central/core/buckets"
 	"meridian/central/core/ledger"
@@ -34,6 +35,9 @@ func (s *Service) book(ctx context.Context, tx store.Tx, docs []*Invoice) error 
 	for _, v := range docs {
 		if v.Kind == KindProForma {
 			continue
+		}
+		if v.Corrects != "" {
+			api.Concerns(ctx, "invoices/"+v.Corrects)
 		}
 		tax := v.Tax
 		for i := range v.Shares {

@@ -20,7 +20,8 @@ const expectedBalances = `SELECT account, sum(amount)::INT8 AS amount FROM (
 	UNION ALL SELECT account, -greatest(total, 0) - carry FROM invoice_shares WHERE account = ANY($1::TEXT[]) AND issued_at IS NOT NULL AND kind <> 'pro_forma'
 	UNION ALL SELECT c.account, -c.amount FROM daily_charges AS c
 		WHERE c.account = ANY($1::TEXT[]) AND c.invoice = '' AND c.currency = (SELECT a.currency FROM accounts AS a WHERE a.id = c.account)
-	UNION ALL SELECT account, amount FROM centre_movements WHERE account = ANY($1::TEXT[]) AND kind IN ('manual_charge', 'manual_credit')
+	UNION ALL SELECT account, amount FROM centre_movements WHERE account = ANY($1::TEXT[])
+		AND kind IN ('manual_charge', 'exit_fee', 'manual_credit')
 	UNION ALL SELECT account, amount FROM adjustments WHERE account = ANY($1::TEXT[]) AND invoice <> ''
 	UNION ALL SELECT account, -amount FROM invoice_allocations WHERE account = ANY($1::TEXT[])
 	UNION ALL SELECT account, greatest(total, 0) - open FROM invoice_shares WHERE account = ANY($1::TEXT[]) AND issued_at IS NOT NULL AND kind <> 'pro_forma'

@@ -3,6 +3,7 @@ package postpaid
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 	"time"
 
@@ -29,6 +30,7 @@ type ManualAdjustment struct {
 	CreatedAt   time.Time `json:"created_at"`
 	CreatedBy   string    `json:"created_by"`
 	Invoice     string    `doc:"The id of the invoice that shows it." json:"invoice,omitempty"`
+	ExitFee     bool      `doc:"The charge is a fee for leaving within a minimum term." json:"exit_fee,omitempty"`
 }
 
 // AdjustmentRequest is the request to book a manual charge, credit or write-off.
@@ -39,6 +41,8 @@ type AdjustmentRequest struct {
 	Reason      string `doc:"Why it is booked. Leave personal data out." flag:",required" help:"{text} that says why" json:"reason" maxLength:"250"`
 	Description string `doc:"The text for the customer's statement and invoice. The default is the reason." help:"{text} for the customer (default: the reason)" json:"description,omitempty" maxLength:"250"`
 	TaxCode     string `doc:"Of a charge or a credit; none for no tax. The default is the default tax." help:"the tax {code} of the invoice line, or none (default: the default tax)" json:"tax_code,omitempty" maxLength:"32"`
+
+	exitFee bool
 }
 
 // check validates the request against the account's balance, and returns the amount.
@@ -96,6 +100,9 @@ func (s service) adjust(ctx context.Context, tx store.Tx, c *api.Call, in Adjust
 		Description: cmp.Or(strings.TrimSpace(in.Description), in.Reason), TaxCode: in.TaxCode,
 		CreatedAt: s.Now().UTC().Truncate(time.Microsecond), CreatedBy: c.User.Login}
 	a := payments.Adjustment{Key: "adjustment/" + out.ID, Account: in.Account, Kind: payments.AdjustmentKind(in.Kind), Amount: amount, Reason: out.Description}
+	if in.exitFee {
+		a.Kind = payments.ExitFee
+	}
 	if !a.Kind.IsDebit() {
 		amount = -amount
 	}
@@ -137,7 +144,13 @@ func (s service) listAdjustments(ctx context.Context, tx store.Tx, _ *api.Call, 
 		SELECT id, account, kind, amount AS micros, currency, description, reason, tax_code, created_at, created_by, invoice FROM adjustments
 		WHERE account = $1 AND (created_at, id) < ($2::TIMESTAMPTZ, $3::TEXT) ORDER BY created_at DESC, id DESC LIMIT $4`,
 		in.Account, time.UnixMicro(max(before, 0)), id, in.Limit+1)
+	if err != nil {
+		return api.List[ManualAdjustment]{}, err
+	}
+	exitFees, err := db.Values[string](ctx, tx, "find exit fees", `SELECT key FROM centre_movements WHERE account = $1 AND kind = $2`,
+		in.Account, string(payments.ExitFee))
 	list := db.Column(rows, func(r row) ManualAdjustment {
+		r.ExitFee = slices.Contains(exitFees, "adjustment/"+r.ID)
 		r.Amount, r.CreatedAt = max(r.Micros, -r.Micros).String(), r.CreatedAt.UTC()
 		return r.ManualAdjustment
 	})

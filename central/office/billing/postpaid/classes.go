@@ -25,7 +25,7 @@ const maxClasses = 100
 
 // CreditClass is the credit that a group of accounts may get.
 type CreditClass struct {
-	ID                  string `doc:"Lower-case letters, digits and hyphens." flag:",required" help:"the class's {id}" json:"id" pattern:"^[a-z0-9][a-z0-9-]{0,39}$"`
+	ID                  string `flag:",required" help:"the class's {id}" json:"id" pattern:"^[a-z0-9][a-z0-9-]{0,39}$" patternDescription:"up to 40 lower-case letters, digits and hyphens"`
 	Name                string `flag:",required" help:"the class's {name}" json:"name" maxLength:"100"`
 	Currency            string `doc:"Of the amounts. The default is the installation's." help:"the currency {code} of the amounts (default: the installation's)" json:"currency,omitempty" maxLength:"3"`
 	Limit               string `doc:"The limit of an account that becomes postpaid without one of its own." flag:",required" help:"the default credit limit as a {decimal}" json:"limit"`

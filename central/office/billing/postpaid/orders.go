@@ -29,6 +29,7 @@ type Charge struct {
 	Amount        money.Amount // with tax
 	Text, TaxCode string
 	Reason        string // for staff and for ChargesFor; the default is Text
+	ExitFee       bool
 }
 
 // EndedForDebt is the reason of an exit fee after a termination for debt.
@@ -39,7 +40,7 @@ func BookCharge(ctx context.Context, tx store.Tx, env *feature.Env, c Charge) er
 	user, _ := access.PrincipalFrom(ctx)
 	_, err := service{Env: env}.adjust(ctx, tx, &api.Call{User: user}, AdjustmentRequest{
 		Account: c.Account, Kind: string(payments.ManualCharge), Amount: c.Amount.String(),
-		Reason: cmp.Or(c.Reason, c.Text), Description: c.Text, TaxCode: c.TaxCode,
+		Reason: cmp.Or(c.Reason, c.Text), Description: c.Text, TaxCode: c.TaxCode, exitFee: c.ExitFee,
 	})
 	return err
 }

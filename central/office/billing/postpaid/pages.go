@@ -133,7 +133,7 @@ func promiseRule(ctx context.Context, k CreditClass) string {
 func kindName(ctx context.Context, kind string) string {
 	return web.T(ctx, map[payments.AdjustmentKind]string{
 		payments.ManualCharge: web.Mark("Manual charge"), payments.ManualCredit: web.Mark("Manual credit"),
-		payments.WriteOff: web.Mark("Debt written off"),
+		payments.WriteOff: web.Mark("Debt written off"), payments.ExitFee: web.Mark("Exit fee"),
 	}[payments.AdjustmentKind(kind)])
 }
 
@@ -168,6 +168,9 @@ func adjustmentColumns(v view) []web.Column[ManualAdjustment] {
 		{Title: web.T(v, "Description"), Cell: func(a row) web.Cell {
 			if a.Reason == a.Description {
 				a.Reason = ""
+			}
+			if a.ExitFee {
+				a.Kind = string(payments.ExitFee)
 			}
 			return web.Text(kindName(v, a.Kind)).WithNote(web.Join(v, a.Description, a.Reason))
 		}},

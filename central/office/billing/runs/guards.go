@@ -17,7 +17,8 @@ func (s *Service) checkCreditChanges(ctx context.Context, tx store.Tx, changes [
 		switch c, kind := &changes[i], payments.AdjustmentKind(changes[i].Action); {
 		case c.Kind == observe.CreditLimitChanged && c.Action == "prepaid":
 			err = checkNoNetPrices(ctx, tx, c.Account)
-		case c.Kind == observe.AdjustmentPosted && (kind == payments.ManualCharge || kind == payments.ManualCredit):
+		case c.Kind == observe.AdjustmentPosted &&
+			(kind == payments.ManualCharge || kind == payments.ExitFee || kind == payments.ManualCredit):
 			err = s.checkTaxCode(ctx, tx, c)
 		}
 		if err != nil {

@@ -22,6 +22,7 @@ func (f *overviewFacts) diagnose(now time.Time) status.Overview {
 	out := f.out
 	out.Accounts, out.Services = []status.Account{}, []status.Service{}
 	due, has := map[string]money.Amount{}, map[string]money.Amount{} // of unpaid services, by account
+	resuming := map[string]money.Amount{}                            // the fees of suspended services
 	overLimit := map[string]bool{}
 	for i := range f.services {
 		x := &f.services[i]
@@ -29,6 +30,10 @@ func (f *overviewFacts) diagnose(now time.Time) status.Overview {
 		service, quote := x.diagnose(account, now)
 		if service.Cause == feed.BlockedUnpaid || service.ToPay != "" {
 			due[account.ID] += contract.Total(quote.Opening)
+			has[account.ID] = quote.Money
+		}
+		if service.Cause == feed.BlockedSuspended {
+			resuming[account.ID] += contract.Total(quote.Opening)
 			has[account.ID] = quote.Money
 		}
 		overLimit[account.ID] = overLimit[account.ID] || service.Cause == feed.BlockedOverLimit
@@ -41,6 +46,9 @@ func (f *overviewFacts) diagnose(now time.Time) status.Overview {
 		account.ToPay = unlessZero(a.funds.toPay(due[a.ID] - has[a.ID]))
 		if step := a.funds.currency.MinorUnit(); overLimit[a.ID] && account.ToPay == "" {
 			account.ToPay = unlessZero((a.funds.debts + step - 1) / step * step)
+		}
+		if fees, suspended := resuming[a.ID]; suspended && a.overdue > 0 {
+			account.ToRestore = max(a.overdue, a.funds.toPay(fees+due[a.ID]-has[a.ID])).String()
 		}
 		if a.funds.debts >= a.funds.currency.MinorUnit() { // less is never a debt
 			account.Debt = a.funds.debts.String()

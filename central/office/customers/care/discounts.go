@@ -170,6 +170,12 @@ func (s *service) draftDiscount(
 	}
 	d := storedDiscount{Discount: terms, Reason: strings.TrimSpace(in.Reason), By: by, ApprovedBy: access.AuthorsOf(ctx).Approver}
 	x.list, x.shown, x.worth = append(x.list, d), x.view(d), saving.Most
+	line.Discounts = all
+	reduced, err := line.ReducedUntil(terms.Until)
+	if err != nil {
+		return x, err
+	}
+	x.shown.LastDay = discounts.LastDay(x.plan, reduced)
 	x.shown.Worth, x.shown.Fees = saving.Sum.String(), saving.Fees
 	x.shown.EndsAt, x.shown.Cancels = unix(saving.EndsAt), unix(saving.Cancels)
 	if saving.Most != saving.Sum {
@@ -276,6 +282,20 @@ func (s *service) listDiscounts(
 	for _, d := range slices.Backward(x.list) {
 		if !d.SetUp {
 			out.Items = append(out.Items, x.view(d))
+		}
+	}
+	last := slices.IndexFunc(out.Items, func(d discounts.ServiceDiscount) bool { return d.Live })
+	if err != nil || last < 0 || out.Items[last].Endless {
+		return out, err
+	}
+	line, err := timeline.LoadOne(ctx, tx, s.Env, &x.sub)
+	if err != nil {
+		return out, err
+	}
+	reduced, err := line.ReducedUntil(out.Items[last].Until.Unix())
+	for i := range out.Items {
+		if out.Items[i].Live { // the steps of a taper end together
+			out.Items[i].LastDay = discounts.LastDay(x.plan, reduced)
 		}
 	}
 	return out, err

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"meridian/central/office/customers/care/status"
+	"meridian/central/office/customers/discounts"
 	"meridian/central/office/customers/offerings/minterm"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/tariff"
@@ -17,7 +18,7 @@ func promotionsOf(o *tariff.Offering, q *contract.Quote, running ...contract.Run
 		if slices.ContainsFunc(list[:i], func(o contract.Running) bool { return o.ID == x.ID }) {
 			continue
 		}
-		p := status.Promotion{Name: x.Name, Until: unix(x.Until), Currency: string(o.Currency)}
+		p := status.Promotion{Name: x.Name, Until: unix(x.Until), LastDay: discounts.LastDay(o, x.Until), Currency: string(o.Currency)}
 		if rule := o.Promotion(x.ID); rule != nil {
 			p.Name, p.Term = rule.Name, minterm.Of(rule.Term)
 		}

@@ -47,6 +47,7 @@ type accountFacts struct {
 	status.Account
 	funds   funds
 	balance *payments.Balance // nil if it was not read
+	overdue money.Amount      // see feature.Env.OverdueToRestore; 0 unless a listed service is suspended
 }
 
 type serviceFacts struct {
@@ -95,7 +96,10 @@ func (s *service) overview(ctx context.Context, c *api.Call, in overviewRequest)
 		if err := s.readAccounts(ctx, tx, c.User, &f); err != nil {
 			return err
 		}
-		return s.readServices(ctx, tx, &f)
+		if err := s.readServices(ctx, tx, &f); err != nil {
+			return err
+		}
+		return s.readOverdue(ctx, tx, &f)
 	})
 	wg.Wait()
 	for i := range f.services {

@@ -1,9 +1,11 @@
 package care
 
 import (
+	"context"
 	"slices"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/core/orders"
 	"meridian/central/office/customers/care/status"
 	"meridian/internal/pure/feed"
@@ -41,4 +43,18 @@ func (x *serviceFacts) addPauses(out *status.Service, standing *feed.Standing, n
 		}
 		out.Pauses = append(out.Pauses, pause)
 	}
+}
+
+// readOverdue asks collections what lifts the suspensions of the listed services.
+func (s *service) readOverdue(ctx context.Context, tx store.Tx, f *overviewFacts) (err error) {
+	for i := range f.services {
+		x := &f.services[i]
+		a := f.account(x.sub.Account)
+		if a.overdue == 0 && slices.ContainsFunc(x.pauses, func(p orders.Pause) bool { return p.Cause == feed.PauseDebt }) {
+			if a.overdue, err = s.OverdueToRestore(ctx, tx, a.ID); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }

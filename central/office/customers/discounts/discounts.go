@@ -12,6 +12,7 @@ import (
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 )
 
 // Events. The amount of the first is the most that the discount can take off.
@@ -50,6 +51,8 @@ type ServiceDiscount struct {
 	By       string    `json:"by"`
 	Fees     int       `doc:"Of a new one: how many fees it will reduce." json:"fees,omitempty"`
 	Worth    string    `doc:"Of a new one: what it will take off in all." json:"worth,omitempty" needs:"money:read"`
+
+	LastDay string `doc:"Of a new or live one: the last day of the last period that it reduces." json:"last_day,omitempty"`
 
 	MonthlyLimit string `doc:"The most that it takes off in a month on another plan." json:"monthly_limit,omitempty" needs:"money:read"`
 
@@ -106,4 +109,14 @@ func ParseAmount(text string, currency money.Currency) (money.Amount, error) {
 		return 0, fault.Bad("amount", text, "not a valid amount", "write a decimal such as 25.00")
 	}
 	return amount, nil
+}
+
+// LastDay returns the day that is shown as the end of a discount whose last reduced period ends at until, in Unix seconds.
+// It is "" for 0.
+func LastDay(plan *tariff.Offering, until int64) string {
+	if until == 0 {
+		return ""
+	}
+	zone, _ := zones.Load(zones.Latest, plan.Zone) // the catalog has checked it
+	return time.Unix(until-1, 0).In(zone).Format(time.DateOnly)
 }

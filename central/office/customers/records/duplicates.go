@@ -19,7 +19,7 @@ type Duplicate struct {
 	Kind      string   `enum:"customer,lead,ticket" json:"kind"`
 	ID        string   `json:"id"`
 	Name      string   `doc:"The name, or a ticket's subject." json:"name,omitempty" needs:"personal:read"`
-	MatchedBy []string `doc:"Of document, tax_number, phone, email and name." json:"matched_by" nullable:"false"`
+	MatchedBy []string `doc:"Of document, tax_number, phone, email and name. For a lookalike also tax_id and name_address." json:"matched_by" nullable:"false"`
 	Elsewhere bool     `doc:"It is outside your regions, so its id and name are empty." json:"elsewhere,omitempty"`
 	Erase     bool     `doc:"It is erased with the customer, unless the request keeps it." json:"erase"`
 }
@@ -109,6 +109,37 @@ func (s *Service) similarCustomers(ctx context.Context, tx store.Tx, user access
 			d.MatchedBy[0] != "name" {
 			out = append(out, d)
 		}
+	}
+	return out, nil
+}
+
+// LookalikeRequest is the request of POST /v1/customers/lookalikes.
+type LookalikeRequest struct {
+	Name string `json:"name" maxLength:"1000"`
+	Fields
+}
+
+// findLookalikes applies the rule for likely duplicates to somebody who is not stored yet.
+func (s *Service) findLookalikes(ctx context.Context, tx store.Tx, c *api.Call, in LookalikeRequest) (out api.List[Duplicate], _ error) {
+	person := Person{Name: in.Name}
+	in.applyPersonal(&fault.Collector{}, &person.Personal) // creating the customer reports the faults
+	out.Items = []Duplicate{}
+	if s.env.DataKey.Err() != nil {
+		return out, nil //nolint:nilerr // nothing can be compared, and no contact can be stored
+	}
+	matches, err := s.Matches(ctx, tx, []Person{person})
+	if err != nil {
+		return out, err
+	}
+	for _, m := range matches[""] {
+		d := Duplicate{Kind: "customer", ID: m.ID, Name: m.Name, MatchedBy: []string{m.By}}
+		err := s.env.API.CheckScope(ctx, tx, c.User, api.Ref{Kind: api.CustomerRef, ID: m.ID})
+		if fault.Is(err, fault.Forbidden) {
+			d.ID, d.Name, d.Elsewhere = "", "", true
+		} else if err != nil {
+			return out, err
+		}
+		out.Items = append(out.Items, d)
 	}
 	return out, nil
 }

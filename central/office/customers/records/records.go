@@ -38,6 +38,10 @@ func (s *Service) recordRoutes() {
 		Path: "/v1/customers", ID: "create-customer", Summary: "Create a customer", Tag: tag,
 		Permission: access.CustomersWrite, Scope: api.Filtered, Refs: api.Refs{"parent": api.CustomerRef},
 	}, s.create)
+	api.Query(s.env.API, api.Op{
+		Path: "/v1/customers/lookalikes", ID: "find-lookalikes", Summary: "Find the customers whom a new one would duplicate", Tag: tag,
+		Permission: access.CustomersWrite, And: []access.Permission{access.PersonalRead}, Scope: api.Filtered,
+	}, readtx.Wrap(s.env.DB, "customers.lookalikes", s.findLookalikes))
 	api.Post(s.env.API, api.Op{
 		Path: "/v1/customers/change", ID: "change-customer", Summary: "Change a customer", Tag: tag,
 		Description: "A field that is left out stays. An empty value removes it.",

@@ -86,6 +86,17 @@ func TestAgentFindsCreatesAndEditsCustomers(t *testing.T) {
 	b.Click("Save")
 	b.See("vip, pensioner", "+447•••••••56", "•••37")
 
+	b.Open("/console/customers/new")
+	b.Fill("Name", "Haddad Omar")
+	b.Fill("Phones", "07700 900456")
+	b.Click("Create customer")
+	b.See("This customer may exist already.", "Omar Haddad")
+	b.Check("customer-lookalike")
+	b.Fill("Name", "Omar Stone")
+	b.Tick("This is a different customer", true)
+	b.Click("Create customer")
+	b.See("The customer and their account were created.")
+
 	b.Open("/console/customers/acme/details")
 	b.Click("Add subsidiary or department")
 	b.Fill("Name", "Acme Leeds")

@@ -120,7 +120,7 @@ func TestAnUrgentDraftWaitsForApproval(t *testing.T) {
 			t.Fatalf("proposed %+v, and the draft is %+v", done, d)
 		}
 		mona.Refused(http.StatusConflict, http.MethodPost, drafts+"/"+d.ID+"/publish", map[string]any{"revision": d.Revision, "urgent": "again"})
-		c.Post("/v1/proposals/decide", map[string]string{"id": done.Proposal, "outcome": outcome}, nil)
+		c.Post("/v1/proposals/decide", map[string]string{"id": done.Proposal, "outcome": outcome, "reason": "as agreed"}, nil)
 		mona.Get(drafts, &list)
 		return list
 	}

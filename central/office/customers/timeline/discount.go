@@ -93,3 +93,20 @@ func totalOf(steps []contract.Step) (sum money.Amount) {
 	}
 	return sum
 }
+
+// ReducedUntil returns the end of the last period that the service's personal discounts reduce, if the last of them ends
+// at until and its fees are paid on time. It is 0 if they reduce none any more.
+func (l *Line) ReducedUntil(until int64) (end int64, _ error) {
+	for _, running := range l.Discounted() {
+		if running.ID == contract.DiscountID {
+			end = running.Until
+		}
+	}
+	steps, err := l.served(max(l.Horizon(1), until+yearSeconds))
+	for i := range steps {
+		if fee := &steps[i]; fee.Kind == contract.Fee && fee.PersonalDiscount() > 0 {
+			end = max(end, fee.To)
+		}
+	}
+	return end, err
+}

@@ -66,7 +66,7 @@ func movementFacts(kinds string) fact {
 		columns: columns{"day": dayOfMicros(`x.at_us`), "currency": `x.unit`, "kind": `x.kind`}}.with(untaxed(`0 - x.amount`))
 }
 
-const incomeKinds = `'manual_charge', 'manual_credit', 'late_fee', 'debit_note', 'credit_note', 'refund_reduced'`
+const incomeKinds = `'manual_charge', 'exit_fee', 'manual_credit', 'late_fee', 'debit_note', 'credit_note', 'refund_reduced'`
 
 // revenueFacts is all that the general ledger books as income from a customer.
 func revenueFacts() []fact {

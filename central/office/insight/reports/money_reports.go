@@ -162,7 +162,7 @@ func adjustmentsReport() definition {
 		text:  web.Mark("Manual charges and credits, notes that moved money, write-offs, payouts and debits, by the employee who made them."),
 		needs: []access.Permission{access.CustomersRead}, dimensions: "employee kind region branch day month", by: "employee", sort: "-credited",
 		facts: []fact{
-			signed(movementFacts(`'manual_charge', 'manual_credit', 'debit_note', 'credit_note', 'write_off', 'payout'`), `x.amount`).
+			signed(movementFacts(`'manual_charge', 'exit_fee', 'manual_credit', 'debit_note', 'credit_note', 'write_off', 'payout'`), `x.amount`).
 				join(withGift(movementSource)).
 				with(columns{"employee": `coalesce(w.author, ` + fromEvent(`e.actor`, `x.account`, `'adjustment.posted:' || x.id`) + `)`}),
 			signed(movementFacts(`'write_off_reversed'`), `x.amount`),

@@ -169,7 +169,7 @@ func codeNames() map[string]string {
 		"write_off_reversed": web.Mark("Write-off reversed"), "refund_reduced": web.Mark("Refund already credited"),
 		"discount": web.Mark("Personal discount"), "own_price": web.Mark("Own price"), "waived_fee": web.Mark("Waived exit fee"),
 		"backdating": web.Mark("Backdated end"), "outage": web.Mark("Outage credit"), "later_days": web.Mark("Credit for other months"),
-		"bonus": web.Mark("Bonus"),
+		"bonus": web.Mark("Bonus"), "exit_fee": web.Mark("Exit fee"),
 		"other": web.Mark("Other"), "cash": web.Mark("Cash"), "bank": web.Mark("Bank"), "card": web.Mark("Card"), "voucher": web.Mark("Voucher"),
 		"hotspot": web.Mark("Hotspot cards"), "hotspot_use": web.Mark("Hotspot cards"),
 		"hotspot_expiry": web.Mark("Expired hotspot cards"), "dealer": web.Mark("Dealer"),

@@ -45,6 +45,8 @@ var queues = []queue{
 	{page: page{label: web.Mark("Ongoing outages"), path: "outages?state=active"},
 		count: items("/v1/outages?state=active"), urgent: true},
 	approvals,
+	{page: page{label: web.Mark("Your requests that were rejected in the last week"), path: "approvals/mine"},
+		count: items("/v1/approvals?view=rejected"), urgent: true},
 	{page: page{label: web.Mark("Overdue tickets"), path: "tickets?show=breach", also: access.TicketsWrite},
 		count: field("/v1/tickets/counts", "breach"), urgent: true, figure: true},
 	{page: page{label: web.Mark("Overdue orders"), path: "sales-orders?queue=overdue", also: access.SalesWrite},

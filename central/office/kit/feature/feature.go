@@ -37,6 +37,7 @@ import (
 	"meridian/central/office/kit/revocation"
 	"meridian/central/office/kit/roster"
 	"meridian/internal/process/clockfile"
+	"meridian/internal/pure/money"
 	"meridian/internal/setting/fleet"
 	"meridian/ops/alarm"
 	"meridian/ops/metrics"
@@ -116,6 +117,10 @@ type Env struct {
 	// AddedTax returns an account's tax if one of two plans has net prices, and otherwise nil. mixed says that the other
 	// has not. Billing sets it.
 	AddedTax func(ctx context.Context, tx store.Tx, account, region, from, to string) (_ change.Tax, mixed bool, _ error)
+
+	// OverdueToRestore returns the payment after which collections lift an account's restrictions, and 0 if it has none.
+	// Collections set it.
+	OverdueToRestore func(ctx context.Context, tx store.Tx, account string) (money.Amount, error)
 
 	API     *api.API
 	Console *console.Console

@@ -52,7 +52,7 @@ func chart() []chartAccount {
 		{journal.RevenueOneTime, "4020", web.Mark("One-time fees")},
 		{vouchers.CardsUsed, "4025", web.Mark("Hotspot cards")},
 		{journal.RevenueOther, "4030", web.Mark("Other revenue")},
-		{"income/manual-charges", "4030", web.Mark("Manual charges")},
+		{"income/manual-charges", "4030", web.Mark("Manual charges and exit fees")},
 		{"income/debit-notes", "4030", web.Mark("Debit notes")},
 		{"income/late-fees", "4040", web.Mark("Late fees")},
 		{journal.RevenueExpired, "4050", web.Mark("Expired balances")},

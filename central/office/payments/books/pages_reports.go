@@ -69,7 +69,7 @@ func kindNames() map[string]string {
 		"set_aside": web.Mark("Promotion budget set"), "borrowed": web.Mark("Offline credit"),
 		"repaid": web.Mark("Offline credit repaid"), "debt": web.Mark("Offline credit owed"),
 		"claim_served": web.Mark("Debt collected"), "debt_paid": web.Mark("Unpaid usage collected"), "credit_limit": web.Mark("Credit limit changed"),
-		"manual_charge": web.Mark("Manual charge"), "manual_credit": web.Mark("Manual credit"),
+		"manual_charge": web.Mark("Manual charge"), "manual_credit": web.Mark("Manual credit"), "exit_fee": web.Mark("Exit fee"),
 		"late_fee": web.Mark("Late fee"), "write_off": web.Mark("Write-off"),
 		"credit_note": web.Mark("Credit note"), "debit_note": web.Mark("Debit note"), "invoice_tax": web.Mark("Invoiced tax"),
 		"opening_balance": web.Mark("Opening balance"), "opening_debt": web.Mark("Opening debt"), "restore_excess": web.Mark("Excess after a restore"),

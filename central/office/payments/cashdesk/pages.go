@@ -235,9 +235,10 @@ func payPage(r *console.Request) error {
 		if current.Shift == nil {
 			return r.RedirectWith(deskPath, web.Warn, web.T(r, "Open a shift before you take cash."))
 		}
-		f.Set("amount", amountDue(money.Currency(account.Currency), account.ToPay, account.Debt, unpaid.Amount))
+		f.Set("amount", amountDue(money.Currency(account.Currency), account.ToRestore, account.ToPay, account.Debt, unpaid.Amount))
 	}
-	return r.Render(title, head, payForm(f, accountFacts(r, o, account, unpaid), account.Currency, confirm))
+	return r.Render(title, head, frame.Stopped(r, o, account.ID),
+		payForm(f, accountFacts(r, o, account, unpaid), account.Currency, confirm))
 }
 
 func accountFacts(ctx context.Context, o *status.Overview, a status.Account, unpaid UnpaidInvoices) []web.Fact {
@@ -245,7 +246,7 @@ func accountFacts(ctx context.Context, o *status.Overview, a status.Account, unp
 	facts := []web.Fact{
 		{Label: web.T(ctx, "Account"), Value: web.ID(a.Label())},
 		{Label: web.T(ctx, "Balance"), Value: cell(a.Balance), Hide: a.Balance == ""},
-		{Label: web.T(ctx, "To restore service"), Value: cell(a.ToPay), Hide: a.ToPay == ""},
+		{Label: web.T(ctx, "To restore service"), Value: cell(cmp.Or(a.ToRestore, a.ToPay)), Hide: a.ToRestore+a.ToPay == ""},
 		{Label: web.T(ctx, "Owed"), Value: cell(unpaid.Amount), Hide: unpaid.Count == 0},
 	}
 	if active := o.Active(); len(active) == 1 && active[0].NextFee != "" {

@@ -86,6 +86,9 @@ func give(ctx context.Context, tx store.Tx, env *feature.Env, g Gift) error {
 		}
 		return g.record(ctx, tx, env)
 	}
+	api.Gives(ctx, api.Gift{
+		Kind: string(g.Kind), Account: g.Account, Subscription: g.Subscription, Amount: g.Amount, Currency: g.Currency,
+	})
 	if limit := g.Kind.limit(); limit != "" {
 		api.Count(ctx, api.Value{Limit: limit, Account: g.Account, Amount: g.Amount, Given: true})
 	}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"maps"
 	"net/url"
+	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
@@ -127,4 +128,22 @@ func TestRawTotalsHaveDecimalsBesideThem(t *testing.T) {
 	if b := account.Buckets[0]; b.Credited != 30_500_000 || b.Amounts.Credited != "30.50" {
 		t.Errorf("%+v", b)
 	}
+}
+
+// The validator's own message would quote the regular expression.
+func TestEveryPatternIsExplainedInWords(t *testing.T) {
+	c := testkit.Shared(t)
+	for _, route := range c.Env.API.Routes() {
+		if route.In.Kind() != reflect.Struct {
+			continue
+		}
+		for _, field := range reflect.VisibleFields(route.In) {
+			if field.Tag.Get("pattern") != "" && field.Tag.Get("patternDescription") == "" {
+				t.Errorf("%s: give %s a patternDescription", route.Pattern(), field.Name)
+			}
+		}
+	}
+	got := c.Do("POST", "/v1/credit-classes", "", `{"id":"Gold!","name":"Gold","limit":"1"}`).Body
+	c.Contains(got, "use up to 40 lower-case letters, digits and hyphens")
+	c.Lacks(got, "a-z")
 }

@@ -125,6 +125,7 @@ func (s *service) contract(ctx context.Context, tx store.Tx, _ *api.Call, o *rec
 			return fault.Bad("exit_fee", in.ExitFee, "a fee for leaving early needs a term", "give the term, or leave the fee empty")
 		}
 		o.ExitFee = fee.String()
+		api.Concerns(ctx, "customers/"+o.Customer)
 		api.Count(ctx, api.Value{Limit: access.PaymentsTake, Object: fmt.Sprint("order ", o.Number), Currency: currency, Amount: max(fee-before, 0)})
 	}
 	o.TermMonths = in.TermMonths

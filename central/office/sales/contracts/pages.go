@@ -2,7 +2,9 @@ package contracts
 
 import (
 	"cmp"
+	"strings"
 
+	"meridian/central/api"
 	"meridian/central/base/fault"
 	"meridian/central/core/access"
 	"meridian/central/database/db"
@@ -23,6 +25,7 @@ func PDFPath(id string) string { return web.Path(listPath, id, "pdf") }
 
 func registerPages(c *console.Console) {
 	p := c.Pages(textContext)
+	console.Extend(p, console.Finder{Find: findContracts, List: func(q string) string { return web.URL(listPath, "number", q) }})
 	p.Get(listPath, access.SalesRead, listPage)
 	p.Get(listPath+"/{id}/pdf", access.CustomersReveal, pdfPage)
 	p.Get("/console/customers/{id}/contracts", access.SalesRead, customerPage)
@@ -31,6 +34,19 @@ func registerPages(c *console.Console) {
 	p.Get(templatesPath+"/{language}/pdf", access.SalesConfigure, func(r *console.Request) error {
 		return r.Relay(web.Path(templatesRoute, r.Param("language"), "sample"))
 	})
+}
+
+// findContracts finds a whole number, such as C-2027-000012. A part of one is likelier an account or a phone.
+func findContracts(r *console.Request, q string) (cells []web.Cell) {
+	if !r.Can(access.SalesRead) || !strings.HasPrefix(strings.ToUpper(q), "C-") || strings.Count(q, "-") != 2 {
+		return nil
+	}
+	var found api.List[Listed]
+	_ = r.Get(web.URL(route, "number", q, "limit", "5"), &found) // the search for customers reports failures
+	for _, k := range found.Items {
+		cells = append(cells, web.Link(k.Number, frame.Link(k.Customer, "contracts")).WithNote(k.CustomerName))
+	}
+	return cells
 }
 
 func pdfPage(r *console.Request) error {

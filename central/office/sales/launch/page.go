@@ -31,7 +31,7 @@ type launchView struct {
 	draft    *offerings.Draft // nil once it is published
 	checked  offerings.Checked
 	form     *web.Form
-	approval *inbox.Approval // of a waiting draft, if the user may see it
+	approval *inbox.Approval // of a waiting or rejected draft, if the user may see it
 	regions  []string
 
 	plans      []web.Option
@@ -136,7 +136,8 @@ func (v *launchView) loadDraft(r *console.Request) error {
 			v.launch.Notice.Automatic = true
 		}
 	}
-	if v.draft.State == offerings.Waiting && r.Get(web.Path("/v1/approvals", v.draft.Proposal), &v.approval) != nil {
+	proposed := v.draft.State == offerings.Waiting || v.draft.State == offerings.Rejected
+	if proposed && r.Get(web.Path("/v1/approvals", v.draft.Proposal), &v.approval) != nil {
 		v.approval = nil // it is another user's
 	}
 	var status struct {
@@ -248,6 +249,8 @@ func (v *launchView) approvalCell(ctx context.Context) web.Cell {
 		return web.Tag(web.OK, web.T(ctx, "Approved by {user}", v.launch.ApprovedBy)).WithNote(web.T(ctx, "Asked by {user}", v.launch.ProposedBy))
 	case v.draft == nil:
 		return web.Cell{}
+	case v.approval != nil && v.approval.Answer != "":
+		return v.draft.State.Tag(ctx).WithNote(web.Join(ctx, v.approval.DecidedBy, v.approval.Answer))
 	case v.approval != nil:
 		return v.draft.State.Tag(ctx).WithNote(web.Join(ctx, web.T(ctx, "Asked by {user}", v.approval.ProposedBy), v.approval.Reason))
 	case v.draft.State != offerings.Editing:
@@ -283,9 +286,6 @@ func (v *launchView) startField(ctx context.Context) web.Field {
 func (v *launchView) decisions(ctx context.Context) (out []web.Option) {
 	if v.approval.CanApprove {
 		out = append(out, web.Option{Value: string(approvals.Approved), Label: web.T(ctx, "Approve")})
-	}
-	if v.approval.CanReject {
-		out = append(out, web.Option{Value: string(approvals.Rejected), Label: web.T(ctx, "Reject")})
 	}
 	if v.approval.Own {
 		out = append(out, web.Option{Value: "withdrawn", Label: web.T(ctx, "Withdraw")})

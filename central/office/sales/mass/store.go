@@ -28,9 +28,13 @@ type change struct {
 const selectChanges = `SELECT id, number, terms::JSONB AS terms, list, filter, regions, actor, job, problem, customers,
 	created_by, created_at, from_file::JSONB AS from_file, author, approver, needs_approval, `
 
-// shownState finds the state Done. Jobs read the stored state, so that they do not conflict over each other's rows.
-const shownState = `CASE WHEN state = 'running' AND NOT EXISTS (SELECT 1 FROM mass_rows AS r
-	WHERE r.mass_change = c.id AND r.state IN ('ready', 'held', 'sent', 'scheduled')) THEN 'done' ELSE state END AS state`
+// shownState finds the state of a change that has no row left to wait for, even if it was put on hold: Done, or Cancelled
+// if all its rows were withdrawn meanwhile. Jobs read the stored state, so that they do not conflict over each other's rows.
+const shownState = `CASE WHEN state NOT IN ('running', 'paused') OR EXISTS (SELECT 1 FROM mass_rows AS r
+		WHERE r.mass_change = c.id AND r.state IN ('ready', 'held', 'sent', 'scheduled')) THEN state
+	WHEN state = 'paused' AND NOT EXISTS (SELECT 1 FROM mass_rows AS r
+		WHERE r.mass_change = c.id AND r.state IN ('done', 'failed')) THEN 'cancelled'
+	ELSE 'done' END AS state`
 
 // lockChange reads a change, and keeps others from working on it until the transaction ends.
 func lockChange(ctx context.Context, tx store.Tx, id string) (change, error) {

@@ -24,8 +24,16 @@ func listChanges(ctx context.Context, tx store.Tx, call *api.Call, in api.Page) 
 	}
 	found, err := db.Rows[change](ctx, tx, "list mass changes", selectChanges+shownState+` FROM mass_changes AS c
 		WHERE `+visible+` AND number < $2 ORDER BY number DESC LIMIT $3`, call.User.Regions, before, in.Limit+1)
-	list := db.Column(found, func(c change) MassChange { return c.MassChange })
+	list := db.Column(found, change.shown)
 	return api.ListOf(list, in.Limit, func(c MassChange) string { return db.Cursor(c.Number) }), err
+}
+
+// shown leaves out why a change was put on hold, once it waits no more.
+func (c change) shown() MassChange {
+	if (c.State == Done || c.State == Cancelled) && c.Problem == userDisabled {
+		c.Problem = ""
+	}
+	return c.MassChange
 }
 
 type total struct {
@@ -45,7 +53,7 @@ func sumRows(ctx context.Context, tx store.Tx, id string) ([]total, error) {
 func (s *service) get(ctx context.Context, tx store.Tx, call *api.Call, in byID) (MassChange, error) {
 	const maxNotes = 20
 	c, err := readChange(ctx, tx, call.User, in.ID)
-	out := c.MassChange
+	out := c.shown()
 	if err != nil {
 		return out, err
 	}

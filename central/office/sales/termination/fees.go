@@ -139,7 +139,7 @@ func (s *Service) chargeFee(ctx context.Context, tx store.Tx, subscription strin
 		return err
 	}
 	words := web.WithLocale(ctx, web.Locale{Language: fee.Language, Zone: time.UTC, Context: textContext})
-	charge := postpaid.Charge{Account: sub.Account, Amount: fee.Amount, Text: web.T(words, "Fee for leaving early")}
+	charge := postpaid.Charge{Account: sub.Account, Amount: fee.Amount, Text: web.T(words, "Fee for leaving early"), ExitFee: true}
 	if len(plan.Recurring) > 0 {
 		charge.TaxCode = plan.Recurring[0].Tax
 	}

@@ -78,20 +78,21 @@ func subscriptionsOf(services []EndedService) []string {
 type Document struct {
 	ID     string `json:"id"`
 	Number string `json:"number"`
+	Kind   string `enum:"invoice,credit_note,debit_note" json:"kind"`
 	Total  string `doc:"Negative for a credit note." json:"total" needs:"money:read"`
 }
 
 func documentsOf(ctx context.Context, tx store.Tx, t *Termination) ([]Document, error) {
 	type row struct {
-		ID, Number string
-		Total      money.Amount
+		ID, Number, Kind string
+		Total            money.Amount
 	}
-	rows, err := db.Rows[row](ctx, tx, "read a termination's invoices", `SELECT i.id, i.number, s.total
+	rows, err := db.Rows[row](ctx, tx, "read a termination's invoices", `SELECT i.id, i.number, i.kind, s.total
 		FROM invoice_shares AS s JOIN published.invoices AS i ON i.id = s.invoice
 		WHERE s.account = $1 AND i.account = $1 AND s.kind IN ('invoice', 'credit_note', 'debit_note')
 		AND s.issued_at >= $2 AND s.issued_at <= coalesce($3::TIMESTAMPTZ, s.issued_at)
 		ORDER BY s.issued_at, i.seq`, t.Account, t.RequestedAt, t.ClosedAt)
-	return db.Column(rows, func(r row) Document { return Document{r.ID, r.Number, r.Total.String()} }), err
+	return db.Column(rows, func(r row) Document { return Document{r.ID, r.Number, r.Kind, r.Total.String()} }), err
 }
 
 // Listed is a termination with its customer's name.

@@ -119,8 +119,8 @@ func statusView(r *console.Request, d *Details) templ.Component {
 		facts = append(facts, web.Fact{Label: web.T(r, "Service"), Value: cell})
 	}
 	for _, v := range d.Documents {
-		fact := web.Fact{Label: web.T(r, "Invoice"), Value: web.ID(v.Number).WithNote(web.MoneyCell(r, v.Total, d.Currency).Text)}
-		if v.ID == d.Invoice {
+		fact := web.Fact{Label: invoices.Kind(v.Kind).Name(r), Value: web.ID(v.Number).WithNote(web.MoneyCell(r, v.Total, d.Currency).Text)}
+		if v.ID == d.Invoice && v.Kind == string(invoices.KindInvoice) {
 			fact.Label = web.T(r, "Final invoice")
 		}
 		if r.Can(access.InvoicesRead) {

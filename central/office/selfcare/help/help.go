@@ -147,7 +147,7 @@ func (s *Service) post(ctx context.Context, tx store.Tx, c *portal.Call, m Messa
 
 type newTicket struct {
 	Account  string `doc:"The account or branch that it is about." json:"account,omitempty" own:"account,optional"`
-	Category string `json:"category,omitempty" pattern:"^[ -~]*$"`
+	Category string `json:"category,omitempty" pattern:"^[ -~]*$" patternDescription:"the id of a category"`
 	Subject  string `example:"No internet" json:"subject"`
 	Message
 }

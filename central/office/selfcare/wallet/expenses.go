@@ -69,7 +69,7 @@ type MonthCharges struct {
 // Expense is a charge, payment or credit.
 type Expense struct {
 	At      time.Time `json:"at"`
-	Kind    string    `enum:"payment,payment_reversed,fee,usage,refund,one_off,transfer_in,transfer_out,bonus,bonus_ended,correction,late_fee,tax,credit,payout,deposit,deposit_returned,company,brought_forward,adjustment,refund_reduced,write_off_reversed" json:"kind"`
+	Kind    string    `enum:"payment,payment_reversed,fee,usage,refund,one_off,transfer_in,transfer_out,bonus,bonus_ended,correction,late_fee,exit_fee,tax,credit,payout,deposit,deposit_returned,company,brought_forward,adjustment,refund_reduced,write_off_reversed" json:"kind"`
 	Plan    string    `json:"plan,omitempty"`
 	Fee     string    `doc:"The name of a fee." json:"fee,omitempty"`
 	Login   string    `json:"login,omitempty"`
@@ -151,7 +151,7 @@ func (s *service) sumExpenses(items []Expense, figure func(Expense) string) expe
 		e := items[i]
 		var spent money.Amount
 		switch amount := amountOf(figure(e)); e.Kind {
-		case "fee", "usage", "one_off", "late_fee", "tax", "refund", "correction", "credit", "refund_reduced", "write_off_reversed":
+		case "fee", "usage", "one_off", "late_fee", "exit_fee", "tax", "refund", "correction", "credit", "refund_reduced", "write_off_reversed":
 			spent = -amount
 		case "payment", "transfer_in":
 			sums.credits += amount
@@ -195,7 +195,7 @@ func kindOf(kind string) string {
 		"payment": "payment", "taken": "payment", "chargeback": "payment_reversed", "recurring": "fee", "one_time": "fee", "owed": "fee", "credit": "refund",
 		"usage": "usage", "charge": "usage", "overrun": "usage", "refund": "usage", "overrun_reversed": "usage", "correction": "correction",
 		"order_debit": "one_off", "manual_charge": "one_off", "debit_note": "one_off", "transfer": "transfer_out",
-		"deposit_held": "deposit", "deposit_released": "deposit_returned",
+		"deposit_held": "deposit", "deposit_released": "deposit_returned", "exit_fee": "exit_fee",
 		"bonus": "bonus", "given": "bonus", "bonus_back": "bonus_ended", "expired": "bonus_ended", "late_fee": "late_fee", "invoice_tax": "tax",
 		"manual_credit": "credit", "credit_note": "credit", "write_off": "credit", "payout": "payout",
 		"paid_for_account": "company", "paid_by_account": "company",

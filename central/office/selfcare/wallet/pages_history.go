@@ -119,13 +119,6 @@ func sessionsPage(v visit) error {
 	})), web.Pager(page.Next, false), smallPrint(web.T(v, "A session that is still open may be missing or incomplete.")))
 }
 
-func kindName(ctx context.Context, kind invoices.Kind) string {
-	return web.T(ctx, map[invoices.Kind]string{invoices.KindInvoice: web.Mark("Invoice"), invoices.KindCreditNote: web.Mark("Credit note"),
-		invoices.KindDebitNote: web.Mark("Debit note"), invoices.KindProForma: web.Mark("Pro-forma invoice"),
-		invoices.KindChargeback: web.Mark("Reversed payment"), invoices.KindOpeningDebt: web.Mark("Debt brought forward"),
-		invoices.KindDeposit: web.Mark("Equipment deposit"), invoices.KindOtherDebt: web.Mark("Other debt")}[kind])
-}
-
 func (b *Bill) tag(ctx context.Context) web.Cell {
 	return translated(ctx, map[string]web.Cell{"unpaid": web.Tag(web.Warn, web.Mark("Unpaid")), "overdue": web.Tag(web.Bad, web.Mark("Overdue")),
 		"paid": web.Tag(web.OK, web.Mark("Paid")), "closed": web.Tag(web.Neutral, web.Mark("Closed"))}[b.State])
@@ -139,7 +132,7 @@ func billsPage(r *portal.Request) error {
 	title := web.T(r, "Invoices")
 	return r.Render(title, web.Header(web.Head{Title: title}), list("", web.T(r, "You have no invoices yet."), db.Column(page.Items, func(b Bill) portal.Item {
 		return portal.Item{
-			Title: b.Number, Note: web.Join(r, kindName(r, b.Kind), web.Day(r, b.Date), b.Branch),
+			Title: b.Number, Note: web.Join(r, b.Kind.Name(r), web.Day(r, b.Date), b.Branch),
 			Value: sum(r, b.Total, b.Currency), Tag: b.tag(r), Href: web.Path(invoicesPath, b.ID),
 		}
 	})), web.Pager(page.Next, false))
@@ -151,7 +144,7 @@ func billPage(r *portal.Request) error {
 		return err
 	}
 	head := web.Head{
-		Title: b.Number, Details: []string{kindName(r, b.Kind), web.Day(r, b.Date), b.Branch},
+		Title: b.Number, Details: []string{b.Kind.Name(r), web.Day(r, b.Date), b.Branch},
 		Tags: []web.Cell{b.tag(r)}, Back: web.Action{Label: web.T(r, "Invoices"), Href: invoicesPath},
 	}
 	return r.Render(b.Number, web.Header(head), card("", figure(web.T(r, "Total"), sum(r, b.Total, b.Currency)),

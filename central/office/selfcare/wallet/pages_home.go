@@ -125,7 +125,7 @@ func moneyNotices(ctx context.Context, a *Standing) templ.Component {
 func owedList(r *portal.Request, a *Standing) templ.Component {
 	return when(len(a.OpenItems) > 0, list(web.T(r, "You owe {amount}", sum(r, a.Invoiced, a.Currency)), "",
 		db.Column(a.OpenItems, func(x invoices.OpenItem) portal.Item {
-			item := portal.Item{Title: kindName(r, x.Kind), Note: web.Join(r, x.Number, web.T(r, "due {date}", web.Day(r, x.DueDate))),
+			item := portal.Item{Title: x.Kind.Name(r), Note: web.Join(r, x.Number, web.T(r, "due {date}", web.Day(r, x.DueDate))),
 				Value: sum(r, x.Open, a.Currency), Href: a.link(payPath, "invoice", x.ID)}
 			if x.Kind.IsDocument() && r.On(portal.Invoices) {
 				item.Href = web.Path(invoicesPath, x.ID)

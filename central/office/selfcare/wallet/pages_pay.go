@@ -81,7 +81,7 @@ func payPage(v visit) error {
 	offer(a.MayPromise != "", promisePath, web.T(v, "Promised payment"), web.T(v, "Use the service now, and pay in a few days."))
 	due := cmp.Or(item.Open, a.ToPay)
 	return v.show(ways.declined(v),
-		card("", web.Facts(fact(web.T(v, "Balance"), v.sum(a.Balance)), fact(kindName(v, item.Kind), item.Number),
+		card("", web.Facts(fact(web.T(v, "Balance"), v.sum(a.Balance)), fact(item.Kind.Name(v), item.Number),
 			web.Fact{Label: web.T(v, "To pay"), Value: web.Text(v.sum(due)), Hide: due == ""}),
 			when(ways.Card || v.Form.Failed(), v.cardForm(v.amountField("amount", web.T(v, "Amount"), "")))),
 		list("", "", others),

@@ -191,6 +191,7 @@ func kindWords(ctx context.Context, kind string) (name, meaning string) {
 		"deposit":          {web.Mark("Equipment deposit"), web.Mark("We hold this while you rent our equipment.")},
 		"deposit_returned": {web.Mark("Deposit returned"), web.Mark("Your equipment deposit is back on your balance.")},
 		"late_fee":         {web.Mark("Late fee"), web.Mark("An invoice was not paid by its due date.")},
+		"exit_fee":         {web.Mark("Exit fee"), web.Mark("A service ended within its minimum term.")},
 		"tax":              {web.Mark("Tax on an invoice"), web.Mark("Your prices do not include tax, so an invoice added it.")},
 		"credit":           {web.Mark("Credit from us"), web.Mark("We added this to your balance, for example to correct an invoice.")},
 		"payout":           {web.Mark("Paid back to you"), web.Mark("We returned this money from your balance.")},

@@ -16,7 +16,6 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/kit/feature"
 	"meridian/central/office/kit/readtx"
-	"meridian/internal/pure/money"
 )
 
 // Statuses of an approval, beside the outcomes approved and rejected.
@@ -29,11 +28,15 @@ const (
 // Approval is a proposal as one user sees it.
 type Approval struct {
 	ID         string    `json:"id"`
-	Kind       string    `doc:"payment, reversal, debit, transfer, promised_payment, credit_limit, vouchers, an adjustment's kind or other for an amount above a limit; otherwise the proposal's action, such as publish." json:"kind"`
+	Kind       string    `doc:"What a held request does, such as payment, credit_note or discount, or other. Otherwise the proposal's action, such as publish." json:"kind"`
 	MassChange string    `doc:"The id of the mass change that it would start." json:"mass_change,omitempty"`
 	Says       []string  `doc:"What it would do, in English." json:"says" needs:"money:read"`
 	Reason     string    `json:"reason,omitempty"`
-	Request    *Request  `doc:"Present for an amount above a limit, and for the reversal of a cash receipt." json:"request,omitempty"`
+	Request    *Request  `doc:"Present if it moves money or gives something away." json:"request,omitempty"`
+	About      []Subject `doc:"The services, documents and other records that it concerns." json:"about,omitempty"`
+	Fields     []Field   `doc:"What the request has, beside ids, the amount and the reason." json:"fields,omitempty" needs:"money:read"`
+	Rules      []string  `doc:"The rules for approval that it has met." json:"rules,omitempty"`
+	Given      []Given   `doc:"What the proposer gave away in the month of the proposal. Absent in lists." json:"given,omitempty" needs:"money:read"`
 	Month      string    `doc:"The accounting period that it would reopen." json:"month,omitempty"`
 	ProposedBy string    `json:"proposed_by"`
 	ProposedAt time.Time `json:"proposed_at"`
@@ -41,17 +44,19 @@ type Approval struct {
 	Status     string    `enum:"waiting,approved,rejected,withdrawn,expired" json:"status"`
 	DecidedBy  string    `json:"decided_by,omitempty"`
 	DecidedAt  time.Time `json:"decided_at,omitzero"`
+	Answer     string    `doc:"The decider's reason." json:"answer,omitempty"`
 
+	CanOpen    bool   `doc:"You may get it by its id." json:"can_open"`
 	Own        bool   `doc:"You proposed it, and may withdraw it." json:"own"`
 	CanApprove bool   `json:"can_approve"`
 	CanReject  bool   `json:"can_reject"`
 	WhyNot     string `doc:"Why you cannot approve it." json:"why_not,omitempty"`
 }
 
-// Request is what a user asked for above their limit.
+// Request is the money that a held request would move or give.
 type Request struct {
 	Amount   string `json:"amount" needs:"money:read"`
-	Limit    string `doc:"The sender's limit." json:"limit" needs:"money:read"`
+	Limit    string `doc:"The sender's limit, if the amount is above it." json:"limit" needs:"money:read"`
 	Used     string `doc:"How much of the limit the sender had used that day." json:"used,omitempty" needs:"money:read"`
 	Currency string `json:"currency"`
 	Account  string `json:"account,omitempty"`
@@ -75,7 +80,7 @@ type Count struct {
 
 type query struct {
 	api.Page
-	View string `default:"waiting" doc:"waiting lists open proposals, oldest first. mine lists your own, newest first." enum:"waiting,mine" json:"-" query:"view"`
+	View string `default:"waiting" doc:"waiting lists open proposals, oldest first. mine lists your own, newest first, and rejected those of them that a colleague has rejected in the last week." enum:"waiting,mine,rejected" json:"-" query:"view"`
 }
 
 type byID struct {
@@ -93,6 +98,12 @@ func Register(env *feature.Env) {
 	readtx.Get(env, op("/v1/approvals", "list-approvals", "List the proposals that concern you"), s.list)
 	readtx.Get(env, op("/v1/approvals/count", "count-approvals", "Count the proposals that you can approve"), s.count)
 	readtx.Get(env, op("/v1/approvals/{id}", "get-approval", "Get a proposal and its outcome"), s.get)
+	preview := op("/v1/approvals/{id}/preview", "preview-approval", "Preview what a waiting request would do now")
+	preview.And = []access.Permission{access.MoneyRead}
+	api.Get(env.API, preview, s.preview)
+	about := op("/v1/customers/{id}/approvals", "list-customer-approvals", "List the latest proposals that concern a customer")
+	about.Permission, about.Scope, about.Refs = access.MoneyRead, api.ByRef, api.Refs{"id": api.CustomerRef}
+	readtx.Get(env, about, s.ofCustomer)
 	api.Post(env.API, op("/v1/approvals/{id}/withdraw", "withdraw-approval", "Withdraw your own proposal"), s.withdraw)
 	registerPages(env)
 }
@@ -100,7 +111,7 @@ func Register(env *feature.Env) {
 func (s service) list(ctx context.Context, tx store.Tx, c *api.Call, in query) (out api.List[Approval], err error) {
 	var at int64
 	var id string
-	if in.View == "mine" {
+	if in.View != waiting {
 		at = math.MaxInt64
 	}
 	if err := db.ParseCursor(in.After, &at, &id); err != nil {
@@ -109,9 +120,9 @@ func (s service) list(ctx context.Context, tx store.Tx, c *api.Call, in query) (
 	var found []Approval
 	candidates, err := s.candidates(ctx, tx, c.User, in, at, id)
 	for i := 0; err == nil && i < len(candidates) && len(found) <= in.Limit; i++ {
-		var a *Approval
-		if a, err = s.view(ctx, tx, c.User, candidates[i]); a != nil {
-			found = append(found, *a)
+		var a Approval
+		if a, err = s.view(ctx, tx, c.User, candidates[i]); a.CanOpen {
+			found = append(found, a)
 		}
 	}
 	return api.ListOf(found, in.Limit, func(a Approval) string { return db.Cursor(a.ProposedAt.UnixMicro(), a.ID) }), err
@@ -119,7 +130,7 @@ func (s service) list(ctx context.Context, tx store.Tx, c *api.Call, in query) (
 
 // candidates returns the proposals of a view after a position.
 func (s service) candidates(ctx context.Context, tx store.Tx, user access.Principal, in query, at int64, id string) (out []approvals.Proposal, err error) {
-	if in.View != "mine" {
+	if in.View == waiting {
 		open, err := s.env.Core.Approvals.OpenTx(ctx, tx)
 		for _, p := range open {
 			if p.ProposedAt > at || p.ProposedAt == at && p.ID > id {
@@ -128,8 +139,13 @@ func (s service) candidates(ctx context.Context, tx store.Tx, user access.Princi
 		}
 		return out, err
 	}
-	ids, err := db.Values[string](ctx, tx, "own proposals", `SELECT id FROM proposals WHERE proposer = $1 AND (proposed_at, id) < ($2, $3)
-		ORDER BY proposed_at DESC, id DESC LIMIT $4`, user.ID, at, id, in.Limit+1)
+	only, args := "", []any{user.ID, at, id, in.Limit + 1}
+	if in.View != "mine" {
+		only = ` AND outcome = 'rejected' AND decider <> proposer AND decided_at > $5`
+		args = append(args, s.env.Now().Add(-approvals.Life).UnixMicro())
+	}
+	ids, err := db.Values[string](ctx, tx, "own proposals", `SELECT id FROM proposals
+		WHERE proposer = $1 AND (proposed_at, id) < ($2, $3)`+only+` ORDER BY proposed_at DESC, id DESC LIMIT $4`, args...)
 	for i := 0; err == nil && i < len(ids); i++ {
 		var p approvals.Proposal
 		p, err = s.env.Core.Approvals.GetTx(ctx, tx, ids[i])
@@ -153,7 +169,12 @@ func (s service) count(ctx context.Context, tx store.Tx, c *api.Call, _ struct{}
 }
 
 func (s service) get(ctx context.Context, tx store.Tx, c *api.Call, in byID) (Approval, error) {
-	return s.find(ctx, tx, c.User, in.ID)
+	a, err := s.find(ctx, tx, c.User, in.ID)
+	if err != nil {
+		return a, err
+	}
+	a.Given, err = s.givenBy(ctx, tx, a.ProposedBy, a.ProposedAt)
+	return a, err
 }
 
 func (s service) find(ctx context.Context, tx store.Tx, user access.Principal, id string) (Approval, error) {
@@ -162,10 +183,10 @@ func (s service) find(ctx context.Context, tx store.Tx, user access.Principal, i
 		return Approval{}, err
 	}
 	a, err := s.view(ctx, tx, user, p)
-	if a == nil {
+	if !a.CanOpen {
 		return Approval{}, cmp.Or(err, fault.Missing("id", id, "the proposal", "check the id in the list of pending proposals"))
 	}
-	return *a, err
+	return a, err
 }
 
 func (s service) withdraw(ctx context.Context, tx store.Tx, c *api.Call, in byID) (Approval, error) {
@@ -176,26 +197,26 @@ func (s service) withdraw(ctx context.Context, tx store.Tx, c *api.Call, in byID
 	if !a.Own {
 		return a, fault.New(fault.Forbidden, "id", in.ID, "this is not your proposal", "reject it instead")
 	}
-	if _, err := s.env.Core.Approvals.DecideTx(ctx, tx, c.User.Operator, in.ID, approvals.Rejected); err != nil {
+	if _, err := s.env.Core.Approvals.DecideTx(ctx, tx, c.User.Operator, in.ID, approvals.Rejected, ""); err != nil {
 		return a, err
 	}
 	a, err = s.find(ctx, tx, c.User, in.ID)
 	stored := a
-	stored.Request = nil // it names the customer
+	stored.Request, stored.About, stored.Fields = nil, nil, nil // they name the customer
 	c.Object, c.Stored = "proposal/"+in.ID, stored
 	return a, err
 }
 
-// view returns nil for a proposal that the user may not see.
-func (s service) view(ctx context.Context, tx store.Tx, user access.Principal, p approvals.Proposal) (*Approval, error) {
+// view returns a proposal as the user sees it. The caller checks that they may.
+func (s service) view(ctx context.Context, tx store.Tx, user access.Principal, p approvals.Proposal) (Approval, error) {
 	standing, err := s.env.API.StandingOf(ctx, tx, user, p)
-	if err != nil || !standing.See {
-		return nil, err
+	if err != nil {
+		return Approval{}, err
 	}
 	proposed := time.UnixMicro(p.ProposedAt).UTC()
-	a := &Approval{
+	a := Approval{
 		ID: p.ID, Kind: p.Action, Says: p.Says, Reason: p.Reason, ProposedBy: p.ProposedBy, ProposedAt: proposed, ExpiresAt: proposed.Add(approvals.Life),
-		Status: string(p.Outcome), DecidedBy: p.DecidedBy, Own: p.Proposer == user.ID,
+		Status: string(p.Outcome), DecidedBy: p.DecidedBy, Answer: p.Answer, Own: p.Proposer == user.ID, CanOpen: standing.See,
 	}
 	switch {
 	case p.Outcome != "":
@@ -211,91 +232,8 @@ func (s service) view(ctx context.Context, tx store.Tx, user access.Principal, p
 			a.WhyNot = refusals[0].Message
 		}
 	}
-	if p.Action == api.OverLimit {
-		err = s.addRequest(ctx, tx, a, p)
-	}
-	if p.Action == api.DualApproval {
-		var held api.HeldRequest
-		held, err = api.HeldRequestOf(p)
-		a.Month, a.MassChange = held.Path["month"], massChangeOf(held)
-		if held.Route == "POST /v1/cash/receipts/{id}/reverse" {
-			err = addReceipt(ctx, tx, a, held.Path["id"])
-		}
+	if p.Action == api.OverLimit || p.Action == api.DualApproval {
+		err = describe(ctx, tx, &a, p)
 	}
 	return a, err
-}
-
-func massChangeOf(held api.HeldRequest) string {
-	if held.Route != "POST /v1/mass-changes/{id}/start" {
-		return ""
-	}
-	return held.Path["id"]
-}
-
-// addReceipt shows whose cash a reversal would hand back, and how much.
-func addReceipt(ctx context.Context, tx store.Tx, a *Approval, payment string) error {
-	p, err := db.Row[struct {
-		Amount                       money.Amount
-		Currency, Account, Reference string
-	}](ctx, tx, "read a receipt's payment", `SELECT amount, currency, account, reference FROM published.payments WHERE id = $1`, payment)
-	if err != nil {
-		return err
-	}
-	a.Kind, a.Request = "reversal", &Request{Amount: p.Amount.String(), Currency: p.Currency, Account: p.Account, Method: "cash", Note: p.Reference}
-	a.Request.Payer, err = owner(ctx, tx, p.Account)
-	return err
-}
-
-func (s service) addRequest(ctx context.Context, tx store.Tx, a *Approval, p approvals.Proposal) error {
-	held, err := api.HeldRequestOf(p)
-	if err != nil {
-		return err
-	}
-	a.MassChange = massChangeOf(held)
-	a.Request = &Request{
-		Amount: held.Amount.String(), Limit: held.Limit.String(), Currency: string(held.Currency), Account: held.Account,
-		Partner: held.Field("partner"), Method: held.Field("method"), Note: cmp.Or(held.Field("reference"), held.Field("reason")),
-	}
-	if held.Used > 0 {
-		a.Request.Used = held.Used.String()
-	}
-	switch action := held.Field("action"); {
-	case held.Route == "POST /v1/voucher-batches":
-		a.Kind = "vouchers"
-	case held.Route == "POST /v1/accounts/{id}/credit-limit":
-		a.Kind = "credit_limit"
-	case held.Route == "POST /v1/vouchers/redeem":
-		a.Kind, a.Request.Method, a.Request.Note = "payment", "voucher", held.Field("code") // the serial number
-	case held.Route == "POST /v1/bank/transactions/{id}/assign", held.Route == "POST /v1/bank/suggestions/accept":
-		a.Kind, a.Request.Method = "payment", "bank"
-	case held.Route == "POST /v1/accounts/{id}/promised-payment":
-		a.Kind = "promised_payment"
-	case held.Route == "POST /v1/payouts" || held.Route == "POST /v1/cash/payouts":
-		a.Kind = "payout"
-	case held.Route == "POST /v1/accounts/{id}/adjustments":
-		a.Kind = held.Field("kind")
-	case held.Permission == access.PaymentsTake:
-		a.Kind = "payment"
-	case held.Permission == access.PaymentsReverse || held.LimitOf == access.PaymentsReverse:
-		a.Kind = "reversal"
-	case action == "debit" || action == "transfer":
-		a.Kind = action
-	default:
-		a.Kind = "other"
-	}
-	if a.Request.Payer, err = owner(ctx, tx, held.Account); err != nil || a.Kind != "transfer" {
-		return err
-	}
-	a.Request.To, err = owner(ctx, tx, held.Field("to"))
-	return err
-}
-
-// owner returns an account's customer, or nil.
-func owner(ctx context.Context, tx store.Tx, account string) (*Party, error) {
-	found, err := db.Rows[Party](ctx, tx, "owner of an account", `SELECT c.id, c.name FROM published.accounts a
-		JOIN published.customers c ON c.id = a.customer WHERE a.id = $1`, account)
-	if len(found) == 0 {
-		return nil, err
-	}
-	return &found[0], err
 }

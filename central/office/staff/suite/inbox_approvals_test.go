@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -32,6 +33,10 @@ func ask(t *testing.T, u testkit.User, path, key, body string) string {
 }
 
 func decision(id, outcome string) string { return fmt.Sprintf(`{"id":%q,"outcome":%q}`, id, outcome) }
+
+func rejection(id, reason string) string {
+	return fmt.Sprintf(`{"id":%q,"outcome":"rejected","reason":%q}`, id, reason)
+}
 
 func deposit(account, amount string) string {
 	return fmt.Sprintf(`{"account":%q,"amount":%q,"method":"cash","reference":"receipt 17"}`, account, amount)
@@ -106,7 +111,13 @@ func TestWhoMayApproveAnAmount(t *testing.T) {
 
 	billion := ask(t, cashier, "/v1/deposits", "", deposit(anna.Account, "1000000"))
 	finance.Refused(403, post, "/v1/proposals/decide", decision(billion, "approved"))
-	finance.Post("/v1/proposals/decide", decision(billion, "rejected"), nil)
+	finance.Refused(400, post, "/v1/proposals/decide", rejection(billion, " "))
+	finance.Post("/v1/proposals/decide", rejection(billion, "too many zeros"), nil)
+	var rejected api.List[inbox.Approval]
+	cashier.Get("/v1/approvals?view=rejected", &rejected)
+	if len(rejected.Items) != 1 || rejected.Items[0].Answer != "too many zeros" {
+		t.Errorf("the cashier's rejected requests are %+v", rejected)
+	}
 	c.Refused(409, post, "/v1/proposals/decide", decision(billion, "approved"))
 
 	withdrawn := ask(t, cashier, "/v1/deposits", "", deposit(anna.Account, "2000"))
@@ -125,6 +136,54 @@ func TestWhoMayApproveAnAmount(t *testing.T) {
 	second.Refused(403, post, "/v1/proposals/decide", decision(whole, "approved"))
 	c.Post("/v1/proposals/decide", decision(whole, "approved"), nil)
 	expectBalance(t, c, anna.Account, "0.00")
+}
+
+func TestARequestWaitsOnlyOnce(t *testing.T) {
+	c := testkit.Shared(t)
+	anna, other := c.Subscriber("Anna", "once", "north", ""), c.Subscriber("Omar", "once-2", "north", "")
+	path := "/v1/accounts/" + anna.Account + "/adjustments"
+	credit := func(amount, reason string) string {
+		return fmt.Sprintf(`{"kind":"manual_credit","amount":%q,"reason":%q}`, amount, reason)
+	}
+	farid, nina := c.User("once-farid", access.Finance), c.User("once-nina", access.Finance)
+	farid.Post(path, credit("30", "small"), nil)
+	id := ask(t, farid, path, "", credit("20000", "outage"))
+	for _, again := range []*testkit.Client{farid.Client, nina.Client, c.Client} { // the admin would need no approval
+		again.Refused(409, post, path, credit("20000.00", "in other words"))
+	}
+	expectBalance(t, c, anna.Account, "30.00")
+	ask(t, farid, path, "", credit("20001", "outage"))
+	ask(t, farid, "/v1/accounts/"+other.Account+"/adjustments", "", credit("20000", "outage"))
+
+	var a inbox.Approval
+	c.Get("/v1/approvals/"+id, &a)
+	if want := []inbox.Given{{Kind: "manual_credit", Count: 1, Amount: "30.00", Currency: "EUR"}}; !slices.Equal(a.Given, want) {
+		t.Errorf("the month's give-aways are %+v, want %+v", a.Given, want)
+	}
+	var ofAnna api.List[inbox.Approval]
+	c.User("once-agent", access.Agent, "north").Get("/v1/customers/"+anna.Customer+"/approvals", &ofAnna)
+	if len(ofAnna.Items) != 2 || ofAnna.Items[0].CanOpen || ofAnna.Items[0].Request.Payer.ID != anna.Customer {
+		t.Errorf("an agent sees %+v", ofAnna)
+	}
+	c.Get("/v1/customers/"+other.Customer+"/approvals?about=accounts/"+anna.Account, &ofAnna)
+	c.Equal("requests about another customer's account", len(ofAnna.Items), 0)
+
+	c.Post("/v1/proposals/decide", rejection(id, "ask again next week"), nil)
+	ask(t, farid, path, "", credit("20000", "outage"))
+}
+
+func TestEveryRouteThatCanWaitHasATitle(t *testing.T) {
+	c := testkit.Shared(t)
+	request := &inbox.Request{Amount: "5.00", Currency: "EUR", Payer: &inbox.Party{Name: "Anna"}}
+	for _, route := range c.Env.API.Routes() {
+		if !route.MayWait && !route.DualApproval && route.Amount == "" {
+			continue
+		}
+		a := inbox.Approval{Kind: inbox.KindOf(api.HeldRequest{Route: route.Pattern()}), Request: request, ProposedBy: "nobody"}
+		if title := a.Title(t.Context()); a.Kind == inbox.Other || strings.Contains(title, "nobody") {
+			t.Errorf("%s has the kind %s and the title %q: add it to inbox/kinds.go", route.Pattern(), a.Kind, title)
+		}
+	}
 }
 
 func TestOrdersAndImportsFollowTheRole(t *testing.T) {

@@ -19,7 +19,8 @@ func TestFinanceApprovesInTheBrowser(t *testing.T) {
 	mistake := ask(t, cashier, "/v1/deposits", "", deposit(omar.Account, "150000"))
 	ask(t, c.User("farid", access.Finance), "/v1/chargebacks", "", fmt.Sprintf(`{"payment":%q,"reason":"returned by the bank"}`, omar.Payment))
 	plan, _, _ := strings.Cut(testkit.Offerings, "---")
-	c.User("maria", access.Marketer).Post("/v1/offerings", strings.NewReplacer("id: home", "id: free", "20.00", "0.00").Replace(plan), nil)
+	maria := c.User("maria", access.Marketer)
+	maria.Post("/v1/offerings", strings.NewReplacer("id: home", "id: free", "20.00", "0.00").Replace(plan), nil)
 
 	b := c.Browser(access.Finance)
 	b.Open("/console/approvals")
@@ -46,5 +47,13 @@ func TestFinanceApprovesInTheBrowser(t *testing.T) {
 	b.See("costs nothing")
 	b.Check("approval-publish")
 	b.Click("Reject")
+	b.Check("approval-reject")
+	b.Fill("Reason", "No free plans")
+	b.Click("Reject")
 	b.See("The request was rejected.")
+
+	c.SignIn(b, maria)
+	b.Open("/console/")
+	b.Click("Your requests that were rejected in the last week")
+	b.See("Rejected", "No free plans", "root")
 }

@@ -77,6 +77,7 @@ func TestADisabledUsersLoginIsReusedOnlyOnRequest(t *testing.T) {
 	var before, after struct{ ID, Role, Token string }
 	c.Post("/v1/users", object{"login": "temp", "role": "operator", "token": first}, &before)
 	c.Equal("the token in the response", before.Token, "")
+	c.Equal("the same login in capitals", c.Refused(409, post, "/v1/users", object{"login": "Temp", "role": "noc"}).Field, "login")
 	c.Equal("the given token", status(first), 200)
 	c.Equal("an active user's login", c.Refused(409, post, "/v1/users", temp(second, true)).Field, "login")
 

@@ -144,7 +144,8 @@ func TestSingleSignOnIgnoresTheCaseOfLogins(t *testing.T) {
 	}
 	as("\u212aate").is(403, callbackPath)
 	as("Kate").isProfile("kate")
-	w.Post("/v1/users", `{"login":"Kate","role":"agent"}`, nil)
+	w.Post("/v1/users", `{"login":"other","role":"agent"}`, nil)
+	w.Exec(`UPDATE operators SET login = 'Kate' WHERE login = 'other'`) // earlier releases allowed it
 	as("KATE").is(403, callbackPath)
 	as("kate").isProfile("kate")
 	w.Post("/v1/users/Kate/disable", nil, nil)

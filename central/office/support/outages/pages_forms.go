@@ -1,6 +1,8 @@
 package outages
 
 import (
+	"context"
+	"slices"
 	"time"
 
 	"meridian/central/office/kit/console"
@@ -72,7 +74,7 @@ func editPage(r *console.Request, o Outage) error {
 	if err := r.Get(apiPath+"/regions", &names); err != nil {
 		return err
 	}
-	return r.Render(title, editView(title, f, o, names.Regions, !r.User.Limited(), affected))
+	return r.Render(title, editView(title, f, o, names, !r.User.Limited(), affected))
 }
 
 func correctPage(r *console.Request, o Outage) error {
@@ -86,8 +88,24 @@ func correctPage(r *console.Request, o Outage) error {
 		fillScope(r, o)
 		fillTime(r, "ended_at", o.ResolvedAt)
 	}
+	var names RegionNames
+	if err := r.Get(apiPath+"/regions", &names); err != nil {
+		return err
+	}
 	title := web.T(r, "Correct the outage")
-	return r.Render(title, correctView(title, r.Form, o))
+	return r.Render(title, correctView(title, r.Form, o, names))
+}
+
+// routerField offers the routers by name, and keeps a chosen one that is not among them.
+func routerField(ctx context.Context, names RegionNames, chosen string) web.Field {
+	options := []web.Option{{Label: web.T(ctx, "Any router")}}
+	for _, router := range names.Routers {
+		options = append(options, web.Option{Value: router.ID, Label: web.Plain(web.Join(ctx, router.ID, router.Region))})
+	}
+	if !slices.ContainsFunc(options, func(o web.Option) bool { return o.Value == chosen }) {
+		options = append(options, web.Option{Value: chosen, Label: chosen})
+	}
+	return web.Field{Name: "nas", Label: web.T(ctx, "Router (NAS)"), Options: options, Hint: web.T(ctx, "It decides the region.")}
 }
 
 func resolvePage(r *console.Request, o Outage) error {

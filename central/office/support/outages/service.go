@@ -130,9 +130,29 @@ func (s *service) list(ctx context.Context, tx store.Tx, c *api.Call, in filter)
 // RegionNames lists regions.
 type RegionNames struct {
 	Regions []string `json:"regions" nullable:"false"`
+	Routers []Router `doc:"The first 1000 NAS of each of those regions." json:"routers,omitempty"`
 }
+
+// Router is a NAS that an outage can name.
+type Router struct {
+	ID     string `json:"id"`
+	Region string `json:"region"`
+}
+
+// maxRouters bounds the choices of one region.
+const maxRouters = 1000
 
 func (s *service) regions(ctx context.Context, tx store.Tx, c *api.Call, _ struct{}) (RegionNames, error) {
 	names, err := db.Values[string](ctx, tx, "list regions", `SELECT name FROM published.regions ORDER BY name`)
-	return RegionNames{slices.DeleteFunc(names, func(r string) bool { return !c.User.InRegion(r) })}, err
+	out := RegionNames{Regions: slices.DeleteFunc(names, func(r string) bool { return !c.User.InRegion(r) })}
+	for _, region := range out.Regions {
+		found, err := s.DB.Accounts(tx).ListNAS(ctx, region, "", maxRouters)
+		if err != nil {
+			return out, err
+		}
+		for i := range found {
+			out.Routers = append(out.Routers, Router{found[i].ID, region})
+		}
+	}
+	return out, err
 }

@@ -136,19 +136,34 @@ func approvals(f ticketWorld) {
 	junior := f.User("junior", "junior")
 	s, me := f.customer("approve")
 	f.gold(s.Account)
-	disputed, late := f.dispute(me, f.bill(s), 1, ""), f.open(s.Customer, "urgent")
+	invoice := f.bill(s)
+	disputed, late := f.dispute(me, invoice, 1, ""), f.open(s.Customer, "urgent")
 	f.pass(2 * time.Hour)
 	var decisions []body
-	for _, path := range slices.Repeat([]string{route(disputed, "dispute/credit"), route(late, "penalties/response/grant")}, 2) {
+	for _, path := range []string{route(disputed, "dispute/credit"), route(late, "penalties/response/grant")} {
 		var held struct{ Proposal struct{ ID string } }
 		got := junior.Do("POST", path, "", body{})
 		testkit.Must(f.T, json.Unmarshal([]byte(got.Body), &held))
 		f.Want("202", got.Status)
 		decisions = append(decisions, body{"id": held.Proposal.ID, "outcome": "approved"})
+		junior.Refused(409, "POST", path, body{})
 	}
+	agent := f.User("reader", access.Agent)
+	pages := []string{"/console/tickets/" + disputed, "/console/invoices/" + invoice, "/console/customers/" + s.Customer}
+	for _, page := range pages {
+		f.Contains(f.Page(agent, page).Text(), "Waits for approval:", "Issue a credit note of 50.00", "Asked by junior")
+	}
+	f.Contains(f.Page(agent, "/console/tickets/"+late).Text(), "Waits for approval:", "Credit 10.00")
+	f.Equal("the search", f.Page(agent, "/console/search?q=%23"+disputed).Header.Get("Location"), pages[0])
+	decisions = slices.Repeat(decisions, 2)
 	f.Want("-100.00 [50.00]", f.balance(s.Account), f.holds(s.Account))
 	f.Want("[201 201 409 409]", db.Column(decisions, func(d body) int { return f.Do("POST", "/v1/proposals/decide", "", d).Status }))
 	f.Want("-40.00 []", f.balance(s.Account), f.holds(s.Account))
+	for _, page := range pages {
+		text := f.Page(agent, page).Text()
+		f.Contains(text, "Approved by ", "Issue a credit note of 50.00")
+		f.Lacks(text, "Waits for approval")
+	}
 	findings, err := invoices.Verify(f.T.Context(), f.Env.DB)
 	testkit.Must(f.T, err)
 	for _, finding := range findings {

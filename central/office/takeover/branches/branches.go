@@ -69,7 +69,7 @@ type Settings struct {
 
 // NewBranch is the request of POST /v1/branches.
 type NewBranch struct {
-	ID       string    `doc:"A short name. It ends the logins that have to be made unique." json:"id" pattern:"^[a-z0-9][a-z0-9-]{0,19}$"`
+	ID       string    `doc:"A short name. It ends the logins that have to be made unique." json:"id" pattern:"^[a-z0-9][a-z0-9-]{0,19}$" patternDescription:"up to 20 lower-case letters, digits and hyphens"`
 	Name     string    `json:"name" maxLength:"100" minLength:"1"`
 	Region   string    `json:"region"`
 	Settings *Settings `doc:"The default is 72 hours, 1 percent of accounts and 0.5 percent of money." json:"settings,omitempty"`

@@ -89,6 +89,8 @@ func (s *service) register() {
 		"Compare Meridian's charges for a period with the old system's"), onBranch(s, s.startParallel))
 	wave := writeOp("/{id}/waves", "start-branch-wave", "Cut over a wave of accounts")
 	wave.MayWait = true
+	api.Query(a, readOp("/{id}/waves/preview", "preview-branch-wave", "Count the accounts and the balances that a wave would move"),
+		s.previewWave)
 	api.Post(a, wave, onBranch(s, s.startWave))
 	api.Post(a, writeOp("/{id}/waves/{number}/resume", "resume-branch-wave", "Continue a wave that has failed"), onBranch(s, s.resumeWave))
 	api.Post(a, writeOp("/{id}/waves/{number}/roll-back", "roll-back-branch-wave", "Roll a wave back"), onBranch(s, s.startRollBack))

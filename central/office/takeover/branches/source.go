@@ -159,7 +159,7 @@ func isClosed(a *pack.Account, p *pack.Package) bool {
 }
 
 func (s *source) readAccounts(ctx context.Context, filter *WaveRequest) (closed []bool, err error) {
-	groups, named, missing := setOf(filter.Groups), setOf(filter.Accounts), setOf(filter.Accounts)
+	takes, missing := filter.takes(), setOf(filter.Accounts)
 	err = each(ctx, s.pack, func(a pack.Account, bad *pack.RowError) error {
 		if _, repeated := s.positions[a.ID]; repeated {
 			return s.report(ctx, a.ID, problem(Error, a.Origin, "an earlier account has the same id", "give each account its own id").worth(a.Balance))
@@ -167,7 +167,7 @@ func (s *source) readAccounts(ctx context.Context, filter *WaveRequest) (closed 
 		if a.ID != "" {
 			i := int32(len(s.chosen))
 			s.positions[strings.Clone(a.ID)], s.owned[strings.Clone(a.Customer)] = i, append(s.owned[a.Customer], i)
-			s.chosen = append(s.chosen, (len(groups) == 0 || groups[a.Group]) && (len(named) == 0 || named[a.ID] || a.Number != "" && named[a.Number]))
+			s.chosen = append(s.chosen, takes(&a))
 			s.moved, closed = append(s.moved, s.past.moved[a.ID] != ""), append(closed, isClosed(&a, s.pack))
 			s.numbers[strings.Clone(a.Number)]++
 			delete(missing, a.ID)

@@ -184,7 +184,7 @@ func (l *statementLine) describe() string {
 		return with("Bonus", l.Text)
 	case "manual_charge", "manual_credit", "late_fee", "invoice_tax", "debit_note", "credit_note", "write_off",
 		"payout", "paid_for_account", "paid_by_account", "migration_credit", "migration_debit",
-		"deposit_held", "deposit_released":
+		"deposit_held", "deposit_released", "exit_fee":
 		return with(strings.ToUpper(l.Kind[:1])+label(l.Kind)[1:], l.Text)
 	case "refund_reduced":
 		return with("Refund already credited", l.Text)

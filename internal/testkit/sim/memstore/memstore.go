@@ -113,6 +113,7 @@ type Store struct {
 	openings      map[epochKey]regions.Opening
 	signed        map[headKey]regions.SignedHead
 	proposals     map[string]approvals.Proposal
+	subjects      map[string][]string // of proposals
 	corrections   map[correctionKey]rerating.Correction
 	revenue       map[revenueKey]int64
 	taxes         map[taxKey]revenue.TaxRate
@@ -142,6 +143,7 @@ func New() *Store {
 		orders: map[string]orders.Order{}, payments: map[string]payments.Payment{}, paymentIDs: map[string]bool{},
 		paymentsOf: map[string][]string{}, regions: map[string]regions.Region{},
 		holds: map[string]regions.Hold{}, closings: map[epochKey]regions.Closing{}, openings: map[epochKey]regions.Opening{}, signed: map[headKey]regions.SignedHead{},
+		subjects:  map[string][]string{},
 		proposals: map[string]approvals.Proposal{}, corrections: map[correctionKey]rerating.Correction{}, revenue: map[revenueKey]int64{}, taxes: map[taxKey]revenue.TaxRate{}, late: newLate(), queries: map[queryKey]query{},
 		marks: map[string]recovery.Mark{}, findings: map[findingKey]recovery.Finding{},
 	}

@@ -13,8 +13,25 @@ import (
 
 type approvalStore struct{ *tx }
 
-func (t approvalStore) Insert(_ context.Context, p approvals.Proposal) error {
-	return insertAll(t.tx, t.s.proposals, []approvals.Proposal{p}, func(p approvals.Proposal) string { return p.ID })
+func (t approvalStore) Insert(_ context.Context, p approvals.Proposal, subjects []string) error {
+	if err := insertAll(t.tx, t.s.proposals, []approvals.Proposal{p}, func(p approvals.Proposal) string { return p.ID }); err != nil {
+		return err
+	}
+	put(t.tx, t.s.subjects, p.ID, subjects)
+	return nil
+}
+
+func (t approvalStore) About(_ context.Context, subjects []string, limit int) (out []approvals.Proposal, _ error) {
+	for id, own := range t.s.subjects {
+		if slices.ContainsFunc(own, func(s string) bool { return slices.Contains(subjects, s) }) {
+			out = append(out, t.s.proposals[id])
+		}
+	}
+	decided := func(p approvals.Proposal) int { return min(len(p.Outcome), 1) }
+	slices.SortFunc(out, func(a, b approvals.Proposal) int {
+		return cmp.Or(decided(a)-decided(b), cmp.Compare(b.ProposedAt, a.ProposedAt), cmp.Compare(a.ID, b.ID))
+	})
+	return first(out, limit), nil
 }
 
 func (t approvalStore) Get(_ context.Context, id string) (approvals.Proposal, error) {

@@ -8,7 +8,6 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/core/access"
 	"meridian/central/office/billing/collections"
-	"meridian/central/office/billing/invoices"
 	"meridian/central/office/customers/care/frame"
 	"meridian/central/office/customers/care/status"
 	"meridian/central/office/kit/console"
@@ -89,10 +88,7 @@ func (v *view) invoiceColumns() []web.Column[collections.OverdueInvoice] {
 				return invoiceCell(i.ID, i.Number).WithNote(web.T(v, "Late fee"))
 			}
 			if !i.Kind.IsDocument() {
-				return invoiceCell(i.ID, i.Number).WithNote(web.T(v, map[invoices.Kind]string{
-					invoices.KindChargeback: web.Mark("Reversed payment"), invoices.KindOpeningDebt: web.Mark("Debt brought forward"),
-					invoices.KindDeposit: web.Mark("Equipment deposit"), invoices.KindOtherDebt: web.Mark("Other debt"),
-				}[i.Kind]))
+				return invoiceCell(i.ID, i.Number).WithNote(i.Kind.Name(v))
 			}
 			return invoiceCell(i.ID, i.Number)
 		}},

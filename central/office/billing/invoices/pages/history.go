@@ -17,7 +17,7 @@ func invoiceText(ctx context.Context, e *care.HistoryEntry) string {
 		if events.Kind(e.Kind) == invoices.EventWrittenOff { // an item has no other event
 			state = invoices.WrittenOff
 		}
-		return web.Join(ctx, kindName(ctx, kind)+" "+number, stateTag(ctx, state).Text, sum)
+		return web.Join(ctx, kind.Name(ctx)+" "+number, stateTag(ctx, state).Text, sum)
 	}
 	switch events.Kind(e.Kind) {
 	case invoices.EventPaid:

@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/customers/care/frame"
 	"meridian/central/office/kit/console"
+	"meridian/central/office/staff/inbox"
 	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
@@ -54,7 +55,8 @@ func invoicePage(r *console.Request, d *detail) error {
 	if d.PreviousBalance != "" {
 		side = append(side, inside(web.Card(web.T(r, "Account at issue")), accountSummary(r, d)))
 	}
-	return r.Render(web.Plain(title(r, &d.InvoiceSummary)), header(r, d), notice, tiles(r, d),
+	requests := inbox.About(r, d.Customer, "invoices/"+d.ID)
+	return r.Render(web.Plain(title(r, &d.InvoiceSummary)), header(r, d), notice, requests.Notices(r), tiles(r, d),
 		inside(web.Columns(), inside(web.Stack(), main...), inside(web.Stack(), side...)))
 }
 
@@ -128,8 +130,12 @@ func accountSummary(ctx context.Context, d *detail) templ.Component {
 	fact := func(label, amount string, hide bool) web.Fact {
 		return web.Fact{Label: label, Value: web.MoneyCell(ctx, amount, d.Currency), Hide: hide}
 	}
+	own := web.T(ctx, "This invoice")
+	if d.Kind != invoices.KindInvoice {
+		own = d.Kind.Name(ctx)
+	}
 	return web.Facts(fact(web.T(ctx, "Previous balance"), d.PreviousBalance, false), fact(web.T(ctx, "Payments received"), d.Payments, false),
-		fact(web.T(ctx, "Adjustments"), d.Adjustments, !nonZero(d.Adjustments)), fact(web.T(ctx, "This invoice"), d.Total, false),
+		fact(web.T(ctx, "Adjustments"), d.Adjustments, !nonZero(d.Adjustments)), fact(own, d.Total, false),
 		fact(web.T(ctx, "Amount due"), d.AmountDue, false))
 }
 

@@ -57,7 +57,7 @@ func commonFilters(r *console.Request) []web.Field {
 	}
 	var kinds []web.Option
 	for _, k := range []invoices.Kind{invoices.KindInvoice, invoices.KindCreditNote, invoices.KindDebitNote, invoices.KindProForma} {
-		kinds = append(kinds, web.Option{Value: string(k), Label: kindName(r, k)})
+		kinds = append(kinds, web.Option{Value: string(k), Label: k.Name(r)})
 	}
 	return []web.Field{
 		{Name: "state", Label: web.T(r, "Status"), Options: states}, {Name: "kind", Label: web.T(r, "Kind"), Options: kinds},
@@ -72,7 +72,7 @@ func columns(r *console.Request, withCustomer bool) []web.Column[summary] {
 			if s.Kind == invoices.KindInvoice {
 				return numberCell(r, &s)
 			}
-			return numberCell(r, &s).WithNote(kindName(r, s.Kind))
+			return numberCell(r, &s).WithNote(s.Kind.Name(r))
 		}},
 		{Title: web.T(r, "Date"), Sort: "date", Cell: func(s summary) web.Cell { return dayCell(r, s.Date) }},
 		{Title: web.T(r, "Customer"), Hide: !withCustomer, Cell: func(s summary) web.Cell { return customerCell(r, &s).WithNote(s.AccountNumber) }},
@@ -117,7 +117,7 @@ func exportColumns(r *console.Request, names bool) []web.Column[summary] {
 	customer := text(web.T(r, "Customer"), func(s summary) string { return s.CustomerName })
 	customer.Hide = !names
 	return []web.Column[summary]{
-		text(web.T(r, "Number"), func(s summary) string { return s.Number }), text(web.T(r, "Kind"), func(s summary) string { return kindName(r, s.Kind) }),
+		text(web.T(r, "Number"), func(s summary) string { return s.Number }), text(web.T(r, "Kind"), func(s summary) string { return s.Kind.Name(r) }),
 		text(web.T(r, "Date"), func(s summary) string { return s.Date }), text(web.T(r, "Due date"), func(s summary) string { return s.DueDate }),
 		customer, text(web.T(r, "Account"), func(s summary) string { return cmp.Or(s.AccountNumber, s.Account) }),
 		text(web.T(r, "Legal entity"), func(s summary) string { return s.Entity }), text(web.T(r, "Region"), func(s summary) string { return s.Region }),

@@ -109,7 +109,7 @@ func owedSums(ctx context.Context, rows []owedRow) string {
 func owedColumns(ctx context.Context, r *console.Request, o *status.Overview) []web.Column[owedRow] {
 	return []web.Column[owedRow]{
 		{Title: web.T(ctx, "Number"), Cell: func(x owedRow) web.Cell {
-			c := web.ID(x.Number).WithNote(kindName(ctx, x.Kind))
+			c := web.ID(x.Number).WithNote(x.Kind.Name(ctx))
 			if r.Can(access.InvoicesRead) {
 				c.Href = web.Path(listPath, x.ID)
 			}

@@ -67,15 +67,6 @@ func inside(container templ.Component, children ...templ.Component) templ.Compon
 	})
 }
 
-func kindName(ctx context.Context, kind invoices.Kind) string {
-	return web.T(ctx, map[invoices.Kind]string{
-		invoices.KindInvoice: web.Mark("Invoice"), invoices.KindCreditNote: web.Mark("Credit note"),
-		invoices.KindDebitNote: web.Mark("Debit note"), invoices.KindProForma: web.Mark("Pro-forma"),
-		invoices.KindChargeback: web.Mark("Reversed payment"), invoices.KindOpeningDebt: web.Mark("Debt brought forward"),
-		invoices.KindDeposit: web.Mark("Equipment deposit"), invoices.KindOtherDebt: web.Mark("Other debt"),
-	}[kind])
-}
-
 func stateTag(ctx context.Context, state invoices.State) web.Cell {
 	tag := map[invoices.State]web.Cell{
 		invoices.Draft: web.Tag(web.Neutral, web.Mark("Draft")), invoices.Issued: web.Tag(web.Info, web.Mark("Issued")),
@@ -89,9 +80,9 @@ func stateTag(ctx context.Context, state invoices.State) web.Cell {
 
 func title(ctx context.Context, s *summary) string {
 	if s.Number == "" {
-		return kindName(ctx, s.Kind)
+		return s.Kind.Name(ctx)
 	}
-	return kindName(ctx, s.Kind) + " " + web.LTR(ctx, s.Number)
+	return s.Kind.Name(ctx) + " " + web.LTR(ctx, s.Number)
 }
 
 func numberCell(ctx context.Context, s *summary) web.Cell {

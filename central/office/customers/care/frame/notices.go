@@ -29,7 +29,7 @@ func notices(r *console.Request, o *status.Overview) (out []templ.Component) {
 	for i := range active {
 		s := &active[i]
 		if s.Troubled() && len(out) < maxNotices && (s.Cause != feed.BlockedUnpaid || s.WaitsFor != "" || once("unpaid "+s.Account)) {
-			out = append(out, trouble(r, o, s))
+			out = append(out, trouble(r, o, s, true))
 		}
 	}
 	for i := range active {
@@ -86,8 +86,20 @@ func offlineText(ctx context.Context, s *status.Service) string {
 		web.Ago(ctx, s.AsOf))
 }
 
-// trouble says what is wrong with a service, and offers the action that fixes it.
-func trouble(r *console.Request, o *status.Overview, s *status.Service) templ.Component {
+// Stopped says which of an account's services do not work, and why, on a page that takes its payment.
+func Stopped(r *console.Request, o *status.Overview, account string) templ.Component {
+	var out []templ.Component
+	active := o.Active()
+	for i := range active {
+		if s := &active[i]; s.Account == account && s.State == status.Blocked && len(out) < maxNotices {
+			out = append(out, trouble(r, o, s, false))
+		}
+	}
+	return web.Group(out...)
+}
+
+// trouble says what is wrong with a service, and may offer the action that fixes it.
+func trouble(r *console.Request, o *status.Overview, s *status.Service, withFix bool) templ.Component {
 	tone, lead := web.Bad, web.T(r, "Cannot log in:")
 	switch s.State {
 	case status.Limited:
@@ -104,6 +116,7 @@ func trouble(r *console.Request, o *status.Overview, s *status.Service) templ.Co
 		lead = web.Join(r, ServiceName(r, s), lead)
 	}
 	text, fix := diagnosis(r, o, s)
+	fix.Hide = fix.Hide || !withFix
 	sentences := []string{text}
 	if s.State == status.Limited && s.DownBps > 0 {
 		sentences = append(sentences, web.T(r, "The speed is now {speed}.", web.Speed(r, s.DownBps)))
@@ -153,7 +166,11 @@ func diagnosis(r *console.Request, o *status.Overview, s *status.Service) (text 
 	case feed.BlockedPaused:
 		return pausedText(r, s), on(web.T(r, "Manage the pause"), "pause", access.ServicesWrite)
 	case feed.BlockedSuspended:
-		return web.T(r, "the service is suspended for debt. Its fees are stopped too."), pay
+		text = web.T(r, "the service is suspended for debt. Its fees are stopped too.")
+		if a := o.Account(s.Account); a.ToRestore != "" {
+			text += " " + web.T(r, "Paying {amount} restores service.", web.Money(r, a.ToRestore, a.Currency))
+		}
+		return text, pay
 	case feed.BlockedOverLimit:
 		return web.T(r, "a fee has exceeded the credit limit. Service resumes when a payment or a higher limit covers it."), pay
 	case feed.BlockedAllowance:

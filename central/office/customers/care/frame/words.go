@@ -134,8 +134,8 @@ func Promotions(ctx context.Context, list []status.Promotion) string {
 		if p.Name == contract.DiscountName {
 			p.Name = naming.Part(ctx, nil, p.Name)
 		}
-		if parts[i] = p.Name; !p.Until.IsZero() {
-			parts[i] = web.T(ctx, "{promotion} until {date}", p.Name, web.Date(ctx, p.Until))
+		if parts[i] = p.Name; p.LastDay != "" {
+			parts[i] = web.T(ctx, "{promotion} until {date}", p.Name, web.Day(ctx, p.LastDay))
 		}
 		switch price, after := web.Money(ctx, p.Price, p.Currency), web.Money(ctx, p.After, p.Currency); {
 		case p.Price != "" && p.After != "":

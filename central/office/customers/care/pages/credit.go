@@ -21,7 +21,7 @@ import (
 func adjustmentName(kind string) string {
 	return cmp.Or(map[payments.AdjustmentKind]string{
 		payments.ManualCharge: web.Mark("Manual charge"), payments.ManualCredit: web.Mark("Manual credit"),
-		payments.LateFee: web.Mark("Late fee"), payments.InvoiceTax: web.Mark("Tax on an invoice"),
+		payments.LateFee: web.Mark("Late fee"), payments.InvoiceTax: web.Mark("Tax on an invoice"), payments.ExitFee: web.Mark("Exit fee"),
 		payments.DebitNote: web.Mark("Debit note"), payments.CreditNote: web.Mark("Credit note"),
 		payments.WriteOff: web.Mark("Debt written off"), payments.Payout: web.Mark("Payout"),
 		payments.DepositHeld: web.Mark("Equipment deposit"), payments.DepositReleased: web.Mark("Deposit returned"),

@@ -109,6 +109,9 @@ func discountFacts(r *console.Request, d *discounts.ServiceDiscount) templ.Compo
 	}
 	const halfDay = 12 * time.Hour // the plan's zone may not be the reader's
 	lastDay := web.Date(r, d.Until.Add(-halfDay))
+	if d.LastDay != "" {
+		lastDay = web.Day(r, d.LastDay)
+	}
 	if d.Endless {
 		lastDay = web.T(r, "No end date")
 	}
@@ -116,7 +119,7 @@ func discountFacts(r *console.Request, d *discounts.ServiceDiscount) templ.Compo
 		web.Fact{Label: web.T(r, "Off each period"), Value: size},
 		web.Fact{Label: web.T(r, "Monthly limit on another plan"), Value: web.MoneyCell(r, d.MonthlyLimit, d.Currency), Hide: d.MonthlyLimit == ""},
 		web.Fact{Label: web.T(r, "Starts"), Value: web.TimeCell(r, d.From)},
-		web.Fact{Label: web.T(r, "Last day"), Value: web.Text(lastDay)},
+		web.Fact{Label: web.T(r, "Discounted until"), Value: web.Text(lastDay)},
 		web.Fact{Label: web.T(r, "Ends with the plan"), Value: web.TimeCell(r, d.EndsAt), Hide: d.EndsAt.IsZero()},
 		web.Fact{Label: web.T(r, "Scheduled move"), Value: web.TimeCell(r, d.Cancels), Hide: d.Cancels.IsZero()},
 		web.Fact{Label: web.T(r, "Fees reduced"), Value: web.Text(web.Number(r, d.Fees)), Hide: d.Fees == 0},

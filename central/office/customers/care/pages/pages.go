@@ -2,9 +2,14 @@
 package pages
 
 import (
+	"context"
+	"github.com/a-h/templ"
+
 	"meridian/central/core/access"
 	"meridian/central/office/customers/care/frame"
+	"meridian/central/office/customers/care/status"
 	"meridian/central/office/kit/console"
+	"meridian/central/office/staff/inbox"
 	"meridian/internal/web"
 )
 
@@ -26,6 +31,7 @@ func Register(c *console.Console) {
 	console.Extend(p, frame.Tab{Label: web.Mark("Statement"), Page: "statement", Order: 20})
 	console.Extend(p, frame.Tab{Label: web.Mark("Sessions"), Page: "sessions", Order: 40})
 	console.Extend(p, frame.Tab{Label: web.Mark("History"), Page: "history", Order: 140})
+	console.Extend(p, frame.Alert(approvalNotices))
 
 	p.Form(customer+"/note", access.CustomersWrite, notePage)
 	p.Form(customer+"/pay", access.PaymentsTake, payPage)
@@ -36,4 +42,9 @@ func Register(c *console.Console) {
 	p.Form(customer+"/unbar", access.ServicesWrite, onService(unbarPage))
 	p.Form(customer+"/password", access.ServicesWrite, onService(passwordPage))
 	p.Form(customer+"/disconnect", access.SessionsDisconnect, onService(disconnectPage))
+}
+
+// approvalNotices says what waits for approval, and who has decided in the last month.
+func approvalNotices(_ context.Context, r *console.Request, o *status.Overview) templ.Component {
+	return inbox.About(r, o.ID, "").Since(web.LocaleOf(r).Now.AddDate(0, -1, 0)).Notices(r)
 }

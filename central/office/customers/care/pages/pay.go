@@ -34,7 +34,7 @@ func payPage(r *console.Request) error {
 	if !r.Submitted() {
 		account := o.Account(cmp.Or(r.Query("account"), o.Accounts[0].ID))
 		f.Set("account", account.ID)
-		f.Set("amount", cmp.Or(r.Query("amount"), account.ToPay))
+		f.Set("amount", cmp.Or(r.Query("amount"), account.ToRestore, account.ToPay))
 		f.Set("method", "cash")
 		f.Set("reference", r.Query("reference"))
 	}
@@ -64,6 +64,7 @@ func accountFacts(r *console.Request, a status.Account) []web.Fact {
 		{Label: web.T(r, "Account"), Value: web.ID(a.Label())},
 		{Label: web.T(r, "Balance"), Value: web.Text(web.Money(r, a.Balance, a.Currency)), Hide: a.Balance == ""},
 		{Label: web.T(r, "To pay now"), Value: web.Text(web.Money(r, a.ToPay, a.Currency)), Hide: a.ToPay == ""},
+		{Label: web.T(r, "To restore service"), Value: web.MoneyCell(r, a.ToRestore, a.Currency), Hide: a.ToRestore == ""},
 	}
 }
 
@@ -157,7 +158,7 @@ func paymentEffect(r *console.Request, o *status.Overview, account status.Accoun
 		facts = append(facts, web.Fact{Label: web.T(r, "Received on"), Value: web.Text(web.Day(r, day))})
 	}
 	var effect templ.Component
-	needed, err := money.Parse(account.ToPay)
+	needed, err := money.Parse(cmp.Or(account.ToRestore, account.ToPay))
 	balance, balanceErr := money.Parse(account.Balance)
 	switch unpaid := err == nil; {
 	case !r.Within(access.PaymentsTake, account.ID, sum):

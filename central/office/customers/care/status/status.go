@@ -47,6 +47,8 @@ type Account struct {
 	Live    bool      `doc:"The balance includes what the region has charged up to this moment." json:"live"`
 	AsOf    time.Time `doc:"When the region was last heard, if the balance is not live." json:"as_of,omitzero"`
 
+	ToRestore string `doc:"The payment that restores the listed services that are suspended for debt, and starts the unpaid ones." json:"to_restore,omitempty" needs:"money:read"`
+
 	Postpaid    bool   `json:"postpaid,omitempty"`
 	CreditLimit string `doc:"Of a postpaid account." json:"credit_limit,omitempty" needs:"money:read"`
 	Promised    string `doc:"A running promised payment." json:"promised,omitempty" needs:"money:read"`
@@ -118,6 +120,8 @@ type FeeRun struct {
 type Promotion struct {
 	Name  string    `json:"name"`
 	Until time.Time `doc:"The end of the last discounted period, if fees are paid on time. Absent if it has no end." json:"until,omitzero"`
+
+	LastDay string `doc:"The last day of that period, in the plan's time zone. Pages and invoices print it." json:"last_day,omitempty"`
 
 	Price    string `doc:"The fees of a whole period with the discount. Absent if none is still to come." json:"price,omitempty" needs:"money:read"`
 	After    string `doc:"The fees of the first period after it." json:"after,omitempty" needs:"money:read"`

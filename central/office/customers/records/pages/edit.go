@@ -30,6 +30,8 @@ type profileForm struct {
 	Submit  string
 	Cancel  string
 	Own     ownfields.List
+
+	Lookalikes []records.Duplicate // of a new customer
 }
 
 // blind reports whether the form does not show the stored personal data. An empty field then keeps it.
@@ -176,6 +178,14 @@ func newPage(r *console.Request) error {
 		in := records.NewCustomer{
 			Kind: f.Get("kind"), Name: f.Get("name"), Segment: f.Get("segment"), Fields: f.fields(nil),
 			OpenAccount: true, Currency: strings.ToUpper(f.Get("currency")),
+		}
+		if r.Query("parent") == "" && r.Can(access.PersonalRead) { // a unit shares its company's details
+			var found api.List[records.Duplicate]
+			_ = r.Post(apiPath+"/lookalikes", records.LookalikeRequest{Name: in.Name, Fields: in.Fields}, &found) // Submit reports faults
+			f.Lookalikes = found.Items
+		}
+		if len(f.Lookalikes) > 0 && !f.Checked("not_duplicate") {
+			f.Fail("not_duplicate", web.T(r, "Open the existing customer, or confirm that this is somebody else."))
 		}
 		if r.Submit(apiPath, in, &made) {
 			next := ""

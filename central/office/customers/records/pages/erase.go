@@ -47,7 +47,10 @@ func duplicateColumns(ctx context.Context) []web.Column[records.Duplicate] {
 		{Title: web.T(ctx, "Same"), Cell: func(d row) web.Cell {
 			var fields []string
 			for _, field := range d.MatchedBy {
-				fields = append(fields, cmp.Or(map[string]string{"name": web.T(ctx, "Name"), "tax_number": web.T(ctx, "Tax number")}[field], label(ctx, field)))
+				fields = append(fields, cmp.Or(map[string]string{
+					"name": web.T(ctx, "Name"), "tax_number": web.T(ctx, "Tax number"), "tax_id": web.T(ctx, "Tax number"),
+					records.ByNameAndAddress: web.T(ctx, "Name and address"),
+				}[field], label(ctx, field)))
 			}
 			return web.Text(web.Join(ctx, fields...))
 		}},

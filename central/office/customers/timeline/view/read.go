@@ -10,7 +10,6 @@ import (
 	"meridian/central/api"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/core/orders"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/offerings/naming"
 	"meridian/central/office/customers/timeline"
@@ -52,7 +51,14 @@ func read(ctx context.Context, tx store.Tx, env *feature.Env, in timelineRequest
 		return t, err
 	}
 	t = ServiceTimeline{Subscription: sub.ID, Currency: string(account.Currency), Periods: []TimelinePeriod{}, Bills: []TimelineBill{}}
-	if err := t.readPast(ctx, tx, env, in.Periods); err != nil {
+	who, err := readOrigins(ctx, tx, env, account.Customer, sub.ID)
+	if err != nil {
+		return t, err
+	}
+	if err := t.readPast(ctx, tx, env, in.Periods, who); err != nil {
+		return t, err
+	}
+	if err := t.readChanges(ctx, tx, env, sub.Offering, who); err != nil {
 		return t, err
 	}
 	if t.NextBill, err = change.NextBillOf(ctx, tx, env.Door, sub.Account); err != nil || sub.Terminated {
@@ -62,11 +68,11 @@ func read(ctx context.Context, tx store.Tx, env *feature.Env, in timelineRequest
 	if err != nil {
 		return t, err
 	}
-	err = t.addFuture(ctx, line)
+	err = t.addFuture(ctx, line, who)
 	return t, err
 }
 
-func (t *ServiceTimeline) readPast(ctx context.Context, tx store.Tx, env *feature.Env, most int) error {
+func (t *ServiceTimeline) readPast(ctx context.Context, tx store.Tx, env *feature.Env, most int, who *origins) error {
 	past, err := timeline.Past(ctx, tx, env, []string{t.Subscription})
 	if err != nil {
 		return err
@@ -76,14 +82,12 @@ func (t *ServiceTimeline) readPast(ctx context.Context, tx store.Tx, env *featur
 	for _, group := range groups[t.Earlier:] {
 		t.Periods = append(t.Periods, periodOf(ctx, group))
 	}
-	pauses, err := orders.Pauses(ctx, env.DB.Orders(tx), []string{t.Subscription})
-	if err != nil {
-		return err
-	}
+	pauses := who.pauses
 	for i := range pauses {
 		p := TimelinePause{From: time.UnixMicro(pauses[i].StartedAt).UTC(), Until: time.UnixMicro(pauses[i].EndedAt).UTC()}
 		ran := pauses[i].StartedAt != 0 && p.Until.After(p.From)
 		if ran && (t.Earlier == 0 || p.Until.After(t.Periods[0].From)) {
+			p.TimelineOrigin = who.ofPause(&pauses[i])
 			t.Pauses = append(t.Pauses, p)
 		}
 	}
@@ -181,15 +185,15 @@ func feeOf(ctx context.Context, o *tariff.Offering, component string) TimelineFe
 	return fee
 }
 
-func (t *ServiceTimeline) addFuture(ctx context.Context, line *timeline.Line) error {
+func (t *ServiceTimeline) addFuture(ctx context.Context, line *timeline.Line, who *origins) error {
 	ordered, pauses := line.Ahead()
 	for _, p := range pauses {
-		t.Pauses = append(t.Pauses, TimelinePause{From: unix(p.From), Until: unix(p.Until)})
+		t.Pauses = append(t.Pauses, TimelinePause{From: unix(p.From), Until: unix(p.Until), TimelineOrigin: who.ofLivePause(p)})
 	}
 	plan := line.Held()
 	for _, o := range ordered {
 		plan = cmp.Or(tariff.OnSale(line.Catalog.Versions(o.Offering), o.At), plan)
-		x := TimelineOrder{Action: string(o.Action), At: unix(o.At), Plan: plan.Name}
+		x := TimelineOrder{Action: string(o.Action), At: unix(o.At), Plan: plan.Name, TimelineOrigin: who.ofWaiting(o.ID)}
 		if o.Sales {
 			x.SalesOrder = o.ID
 		}

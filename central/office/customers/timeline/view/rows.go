@@ -37,7 +37,8 @@ type row struct {
 	at          time.Time // by which it is sorted
 	from, until time.Time
 	shape       shape
-	plan        string
+	plan, fee   string
+	servedUntil time.Time // of a period whose last days were given back, or zero
 	what        web.Cell
 	amount      string // formatted; empty if there is none, or the reader may not see it
 	documents   []TimelineDocument
@@ -56,7 +57,7 @@ func (t *ServiceTimeline) Card(ctx context.Context, links Links) templ.Component
 		d.addPeriod(ctx, &t.Periods[i])
 	}
 	for _, p := range t.Pauses {
-		r := row{at: p.From, from: p.From, until: p.Until, shape: paused, what: web.Text(web.T(ctx, "Paused"))}
+		r := row{at: p.From, from: p.From, until: p.Until, shape: paused, what: web.Text(web.T(ctx, "Paused")).WithNote(p.text(ctx))}
 		if p.From.After(web.LocaleOf(ctx).Now) {
 			r.what.Href = links.Pauses
 			d.future = append(d.future, r)
@@ -64,8 +65,12 @@ func (t *ServiceTimeline) Card(ctx context.Context, links Links) templ.Component
 			d.past = append(d.past, r)
 		}
 	}
+	for _, o := range t.Changes {
+		what := web.Text(orderText(ctx, o)).WithNote(o.text(ctx))
+		d.past = append(d.past, row{at: o.At.Add(-time.Second), from: o.At, until: o.At, shape: ordered, what: what})
+	}
 	for _, o := range t.Orders {
-		what := web.Link(orderText(ctx, o), links.Order(o))
+		what := web.Link(orderText(ctx, o), links.Order(o)).WithNote(o.text(ctx))
 		d.future = append(d.future, row{at: o.At, from: o.At, until: o.At, shape: ordered, what: what})
 	}
 	for _, b := range t.Bills {
@@ -106,7 +111,8 @@ func (d *drawing) feeRow(ctx context.Context, fee *TimelineFee, notes ...string)
 		notes = append(notes, web.T(ctx, "Unused days pay {amount}", d.money(ctx, "", fee.Counted)))
 	}
 	what := web.Text(web.Join(ctx, fee.Plan, fee.Component)).WithNote(web.Join(ctx, notes...))
-	return row{at: fee.From, from: fee.From, until: fee.Until, plan: fee.Offering, what: what, amount: d.money(ctx, "", fee.Amount)}
+	return row{at: fee.From, from: fee.From, until: fee.Until, plan: fee.Offering, fee: fee.Component, what: what,
+		amount: d.money(ctx, "", fee.Amount)}
 }
 
 func (d *drawing) addPeriod(ctx context.Context, p *TimelinePeriod) {
@@ -118,6 +124,11 @@ func (d *drawing) addPeriod(ctx context.Context, p *TimelinePeriod) {
 	r.shape, r.documents = charged, p.Lines
 	if payers[p.PaidBy] != "" {
 		r.shape, r.amount = foreign, ""
+	}
+	for _, x := range p.Returned {
+		if (x.Kind == "refunded" || x.Kind == "carried") && !x.Until.Before(p.Until) {
+			r.servedUntil = x.From
+		}
 	}
 	d.past = append(d.past, r)
 	for _, x := range p.Returned {

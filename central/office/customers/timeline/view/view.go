@@ -16,6 +16,7 @@ type ServiceTimeline struct {
 	Periods      []TimelinePeriod `doc:"Oldest first. Short periods of one month and invoice line are joined." json:"periods" nullable:"false"`
 	Earlier      int              `doc:"How many older periods are left out." json:"earlier,omitempty"`
 	Pauses       []TimelinePause  `doc:"Past, running and scheduled." json:"pauses,omitempty"`
+	Changes      []TimelineOrder  `doc:"The plan changes, bars and the end that were carried out." json:"changes,omitempty"`
 	Orders       []TimelineOrder  `doc:"That are still to be carried out." json:"orders,omitempty"`
 	Bills        []TimelineBill   `doc:"The next three, if each is paid on time. Usage and exit fees are not in them." json:"bills" nullable:"false"`
 
@@ -65,14 +66,22 @@ type TimelineReturn struct {
 type TimelinePause struct {
 	From  time.Time `json:"from"`
 	Until time.Time `doc:"Absent if it has no planned end." json:"until,omitzero"`
+	TimelineOrigin
 }
 
-// TimelineOrder is an order that waits for its date or its region.
+// TimelineOrigin says why a service was changed, and by whom.
+type TimelineOrigin struct {
+	Cause  string `doc:"Such as customer, operator, collections or takeover. Absent for a direct order." json:"cause,omitempty"`
+	Author string `doc:"A staff user's login, or self-care. Absent if Meridian acted by itself." json:"author,omitempty"`
+}
+
+// TimelineOrder is an order that was carried out, or waits for its date or its region.
 type TimelineOrder struct {
 	Action     string    `enum:"change_offering,terminate,bar,unbar" json:"action"`
 	At         time.Time `json:"at"`
 	Plan       string    `doc:"The name of the new plan, or of the one that ends." json:"plan"`
 	SalesOrder string    `json:"sales_order,omitempty"`
+	TimelineOrigin
 }
 
 // TimelineBill is all that will be charged and refunded at one instant.
@@ -93,12 +102,17 @@ func (t *ServiceTimeline) eachDocuments(do func(*[]TimelineDocument)) {
 	}
 }
 
-// ForCustomer removes what self-care does not show: the ids of orders, and the documents of anyone but some customers.
+// ForCustomer removes what self-care does not show: the ids of orders, the logins of staff, and the documents of anyone but some customers.
 func (t *ServiceTimeline) ForCustomer(own []string) {
 	t.eachDocuments(func(list *[]TimelineDocument) {
 		*list = slices.DeleteFunc(*list, func(d TimelineDocument) bool { return !slices.Contains(own, d.Customer) })
 	})
-	for i := range t.Orders {
-		t.Orders[i].SalesOrder = ""
+	for _, list := range [][]TimelineOrder{t.Changes, t.Orders} {
+		for i := range list {
+			list[i].SalesOrder, list[i].Author = "", ""
+		}
+	}
+	for i := range t.Pauses {
+		t.Pauses[i].Author = ""
 	}
 }

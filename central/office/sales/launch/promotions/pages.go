@@ -118,7 +118,7 @@ func priceColumns(ctx context.Context, currency string) []web.Column[PromotedPla
 			return web.Link(p.Name, web.Path("/console/catalog", p.ID)).WithNote(web.T(ctx, "joining on {date}", web.Date(ctx, p.At)))
 		}},
 		amount(web.T(ctx, "With the promotion"), func(p PromotedPlan) string { return p.Price }),
-		{Title: web.T(ctx, "Discount ends"), Cell: func(p PromotedPlan) web.Cell { return web.Text(web.Date(ctx, p.Until)) }},
+		{Title: web.T(ctx, "Discount ends"), Cell: func(p PromotedPlan) web.Cell { return web.Text(web.Day(ctx, p.LastDay)) }},
 		amount(web.T(ctx, "After it"), func(p PromotedPlan) string { return p.After }),
 		amount(web.T(ctx, "Saves in all"), func(p PromotedPlan) string { return p.Worth }),
 	}

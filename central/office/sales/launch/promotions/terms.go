@@ -9,6 +9,7 @@ import (
 
 	"meridian/central/base/fault"
 	"meridian/central/database/db"
+	"meridian/central/office/customers/discounts"
 	"meridian/central/office/customers/offerings/naming"
 	"meridian/central/office/customers/timeline"
 	"meridian/internal/format/sheet"
@@ -171,13 +172,14 @@ func (t *PromotionTerms) rule(id string, o *tariff.Offering) (tariff.Promotion, 
 
 // PromotedPlan is what a promotion makes of a plan for a customer who joins on a day.
 type PromotedPlan struct {
-	ID    string    `json:"id"`
-	Name  string    `json:"name"`
-	At    time.Time `doc:"When the customer joins." json:"at"`
-	Price string    `doc:"The fees of a whole period with the discount." json:"price,omitempty"`
-	Until time.Time `doc:"The end of the last discounted period." json:"until,omitzero"`
-	After string    `doc:"The fees of the first period after it." json:"after,omitempty"`
-	Worth string    `doc:"All discounts that the customer gets; for a year if they have no end." json:"worth"`
+	ID      string    `json:"id"`
+	Name    string    `json:"name"`
+	At      time.Time `doc:"When the customer joins." json:"at"`
+	Price   string    `doc:"The fees of a whole period with the discount." json:"price,omitempty"`
+	Until   time.Time `doc:"The end of the last discounted period." json:"until,omitzero"`
+	LastDay string    `doc:"The last day of that period." json:"last_day,omitempty"`
+	After   string    `doc:"The fees of the first period after it." json:"after,omitempty"`
+	Worth   string    `doc:"All discounts that the customer gets; for a year if they have no end." json:"worth"`
 }
 
 // price asks the contract's code, which the regions run too.
@@ -198,7 +200,7 @@ func price(ctx context.Context, o *tariff.Offering, id string, at int64) (out Pr
 			out.Price = x.Price.String()
 		}
 		if x.ID == id && x.After != nil {
-			out.Until, out.After = time.Unix(x.Until, 0).UTC(), x.After.String()
+			out.Until, out.LastDay, out.After = time.Unix(x.Until, 0).UTC(), discounts.LastDay(o, x.Until), x.After.String()
 		}
 	}
 	return out, worth, err

@@ -42,6 +42,7 @@ func Register(c *console.Console) *Pages {
 	out, p := &Pages{}, c.Pages(textContext)
 	p.Status(write, alerts)
 
+	console.Extend(p, console.Finder{Find: findTickets, List: func(q string) string { return web.URL(listPath, "number", ticketNumber(q)) }})
 	p.Get(listPath, read, listPage)
 	p.Get(listPath+"/new", write, chooseCustomerPage)
 	p.Get(customer+"tickets", read, customerPage)

@@ -10,6 +10,7 @@ import (
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/customers/records"
 	"meridian/central/office/kit/console"
+	"meridian/central/office/staff/inbox"
 	"meridian/central/office/support/tickets"
 	"meridian/central/office/support/tickets/sla"
 	"meridian/internal/web"
@@ -59,12 +60,14 @@ func (p *Pages) ticketPage(v *view) error {
 	} else if v.Can(access.TicketsWrite) {
 		talk = append(talk, replyForm(v))
 	}
-	side := []templ.Component{inside(web.Live("facts", refresh), v.disputeCard(), v.lineCard(), v.clocksCard(),
-		v.factsCard())}
+	requests := inbox.About(v.Request, v.t.Customer, "tickets/"+v.t.ID)
+	side := []templ.Component{inside(web.Live("facts", refresh), v.disputeCard(requests), v.lineCard(),
+		v.clocksCard(requests), v.factsCard())}
 	for _, card := range p.cards {
 		side = append(side, card(v.Request, &v.t))
 	}
-	return v.Render(title(v, &v.t.Ticket), v.header(), inside(web.Columns(), inside(web.Stack(), talk...), inside(web.Stack(), side...)))
+	return v.Render(title(v, &v.t.Ticket), v.header(), requests.Notices(v.Request),
+		inside(web.Columns(), inside(web.Stack(), talk...), inside(web.Stack(), side...)))
 }
 
 // submitReply returns what was done, or "" if the form must be shown again.
@@ -161,7 +164,7 @@ func (v *view) factsCard() templ.Component {
 		web.Fact{Label: web.T(v, "Satisfaction"), Value: web.Text(web.T(v, "{score} of 5", web.Number(v, t.Rating))), Hide: t.Rating == 0}))
 }
 
-func (v *view) clocksCard() templ.Component {
+func (v *view) clocksCard(requests inbox.Requests) templ.Component {
 	parts := []templ.Component{web.Facts(
 		web.Fact{Label: clockName(v, sla.Response), Value: tickets.ClockCell(v, v.t.Response)},
 		web.Fact{Label: clockName(v, sla.Resolution), Value: tickets.ClockCell(v, v.t.Resolution)},
@@ -173,7 +176,7 @@ func (v *view) clocksCard() templ.Component {
 	for _, p := range v.t.Penalties {
 		hide := p.State != tickets.Proposed || !v.Can(access.BalancesAdjust)
 		parts = append(parts, web.Notice(web.Info, "", web.Join(v, clockName(v, p.Clock), web.T(v, texts[p.State], web.Money(v, p.Amount, p.Currency))),
-			web.Action{Label: web.T(v, "Grant credit"), Href: v.link("penalties", p.Clock, "grant"), Hide: hide},
+			web.Action{Label: web.T(v, "Grant credit"), Href: v.link("penalties", p.Clock, "grant"), Hide: hide || requests.Wait("manual_credit")},
 			web.Action{Label: web.T(v, "Decline credit"), Href: v.link("penalties", p.Clock, "decline"), Hide: hide}))
 	}
 	return inside(web.Card(web.T(v, "Deadlines")), inside(web.Stack(), parts...))
@@ -204,7 +207,7 @@ func (v *view) disputedLine() string {
 	return ""
 }
 
-func (v *view) disputeCard() templ.Component {
+func (v *view) disputeCard(requests inbox.Requests) templ.Component {
 	if v.t.Dispute == nil {
 		return nil
 	}
@@ -213,7 +216,7 @@ func (v *view) disputeCard() templ.Component {
 		if hide {
 			parts = append(parts, web.Notice(web.Info, "", web.T(v, "A colleague who may issue credit notes decides this dispute.")))
 		}
-		parts = append(parts, buttons(web.Action{Label: web.T(v, "Issue credit note"), Href: v.link("credit"), Hide: hide},
+		parts = append(parts, buttons(web.Action{Label: web.T(v, "Issue credit note"), Href: v.link("credit"), Hide: hide || requests.Wait("credit_note")},
 			web.Action{Label: web.T(v, "Refuse dispute"), Href: v.link("refuse"), Hide: hide},
 			web.Action{Label: web.T(v, "Withdraw dispute"), Href: v.link("withdraw"), Hide: !v.Can(access.TicketsWrite)}))
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/a-h/templ"
 
+	"meridian/central/office/staff/inbox"
 	"meridian/central/office/takeover/branches"
 	"meridian/internal/web"
 )
@@ -73,15 +74,16 @@ func (v *view) newWave() error {
 		f.Fail("", web.T(v, "Choose which accounts move."))
 	}
 	var run branches.Run
+	var size inbox.WaveSize
 	switch {
 	case !v.hasPackage():
 		return v.Redirect(v.page+"/extract", "")
 	case f.Confirmed() && v.Submit(v.route+"/waves", in, &run):
 		return v.follow(run)
-	case v.Submitted() && !f.Failed() && !f.WentBack():
+	case v.Submitted() && !f.WentBack() && v.Submit(v.route+"/waves/preview", in, &size):
 		return v.form(title, "/wave", confirm(f, web.Confirmation{Label: web.T(v, "Move the accounts"), Back: true, Cancel: v.page + "/wave"},
 			web.T(v, "Meridian will serve and bill these accounts, with the balances of the extract. Nobody pays again for a period that is already paid."),
-			v.waveFacts(in)))
+			v.waveFacts(in, size)))
 	}
 	sizes := v.latest(branches.KindMap).Result.Groups
 	var groups []web.Option
@@ -93,9 +95,9 @@ func (v *view) newWave() error {
 	return v.form(title, "/wave", waveForm(v, groups))
 }
 
-func (v *view) waveFacts(in branches.WaveRequest) templ.Component {
+func (v *view) waveFacts(in branches.WaveRequest, size inbox.WaveSize) templ.Component {
 	extracted := *v.branch.Package.ExtractedAt
-	return web.Facts(
+	return web.Facts(append(size.Facts(v),
 		web.Fact{Label: web.T(v, "Accounts"), Value: web.Text(web.T(v, "All accounts that have not moved")), Hide: !in.Rest},
 		web.Fact{Label: web.T(v, "Groups"), Value: web.Text(web.Join(v, in.Groups...)), Hide: len(in.Groups) == 0},
 		web.Fact{Label: web.T(v, "Only these accounts"), Value: web.Text(few(in.Accounts)), Hide: len(in.Accounts) == 0},
@@ -103,7 +105,7 @@ func (v *view) waveFacts(in branches.WaveRequest) templ.Component {
 		web.Fact{Label: web.T(v, "Send each customer a letter"), Value: web.Text(web.T(v, "Yes")), Hide: !in.Letters},
 		web.Fact{Label: web.T(v, "Extracted"), Value: web.TimeCell(v, extracted).WithNote(web.Ago(v, extracted))},
 		web.Fact{Label: web.T(v, "Parallel run"), Value: v.stepState(step{kind: branches.KindParallel}).WithNote(in.Override)},
-		web.Fact{Label: web.T(v, "Hours in which a wave can be rolled back"), Value: v.count(int64(v.branch.Settings.RollBackHours))})
+		web.Fact{Label: web.T(v, "Hours in which a wave can be rolled back"), Value: v.count(int64(v.branch.Settings.RollBackHours))})...)
 }
 
 func (v *view) rollBacks() error {

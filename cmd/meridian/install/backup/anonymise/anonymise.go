@@ -155,6 +155,7 @@ func statements() []string {
 		`UPDATE branch_accounts SET note = '', label = ''`,
 		`UPDATE branch_history SET reference = '', note = ''`,
 		`DELETE FROM proposals WHERE id NOT IN (SELECT proposal FROM offering_drafts)`,
+		`DELETE FROM proposal_subjects`,
 		// These jobs need rows that are deleted here.
 		`DELETE FROM jobs WHERE kind IN ('bank.import', 'branches.run', 'mailbox.send')`,
 	}

@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS giveaways_author ON giveaways (author, at)

@@ -1,0 +1,2 @@
+-- Why each sales order was placed.
+CREATE OR REPLACE VIEW published.sales_causes AS SELECT id, cause FROM sales_orders
