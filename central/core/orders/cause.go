@@ -1,6 +1,6 @@
 package orders
 
-// This file names why an order was placed, and decides what follows from that. See docs/office/orders.md.
+// This file names why an order was placed, and decides what follows from that. See docs/office/minimum-terms.md.
 
 // Cause is stored with an order. It is empty for an order of POST /v1/orders or of an earlier release.
 type Cause string

@@ -120,6 +120,14 @@ func (c *customer) feeLines(service string) (charged, returned []amount) {
 	return charged, returned
 }
 
+func connectionInApril(e *example) {
+	e.on("2027-04-11")
+	c := e.prepaid(e.plan("30.00"+refunded, ""), "50.00")
+	charged, _ := c.feeLines(c.id)
+	e.says("A customer pays 50.00 and is connected on 11 April. "+
+		"Meridian charges %s for the remaining 20 days, and %s stays on the balance.", one(e, charged), e.balance(c.id))
+}
+
 func changeInApril(e *example) {
 	e.on("2027-04-01")
 	c := e.prepaid(e.plan("30.00"+refunded, ""), "50.00")

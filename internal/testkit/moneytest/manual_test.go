@@ -24,6 +24,7 @@ func workedExamples() map[string][]func(*example) {
 		"network/nas.md":             {volumeLimitAtLogin},
 		"network/outages.md":         {creditForTwoHours},
 		"network/troubleshooting.md": {unpaidLogin},
+		"office/add-ons.md":          {addOnEndsWithPlan},
 		"office/bank.md":             {transfersOfAStatement, transferForAnOldInvoice},
 		"office/billing.md":          {runInvoicesAndHolds},
 		"office/books.md":            {yearlyFeeInTheBooks, missingStatement, moveBetweenEntities},
@@ -31,14 +32,17 @@ func workedExamples() map[string][]func(*example) {
 		"office/burstable.md":        {burstInApril},
 		"office/cards.md":            {linkAfterCash},
 		"office/cash-desk.md":        {shiftWithAShortage},
+		"office/change-a-plan.md":    {changeInApril, whenAChangeStarts},
 		"office/collections.md":      {lateFeeAfterAWeek},
+		"office/connect.md":          {connectionInApril},
 		"office/customer-care.md":    {unpaidServiceResumes, nextBillsOfAChange},
 		"office/customers.md":        {annLeeJoins},
 		"office/discounts.md":        {tenPercentUntilJune},
 		"office/invoices.md":         {creditNoteWithTax, refundOfACreditedFee, roundingLine, taxOfLines},
 		"office/leads.md":            {adviceForAYear},
 		"office/mass-changes.md":     {creditForMany, riseFromAnOldVersion, riseByUsage},
-		"office/orders.md":           {changeInApril, whenAChangeStarts, earlierDates, addOnEndsWithPlan, decliningExitFee},
+		"office/minimum-terms.md":    {decliningExitFee},
+		"office/order-dates.md":      {earlierDates},
 		"office/pauses.md":           {pauseInJuly},
 		"office/plan-changes.md":     {yearIsCarriedOver, creditedFeeIsCarriedOver},
 		"office/postpaid.md":         {limitOnUsage},
@@ -52,6 +56,7 @@ func workedExamples() map[string][]func(*example) {
 // pagesWithoutExamples lists the pages with a picture that have no amounts, or whose amounts another test checks.
 func pagesWithoutExamples() []string {
 	return []string{
+		"office/orders.md",      // it has no amounts
 		"start/branch-guide.md", // internal/testkit/acceptance runs its commands
 	}
 }

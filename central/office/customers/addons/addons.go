@@ -1,5 +1,5 @@
 // Package addons finds the add-ons that end or pause with a service, by the centre's records, and shows them in
-// previews. It prices and orders nothing. See docs/office/orders.md.
+// previews. It prices and orders nothing. See docs/office/add-ons.md.
 package addons
 
 import (

@@ -1,5 +1,5 @@
 // Package contracts issues numbered service contracts from editable texts, and prints them as PDF. An issued
-// contract's text is sealed with the customer's key and never changes. See docs/office/orders.md.
+// contract's text is sealed with the customer's key and never changes. See docs/office/contracts.md.
 package contracts
 
 import (

@@ -1,4 +1,4 @@
-// Package equipment rents out items by serial number, and holds their deposits. See docs/office/orders.md.
+// Package equipment rents out items by serial number, and holds their deposits. See docs/office/equipment.md.
 //
 // An item's row names its one open rental, so it is never with two customers. A deposit moves from the account's
 // balance to a liability and back, by two adjustments whose keys hold the rental's id. Cash enters and leaves only as

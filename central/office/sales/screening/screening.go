@@ -1,5 +1,5 @@
 // Package screening checks an applicant: it finds duplicates and their debts, keeps the blocklist, and chooses a credit
-// class by rules or by an outside service. See docs/office/orders.md.
+// class by rules or by an outside service. See docs/office/applicant-checks.md.
 package screening
 
 import (

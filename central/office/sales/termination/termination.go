@@ -1,6 +1,6 @@
 // Package termination ends services and settles their account: it records the reason, waits for the region and the
 // last usage, issues the final invoice, and follows the return of equipment and the refund. It pays nothing out
-// itself. See docs/office/orders.md.
+// itself. See docs/office/terminate.md.
 package termination
 
 import (
