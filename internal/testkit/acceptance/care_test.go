@@ -277,7 +277,7 @@ func (d *careDesk) agentChangesPlan() {
 	b.Check("care-plans")
 	b.Tick("Home Giga", true)
 	b.Click("Show the cost")
-	b.See("Charged now 32.50 EUR", "The balance does not cover this.")
+	b.See("The balance does not cover this.", "The change waits for the end of the paid period.")
 	b.Axe()
 	b.Screenshot("care-plan-short")
 
@@ -292,6 +292,7 @@ func (d *careDesk) agentChangesPlan() {
 	})
 	b.Click("Back")
 	b.Click("Show the cost")
+	b.See("Charged now 32.50 EUR")
 	b.NotSee("does not cover")
 	b.Click("Change to Home Giga")
 	d.awaitService(status.Ready, "")

@@ -143,7 +143,7 @@ func (c clerk) useEarlierDates() {
 	c.Fill("Last day of service", "2028-02-20")
 	c.Fill("Reason", "Moving away")
 	c.Click("Show the cost")
-	c.See("Credit note for unused days", "29.62") // 9 of February's 29 days, and 20 days of March
+	c.See("Credit note", "29.62") // 9 of February's 29 days, and 20 days of March
 	c.Screenshot("past-end")
 	c.Click("Terminate")
 	c.site.advance(object{"by": "2hours"})

@@ -72,7 +72,7 @@ func TestABundleWithAPromotionFromTheFormToItsInvoices(t *testing.T) {
 	b.See(name + " until 30 Apr: 24.95 EUR, then 49.90 EUR")
 	b.Click("Choose Home bundle")
 	fill("Promo code", "WRONG")
-	b.Click("Apply the code")
+	b.Click("Show the cost")
 	b.See("This plan has no such promo code.")
 	b.Check("my-promotion")
 	b.Click("Change to Home bundle")

@@ -16,14 +16,15 @@ var storyZone = sync.OnceValue(berlin)
 // except those that are about a cut link.
 type storyTable struct {
 	*world
-	stories []*story
+	stories   []*story
+	afterStep func(*storyLine) // for each line that has taken one; may be nil
 }
 
 func newStoryTable(t *testing.T, stories []*story) *storyTable {
 	w := newFeeWorld(t, firstSale.at(5, 0))
 	w.post("/v1/regions", object{"name": otherRegion})
 	w.regions++
-	table := &storyTable{w, stories}
+	table := &storyTable{world: w, stories: stories}
 	w.connectThroughRelay() // its restart also starts the new region's node
 	w.post("/v1/nas", object{"id": "south", "region": otherRegion, "address": w.host, "vendor": "generic", "secret": forecastSecret})
 	w.post("/v1/warnings/settings", object{"price_changes": true, "days_ahead": 3})
@@ -164,6 +165,9 @@ func (t *storyTable) takeSteps(d day, slot int) {
 			check()
 		}
 		l.then = nil
+		if t.afterStep != nil && !l.isTwin() && l.lastStep.Equal(stepTime(d, slot)) {
+			t.afterStep(l)
+		}
 	})
 }
 

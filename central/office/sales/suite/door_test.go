@@ -69,10 +69,14 @@ func TestTheDoorPreviews(t *testing.T) {
 		plans, _ := w.plans(request)
 		p := plans[0]
 		testkit.Must(t, p.Refusal)
+		var card *change.CostCard
+		testkit.Must(t, w.Env.DB.View(t.Context(), "test", func(ctx context.Context, tx store.Tx) (err error) {
+			card, err = w.Env.Door.Card(ctx, tx, p)
+			return err
+		}))
 		// 42.00 and 10.00 with 19 %, less the refunds of 10.50 and 4.00. An add-on that ends has used today.
-		testkit.Equal(t, "the change's bill", p.Bills[0].Total.String(), "47.38")
-		testkit.Equal(t, "the next bill", p.Bills[1].Total.String(), "71.40")
-		testkit.Equal(t, "its day", p.Bills[1].At.Format(time.DateOnly), nextMarch().AddDate(0, 2, 0).Format(time.DateOnly))
+		testkit.Equal(t, "the change's total", card.Total, "47.38")
+		testkit.Equal(t, "the next bill's day", card.NextBill.Date, nextMarch().AddDate(0, 2, 0).Format(time.DateOnly))
 		testkit.Equal(t, "losses", len(p.Ends), 2)
 		testkit.Equal(t, "the promotion", p.Ends[0].Name, "Half")
 		testkit.Equal(t, "its value in May and June", p.Ends[0].Value.String(), "30.00")

@@ -149,7 +149,11 @@ func (w servicesWorld) planChange() {
 		w.Contains(c.Refused(http.StatusBadRequest, "POST", c.route+"/plan", object{"offering": id}).Message, "not on offer")
 		w.Contains(c.Refused(http.StatusBadRequest, "GET", c.route+"/plan-preview?offering="+id, nil).Message, "not on offer")
 	}
-	w.Contains(c.Page(c.page+"/plan?offering=web").Text(), "Refund for unused days", "will stop until you pay 40.00",
+	w.Contains(c.Page(c.page+"/plan?offering=web").Text(), "To start now, first pay 40.00")
+	w.Contains(c.Refused(http.StatusConflict, "POST", c.route+"/plan", object{"offering": "web", "date": "now"}).Message,
+		"your balance does not cover this change")
+	w.Post("/v1/deposits", object{"account": c.ids.Account, "amount": "40.00", "method": "bank"}, nil)
+	w.Contains(c.Page(c.page+"/plan?offering=web").Text(), "Refund for unused days", "Balance afterwards 0.00",
 		"This is an estimate", "cannot reach the network")
 
 	order := w.twice(c, c.page+"/plan?offering=web")
