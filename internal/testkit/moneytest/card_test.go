@@ -81,7 +81,9 @@ func TestTheCardShowsTheWholeResult(t *testing.T) {
 	unpaid.want("an add-on of an unpaid plan needs both fees", shown.Cost.ToPay, "37.20")
 	unpaid.do("/v1/service-changes", unpaid.connectionOn("tv", ""), nil)
 	unpaid.pay("37.20", "")
-	unpaid.want("that payment starts both", unpaid.state(), "[{active} {active}]")
+	addOn := &customer{client: unpaid.client, id: "cat-more"}
+	unpaid.want("that payment starts both", []any{unpaid.state(), addOn.state(), unpaid.balance("cat")},
+		"[[{active}] [{active}] 0.00]")
 	s.verify()
 }
 

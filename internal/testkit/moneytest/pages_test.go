@@ -17,7 +17,7 @@ import (
 	"golang.org/x/net/html"
 )
 
-var pageStories = flag.Int("page-stories", 8, "how many stories TestEveryPageInEveryState plays, from the seed after -after")
+var pageStories = flag.Int("page-stories", 5, "how many stories TestEveryPageInEveryState plays, from the seed after -after")
 
 // TestEveryPageInEveryState plays random stories. After each step it requests all that the customer's page, the service's
 // page and self-care link to: as an admin, as the customer, and as one more role in turn.

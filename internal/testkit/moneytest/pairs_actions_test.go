@@ -195,7 +195,7 @@ func (l *pairLine) scheduleUpgrade() {
 		shown.Cost.Total += shown.Cost.NextFee
 	}
 	l.later[l.waitsFor] = append(l.later[l.waitsFor], func() {
-		if foreseeable && l.steps == steps {
+		if foreseeable && l.steps == steps && !l.ended {
 			l.want("the charge against the scheduled change's preview", l.cost()-before, shown.Cost.FeesUntil+shown.Cost.Total)
 		}
 	})

@@ -125,6 +125,15 @@ func (p *pricing) owns(l *change.Line) bool {
 	return !early && !l.Due.After(cmp.Or(p.Until, p.at))
 }
 
+const oneDay = 24 * time.Hour
+
+// ends reports whether the change ends a service.
+func (p *pricing) ends(subscription string) bool {
+	return slices.ContainsFunc(p.Lines, func(l change.Line) bool {
+		return l.Kind == change.End && l.Subscription == subscription && l.Due.Equal(p.at)
+	})
+}
+
 // addOwnLines gives a card the change's lines, and returns their total.
 func (s *service) addOwnLines(
 	ctx context.Context, tx store.Tx, p *pricing, card *change.CostCard,
@@ -153,6 +162,9 @@ func (s *service) addOwnLines(
 			card.At = l.Due
 		}
 		total, added, card.Currency = total+l.Amount+on, added+on, string(l.Plan.Currency)
+		if l.Kind == change.Refund && p.ends(l.Subscription) && l.To.Sub(l.From) > oneDay && l.To.After(l.Due) {
+			l.From = l.From.Add(oneDay) // the last day has begun, so it is used
+		}
 		card.Lines = append(card.Lines, costLine(ctx, &l))
 	}
 	if added != 0 {

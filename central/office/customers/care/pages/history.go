@@ -114,7 +114,7 @@ func eventOf(r *console.Request, o *status.Overview, e *care.HistoryEntry) web.E
 	}
 	switch {
 	case e.Object != "":
-		out.Text, out.Href = web.Join(r, out.Text, e.Number), objectPage(e)
+		out.Text, out.Href = web.Join(r, out.Text, e.Number), objectPage(r, e)
 	case e.InvoiceNumber != "":
 		out.Href = web.Path("/console/invoices", e.Invoice)
 	case e.Kind == string(care.NoteAdded):

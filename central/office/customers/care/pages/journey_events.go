@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"meridian/central/office/customers/care"
+	"meridian/central/office/kit/console"
 	"meridian/internal/web"
 )
 
@@ -28,8 +29,13 @@ func journeyText(kind string) string {
 	}[kind]
 }
 
-// objectPage is the page of the sales order, lead, ticket or mass change that an entry is about.
-func objectPage(e *care.HistoryEntry) string {
+// objectPage is the page of the sales order, lead, ticket or mass change that an entry is about, or "" if the reader may
+// not open it. A mass change may reach beyond the reader's regions.
+func objectPage(r *console.Request, e *care.HistoryEntry) string {
 	object, _, _ := strings.Cut(e.Kind, ".")
-	return web.Path("/console/"+strings.ReplaceAll(object, "_", "-")+"s", e.Object)
+	list := "/console/" + strings.ReplaceAll(object, "_", "-") + "s"
+	if !r.CanOpen(list) || object == "mass_change" && r.User.Limited() {
+		return ""
+	}
+	return web.Path(list, e.Object)
 }

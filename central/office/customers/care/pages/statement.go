@@ -12,6 +12,7 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/base/fault"
+	"meridian/central/core/access"
 	"meridian/central/core/statements/statement"
 	"meridian/central/office/customers/care"
 	"meridian/central/office/customers/care/frame"
@@ -191,14 +192,14 @@ func exportColumns(ctx context.Context) []web.Column[statementRow] {
 }
 
 // whyLink leads to the explanation of a row, or for a day's sum to the charges that it has.
-func whyLink(ctx context.Context, o *status.Overview, x *statementRow) string {
+func whyLink(r *console.Request, o *status.Overview, x *statementRow) string {
 	switch {
-	case x.Kind == string(statement.LinePayment):
+	case x.Kind == string(statement.LinePayment), x.Source != "" && !r.Can(access.PersonalRead):
 		return ""
 	case x.Source != "":
 		return frame.Link(o.ID, "why", "entry", x.Source)
 	}
-	return frame.Link(o.ID, "statement", "account", x.account.ID, "service", x.Subscription, "period", x.At.In(web.LocaleOf(ctx).Zone).Format(time.DateOnly))
+	return frame.Link(o.ID, "statement", "account", x.account.ID, "service", x.Subscription, "period", x.At.In(web.LocaleOf(r).Zone).Format(time.DateOnly))
 }
 
 func itemText(ctx context.Context, x *care.ActivityRow) string {

@@ -81,7 +81,7 @@ func totals(ctx context.Context, c *change.CostCard) templ.Component {
 func label(ctx context.Context, kind string) string {
 	switch kind {
 	case change.Fee:
-		return web.T(ctx, "Plan fee")
+		return web.T(ctx, "Subscription fee")
 	case change.OneTime:
 		return web.T(ctx, "One-time fee")
 	case change.Refund:
