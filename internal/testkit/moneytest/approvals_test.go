@@ -40,7 +40,9 @@ func (c *customer) asksAndIsAnswered(asker *webtest.Browser) {
 	asker.Open("/console/customers/ann/service?service=ann")
 	asker.See("Approved by finance:", "Personal discount until 30 Sep")
 
-	c.post("/v1/roles", object{"name": "junior", "permissions": []string{"services:write"}, "limits": object{"payments:take": "0"}}, nil)
+	c.post("/v1/roles", object{
+		"name": "junior", "permissions": []string{"services:write", "payments:take"}, "limits": object{"payments:take": "0"},
+	}, nil)
 	c.post("/v1/users", object{"login": "clerk", "role": "junior", "token": "the-token-of-the-clerk-1"}, nil)
 	var held struct{ Proposal struct{ ID string } }
 	clerk := &client{url: c.url, token: "the-token-of-the-clerk-1"}
@@ -48,7 +50,7 @@ func (c *customer) asksAndIsAnswered(asker *webtest.Browser) {
 		object{"process": "termination", "subscription": c.id, "reason": "moving", "date": "2028-04-20"}, &held)
 	c.site.must(clerk.err)
 	asker.Open("/console/approvals/" + held.Proposal.ID)
-	asker.See("Backdate the end of a service", "What it would do now", "20 Apr")
+	asker.See("Backdate the end of a service", "Moving away", "20 Apr", "What it would do now", "Next bill")
 	asker.NotSee("It cannot be carried out now.")
 	asker.Check("approval-backdated-end")
 }

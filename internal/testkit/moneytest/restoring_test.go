@@ -1,6 +1,9 @@
 package moneytest
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
 // restoringPayments has lines suspended for different debts. The amount that the desk names restores each, and a cent
 // less does not.
@@ -20,6 +23,7 @@ func (w followers) restoringPayments() func() {
 	prepaid.chargeBack()
 	all[prepaid.id] = prepaid
 	return func() {
+		w.lookAtTheDesk()
 		for id, c := range all {
 			var page struct {
 				Accounts [1]struct {
@@ -37,4 +41,28 @@ func (w followers) restoringPayments() func() {
 			c.want(fmt.Sprintf("%s after %s", id, sum), w.admits(id, "secret"), "true")
 		}
 	}
+}
+
+func (w followers) lookAtTheDesk() {
+	b := w.signIn("owner")
+	defer b.Close()
+	b.Open("/console/cash")
+	b.Click("Open the shift")
+	b.Open("/console/customers/late/cash?account=late")
+	b.See("suspended for debt", "Paying "+b.Value("Amount")+" EUR restores service.")
+	b.Check("cash-desk-suspended")
+
+	for _, page := range []string{"statement?period=2027", "history", "credit"} { // exitFees has ended this line for debt
+		b.Open("/console/customers/owing/" + page)
+		b.See("Exit fee")
+		b.NotSee("Manual charge")
+	}
+	b.Open("/console/customers/owing/service?service=owing")
+	b.See("New plan: bound", "At the customer's request · Entered by admin", "End of service: bound", "For debt")
+	b.Check("timeline-changes")
+
+	var contracts struct{ Items []struct{ Number string } }
+	w.client().get("/v1/contracts?customer=owing", &contracts)
+	b.Open("/console/search?q=" + strings.ToLower(contracts.Items[0].Number))
+	b.See("owing", contracts.Items[0].Number)
 }

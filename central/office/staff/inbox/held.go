@@ -239,7 +239,7 @@ func (s service) ofCustomer(ctx context.Context, tx store.Tx, c *api.Call, in cu
 		if !s.inRegions(ctx, tx, c, held) {
 			continue
 		}
-		a, err := s.view(ctx, tx, c.User, p)
+		a, err := s.view(ctx, tx, c.User, p, true)
 		if err != nil {
 			return out, err
 		}

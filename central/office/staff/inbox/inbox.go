@@ -121,7 +121,7 @@ func (s service) list(ctx context.Context, tx store.Tx, c *api.Call, in query) (
 	candidates, err := s.candidates(ctx, tx, c.User, in, at, id)
 	for i := 0; err == nil && i < len(candidates) && len(found) <= in.Limit; i++ {
 		var a Approval
-		if a, err = s.view(ctx, tx, c.User, candidates[i]); a.CanOpen {
+		if a, err = s.view(ctx, tx, c.User, candidates[i], false); a.CanOpen {
 			found = append(found, a)
 		}
 	}
@@ -182,7 +182,7 @@ func (s service) find(ctx context.Context, tx store.Tx, user access.Principal, i
 	if err != nil {
 		return Approval{}, err
 	}
-	a, err := s.view(ctx, tx, user, p)
+	a, err := s.view(ctx, tx, user, p, false)
 	if !a.CanOpen {
 		return Approval{}, cmp.Or(err, fault.Missing("id", id, "the proposal", "check the id in the list of pending proposals"))
 	}
@@ -207,10 +207,10 @@ func (s service) withdraw(ctx context.Context, tx store.Tx, c *api.Call, in byID
 	return a, err
 }
 
-// view returns a proposal as the user sees it. The caller checks that they may.
-func (s service) view(ctx context.Context, tx store.Tx, user access.Principal, p approvals.Proposal) (Approval, error) {
+// view returns a proposal as the user sees it. One that they may not open is empty, unless it is for a customer's page.
+func (s service) view(ctx context.Context, tx store.Tx, user access.Principal, p approvals.Proposal, ofCustomer bool) (Approval, error) {
 	standing, err := s.env.API.StandingOf(ctx, tx, user, p)
-	if err != nil {
+	if err != nil || !standing.See && !ofCustomer {
 		return Approval{}, err
 	}
 	proposed := time.UnixMicro(p.ProposedAt).UTC()

@@ -75,7 +75,7 @@ func (a Approval) worded() bool {
 func (a Approval) note(ctx context.Context) string {
 	switch {
 	case a.Request != nil:
-		return a.Request.Note
+		return a.why(ctx)
 	case len(a.Says) > 0 && a.worded():
 		return web.Join(ctx, a.Reason, a.Says[0])
 	}

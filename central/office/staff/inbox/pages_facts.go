@@ -31,7 +31,7 @@ func (a Approval) facts(r *console.Request) []web.Fact {
 	for _, f := range a.Fields {
 		facts = append(facts, f.fact(r))
 	}
-	facts = append(facts, text(web.T(r, "Reference or reason"), q.Note))
+	facts = append(facts, text(web.T(r, "Reference or reason"), a.why(r)))
 	if a.Reason != q.Note {
 		facts = append(facts, text(web.T(r, "Reason"), a.Reason))
 	}
@@ -44,6 +44,22 @@ func (a Approval) facts(r *console.Request) []web.Fact {
 		web.Fact{Label: web.T(r, "Waits until"), Value: web.TimeCell(r, a.ExpiresAt), Hide: a.Status != waiting},
 		web.Fact{Label: web.T(r, "Decided by"), Value: web.Text(web.Join(r, a.DecidedBy, web.DateTime(r, a.DecidedAt))), Hide: a.DecidedBy == ""},
 		text(web.T(r, "Reason for the decision"), a.Answer))
+}
+
+// why returns a request's reference or reason. That of a termination is a code.
+func (a Approval) why(ctx context.Context) string {
+	if a.Request == nil {
+		return ""
+	}
+	words := map[string]string{
+		"moving": web.Mark("Moving away"), "price": web.Mark("Too expensive"), "quality": web.Mark("Poor connection"),
+		"support": web.Mark("Poor support"), "competitor": web.Mark("Went to a competitor"), "not_needed": web.Mark("No longer needed"),
+		"non_payment": web.Mark("Does not pay"), "other": web.Mark("Another reason"),
+	}[a.Request.Note]
+	if words == "" || a.Kind != "backdating" && a.Kind != "service_change" {
+		return a.Request.Note
+	}
+	return web.T(ctx, words)
 }
 
 func methodName(ctx context.Context, method string) string {
