@@ -49,7 +49,7 @@ func (w followers) lookAtTheDesk() {
 	b.Open("/console/cash")
 	b.Click("Open the shift")
 	b.Open("/console/customers/late/cash?account=late")
-	b.See("suspended for debt", "Paying "+b.Value("Amount")+" EUR restores service.")
+	b.See("suspended for debt", "Paying 31.00 EUR restores service.") // the invoice; its late fee restricts nothing
 	b.Check("cash-desk-suspended")
 
 	for _, page := range []string{"statement?period=2027", "history", "credit"} { // exitFees has ended this line for debt

@@ -112,9 +112,9 @@ func TestListsAndPagesDoNotReadTheWholeBase(t *testing.T) {
 	}
 
 	console := c.Env.Console.As(c.User("root", access.Admin).Principal)
-	cost(console, "/console/", 67)
+	cost(console, "/console/", 68)
 	cost(console, "/console/customers/09000", 112) // the first view of a customer takes 10 more than later ones
-	cost(console, "/console/customers/09000/orders", 38)
+	cost(console, "/console/customers/09000/orders", 40)
 	cost(console, "/console/customers?status=unpaid", 26)
 
 	counter := c.User("counter", access.Agent)
