@@ -154,7 +154,7 @@ type orderBody struct {
 	Result       string `json:"result,omitempty" needs:"money:read"` // Detail in plain words; Detail is the ledger's text, which never changes
 	DoneAt       string `json:"done_at,omitempty"`
 
-	Cause string `doc:"Why it was placed. repeat bars a barred import." enum:"customer,operator,takeover,collections,repeat,restore" json:"cause,omitempty"`
+	Cause string `doc:"Why it was placed. repeat bars a barred import." enum:"customer,operator,takeover,collections,repeat,restore,correction" json:"cause,omitempty"`
 
 	Warnings []string `doc:"When the order is placed: why it will stop the service, such as a balance that does not cover the new plan." json:"warnings,omitempty" needs:"money:read"`
 }

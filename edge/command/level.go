@@ -87,6 +87,7 @@ const (
 	LevelPaidPause = 10 // a pause leaves its period paid, and changes, pauses and ends count calendar days
 	LevelPunctual  = 10 // a usage limit follows due dates also while billing is manual
 	LevelCovered   = 10 // a plan change that lacks money is refused while a paid period runs
+	LevelContinued = 10 // a subscription with a first day can continue the contract of a corrected one
 )
 
 // LevelOf is the level that a region must have before the command is proposed.

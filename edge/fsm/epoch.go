@@ -168,7 +168,8 @@ func (s *State) goOn(sub *Subscription, e *feed.Service, now int64) {
 	}
 	since, promotion := sub.Contract.Since, sub.Contract.Promotion // by the row
 	// An older centre sends no history.
-	recovers := s.Level >= command.LevelPaidDays && (len(e.History.Periods) > 0 || e.History.Carry > 0)
+	recovers := s.Level >= command.LevelPaidDays && (len(e.History.Periods) > 0 || e.History.Carry > 0) ||
+		s.continuedBy(sub.ID) != nil
 	if recovers {
 		sub.Contract = p.Recover(s.recovery(e, list, now))
 	} else {
@@ -196,7 +197,7 @@ func (s *State) goOn(sub *Subscription, e *feed.Service, now int64) {
 
 // recovery is what a row of Service says of a contract.
 func (s *State) recovery(e *feed.Service, charged []contract.Charged, now int64) *contract.Recovery {
-	from := &contract.Recovery{Charged: charged, History: e.History, Now: now}
+	from := &contract.Recovery{Charged: charged, History: e.History, Now: now, Continued: s.continuedBy(e.Subscription.ID)}
 	if len(e.Pauses) > 0 {
 		from.Paused = e.Pauses[0].Since
 	}

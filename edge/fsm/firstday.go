@@ -6,6 +6,7 @@ import (
 	"meridian/edge/command"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/feed"
+	"meridian/internal/pure/journal"
 )
 
 // A service that is entered late has its first day on its row. Its contract begins on that day, once the account can
@@ -18,7 +19,8 @@ const firstDayRecord = "first-day/"
 // earlierStart is the time in which a service ran before its region knew it, in Unix seconds.
 type earlierStart struct {
 	First   int64 `json:"f"`
-	Arrived int64 `json:"a"` // 0 if the region had no time yet
+	Arrived int64 `json:"a"`           // 0 if the region had no time yet
+	Carried bool  `json:"c,omitempty"` // see noteCarried
 }
 
 // noteFirstDay keeps the first day of a subscription that has not begun.
@@ -30,8 +32,38 @@ func (s *State) noteFirstDay(row *feed.Subscription) {
 	if row.Entered >= row.FirstDay { // the row also arrives after a move, and in a new epoch
 		start.Arrived = min(start.Arrived, row.Entered)
 	}
+	s.keepFirstDay(row.ID, start)
+}
+
+func (s *State) keepFirstDay(subscription string, start earlierStart) {
 	value, _ := json.Marshal(start) // integers always encode
-	s.putRecord(firstDayRecord+row.ID, string(value))
+	s.putRecord(firstDayRecord+subscription, string(value))
+}
+
+// continuedBy returns the contract with which a subscription began after a correction, or nil.
+func (s *State) continuedBy(subscription string) *contract.Continued {
+	value, ok := s.Setting(contract.ContinuedSetting, subscription)
+	if !ok || s.Level < command.LevelContinued {
+		return nil
+	}
+	var continued contract.Continued
+	if json.Unmarshal([]byte(value), &continued) != nil {
+		return nil
+	}
+	return &continued
+}
+
+// noteCarried says once in the ledger what a continued contract brings along of earlier days' value.
+func (s *State) noteCarried(sub *Subscription) {
+	start, _ := s.firstDayOf(sub)
+	had := s.continuedBy(sub.ID).State()
+	if had == nil || had.Carry == 0 || len(had.Parts) == 0 || start.Carried {
+		return
+	}
+	s.emit(journal.Entry{Kind: journal.KindBegun, Account: sub.Account, Subscription: sub.ID,
+		Ref: feeRef(sub.ID, had.Parts[0].Component, start.First), Detail: journal.CarriedDetail(had.Carry)})
+	start.Carried = true
+	s.keepFirstDay(sub.ID, start)
 }
 
 // firstDayOf reports false unless a subscription waits to begin on an earlier day.
@@ -64,12 +96,15 @@ func (s *State) earlierOf(sub *Subscription) *contract.EarlierStart {
 		return nil
 	}
 	sold := s.onSaleFrom(sub.Offering, start.First)
-	first := s.offeringAt(sub.Offering, sold)
+	first, had := s.offeringAt(sub.Offering, sold), s.continuedBy(sub.ID).State()
+	if had != nil {
+		first = s.offeringVersion(sub.Offering, had.Version)
+	}
 	if first == nil {
 		return nil
 	}
 	plan := s.announce(s.fees(first), first.Version, sold)
-	return &contract.EarlierStart{Plan: plan, First: start.First, Until: start.Arrived}
+	return &contract.EarlierStart{Plan: plan, First: start.First, Until: start.Arrived, Continues: had}
 }
 
 // startEarlier begins a contract on its first day, and charges all that fell due until the row arrived. If the account
@@ -80,6 +115,7 @@ func (s *State) startEarlier(sub *Subscription, o *version) bool {
 		s.Anomalies++ // prices are bounded where they enter
 		return false
 	}
+	s.noteCarried(sub)
 	if !s.payBill(sub, x.Plan, bill) {
 		sub.Lapsed = true
 		return false
@@ -105,6 +141,7 @@ func (s *State) oweEarlier(sub *Subscription) {
 		s.Anomalies++
 		return
 	}
+	s.noteCarried(sub)
 	s.conclude(sub, x.Plan, bill)
 	s.keepStarted(sub, x)
 }

@@ -106,6 +106,10 @@ func (s *State) bought(sub *Subscription, now int64) {
 		return
 	}
 	if start, waits := s.firstDayOf(sub); waits {
+		if had := s.continuedBy(sub.ID).State(); had != nil {
+			sub.Held = had.Version
+			return
+		}
 		now = s.onSaleFrom(sub.Offering, start.First)
 	} else if sub.Contract.Bought != 0 {
 		now = s.onSaleFrom(sub.Offering, sub.Contract.Bought)

@@ -34,6 +34,8 @@ type Sale struct {
 	Account      string // empty in a preview for a new account
 	Subscription string // whose plan changes; empty for a new subscription
 	Home         string
+
+	Resold bool // the sale of Subscription is corrected, so its fees do not count
 }
 
 // PromotionSale records that a promotion was promised. It is void while its Command stands refused.
@@ -219,7 +221,7 @@ func (c *chooser) readCustomer(ctx context.Context, st Store) error {
 	if err != nil {
 		return fmt.Errorf("read the subscriptions of customer %s: %w", c.Customer, err)
 	}
-	if c.isNew = isNewCustomer(subs, c.Subscription, c.now); !c.isNew || len(subs) == 0 {
+	if c.isNew = isNewCustomer(subs, c.Subscription, c.now); !c.isNew || len(subs) == 0 || c.Resold {
 		return nil
 	}
 	paid, err := c.store.HasPaidFees(ctx, c.Subscription)

@@ -70,6 +70,8 @@ type NewSubscription struct {
 	// FirstDay is when a service began that is entered late, in Unix seconds. Its home charges the fees from then on, and
 	// needs feature level 9 for that.
 	FirstDay int64
+
+	Replaces *Replaced // nil unless it corrects another subscription
 }
 
 // NewNAS asks for a NAS registry entry. Secret is in clear text here and
@@ -127,7 +129,9 @@ func (r rules) account(c *fault.Collector, n, i int, in NewAccount) {
 func (r rules) subscription(c *fault.Collector, n, i int, in NewSubscription) {
 	r.checkID(c, Path(n, i, "id"), in.ID)
 	checkText(c, Path(n, i, "login"), in.Login, MaxLogin)
-	checkCredential(c, Path(n, i, "password"), in.PasswordType, in.Password)
+	if in.Replaces == nil {
+		checkCredential(c, Path(n, i, "password"), in.PasswordType, in.Password)
+	}
 	checkAddress(c, Path(n, i, "address"), in.Address)
 	checkBirthday(c, Path(n, i, "birthday"), in.Birthday)
 	_, err := sinceOf(in.Since)

@@ -56,7 +56,7 @@ func (s *Service) SubscribeTx(ctx context.Context, tx store.Tx, in []NewSubscrip
 		if err := known.admit(&c, len(in), i, n); err != nil {
 			return nil, err
 		}
-		password, hash, err := s.sealCredential(n.Home, n.ID, n.PasswordType, n.Password)
+		password, hash, err := s.credentialOf(&n)
 		if err != nil {
 			return nil, err
 		}
@@ -68,7 +68,9 @@ func (s *Service) SubscribeTx(ctx context.Context, tx store.Tx, in []NewSubscrip
 			out[i].CutOver, out[i].Since, out[i].PaidUntil = s.Now().Unix(), s.Now().Unix(), n.PaidUntil
 			out[i].Barred = n.Barred
 		}
-		if out[i].Promotion, err = s.promote(ctx, tx, known, n); err != nil {
+		if old := n.Replaces; old != nil {
+			out[i].Promotion = old.WithPromotion
+		} else if out[i].Promotion, err = s.promote(ctx, tx, known, n); err != nil {
 			return nil, err
 		}
 		row, err := Row(out[i])
@@ -217,6 +219,9 @@ func (k *references) admit(c *fault.Collector, n, i int, in NewSubscription) err
 func (s *Service) eligible(ctx context.Context, tx store.Tx, k *references, c *fault.Collector, n, i int, in NewSubscription) error {
 	if _, known := k.accounts[in.Account]; !known {
 		return nil // admit says so
+	}
+	if in.Replaces != nil {
+		return nil
 	}
 	o := k.offerings[in.Offering]
 	b := k.buyers[in.Account]

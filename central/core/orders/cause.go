@@ -16,6 +16,9 @@ const (
 	// ByRestore marks an order that a restored centre adopted from a region. Its cause and its waivers are lost.
 	ByRestore Cause = "restore"
 
+	// ByCorrection ends a service that a correction replaces or takes back.
+	ByCorrection Cause = "correction"
+
 	// Repeated marks a bar of an imported service that is barred already. Such a bar changes nothing in the region.
 	Repeated Cause = "repeat"
 )
@@ -30,7 +33,7 @@ type CauseRules struct {
 // Rules returns the cause's rules.
 func (c Cause) Rules() CauseRules {
 	switch c {
-	case ByOperator, ByTakeover:
+	case ByOperator, ByTakeover, ByCorrection:
 		return CauseRules{}
 	case ByRestore:
 		return CauseRules{Term: true, SetUp: true}

@@ -14,7 +14,7 @@ const serviceChanges = "/v1/service-changes"
 
 func (c *ctl) serviceChange() *cobra.Command {
 	return cli.Group("service-change", "Connect, change, hand over or terminate a service, as the console does",
-		c.connectService(), c.changePlan(), c.handOverService(), c.terminateService(),
+		c.connectService(), c.changePlan(), c.handOverService(), c.terminateService(), c.correctService(),
 		c.show("list CUSTOMER", "List a customer's scheduled orders and minimum terms",
 			"service-change list CUSTOMER --dir .demo", 1, "/v1/customers/%s/service-changes"),
 		c.act("cancel ORDER_ID", "Withdraw a scheduled order",
@@ -79,6 +79,27 @@ func (c *ctl) terminateService() *cobra.Command {
 	f.StringVar(&in.Reason, "reason", "", "the reason's `code`: "+strings.Join(termination.Reasons(), ", "))
 	f.StringVar(&in.Note, "note", "", "a `text` for colleagues")
 	c.sendChange(cmd, &in, &in.Subscription)
+	return c.orLogin(cmd, ownerSubscription)
+}
+
+func (c *ctl) correctService() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "correct [SUBSCRIPTION_ID]", Short: "Correct a service's last sale, plan change, pause or termination",
+		Long: "Say what should have been done: another plan, another day, or nothing. The customer ends up as if that had been\n" +
+			"ordered. A correction needs a reason, and its preview does not.",
+		Example: cli.Examples("ctl service-change correct SUBSCRIPTION_ID --dir .demo --mistake sale --offering home --preview",
+			"ctl service-change correct SUBSCRIPTION_ID --dir .demo --mistake termination --undo --reason 'wrong customer'"),
+	}
+	in := requestFlags(cmd, new(changes.CorrectionRequest))
+	preview := cmd.Flags().Bool("preview", false, "show the credits and charges, and change nothing")
+	key := cmd.Flags().String("key", "", keyUsage)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		path := fillPath("/v1/subscriptions/%s/correction", args)
+		if *preview {
+			path += "/preview"
+		}
+		return c.send(cmd, path, newKey(*key), in)
+	}
 	return c.orLogin(cmd, ownerSubscription)
 }
 

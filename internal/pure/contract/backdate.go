@@ -7,6 +7,8 @@ import "cmp"
 type EarlierStart struct {
 	Plan         *Plan // the version of the first day, linked to those that replace it
 	First, Until int64 // Unix seconds
+
+	Continues *State // the contract at First; nil if it begins then
 }
 
 // Backdated quotes the start of a new contract whose first day is an earlier instant.
@@ -52,7 +54,11 @@ func (x Position) CaughtUp() (Position, []Charge, error) {
 // takeEarlier activates the state, and takes the charges of the earlier time, each by the version of its day.
 func (x Position) takeEarlier() (all []Charge, _ error) {
 	p, until := x.Earlier.Plan, x.Earlier.Until
-	p.Activate(x.State, x.Earlier.First)
+	if had := x.Earlier.Continues; had != nil {
+		*x.State = *had.Clone()
+	} else {
+		p.Activate(x.State, x.Earlier.First)
+	}
 	for ; p.Coming != nil && p.Coming.Since <= until; p = p.Coming {
 		charges, err := p.Coming.Follow(p, p.Coming.Since).Finish(x.State, x.factsAfter(p, all))
 		if err != nil {

@@ -48,6 +48,8 @@ type Recovery struct {
 	Paused  int64                                                  // the start of a running suspension; 0 = none
 	Changed int64                                                  // when the plan was taken; 0 = not known
 	Now     int64
+
+	Continued *Continued // with which the subscription began, or nil
 }
 
 // Recover is Restore from feature level 8 on. It also brings back the periods that run on with their own terms, the
@@ -62,7 +64,7 @@ func (p *Plan) Recover(from *Recovery) State {
 		rest = max(rest, former[i].end())
 	}
 	ended := p.justEnded(from)
-	s := p.Restore(from.Charged, cmp.Or(rest, ended))
+	s := p.Restore(sinceActivation(from.Charged, from.Continued.State()), cmp.Or(rest, ended))
 	if s.Carry = from.History.Carry; s.Activated == 0 {
 		return s
 	}
@@ -91,6 +93,7 @@ func (p *Plan) Recover(from *Recovery) State {
 		p.recallEarlierPlans(&s, from)
 	}
 	p.recall(&s, from.History.Discounts)
+	p.inherit(&s, from.Continued)
 	return s
 }
 

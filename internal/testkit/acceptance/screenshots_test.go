@@ -79,6 +79,8 @@ func openStop(b *webtest.Browser, part string) {
 func takeTourPictures(b *webtest.Browser) {
 	openStop(b, "/service?")
 	topOfPage(b, "timeline", 1280, 1300)
+	b.Click("Correct")
+	firstScreen(b, "correction")
 	openStop(b, "/plan-forecasts/")
 	topOfPage(b, "retiring-plans", 1280, 1020)
 	b.Click("Preview the wave")

@@ -53,7 +53,7 @@ func withinCents(a, b, cents amount) bool { return max(a-b, b-a) <= cents*whole/
 // Exception: forecasts assume that each fee is paid on time.
 func (l *storyLine) expectFees(what string, until time.Time, shown amount) {
 	if l.s.ample() && until.Before(lastStoryDay.at(0, 0)) {
-		l.forecasts = append(l.forecasts, feeForecast{what, l.world.now, until, shown})
+		l.forecasts = append(l.forecasts, feeForecast{what, l.service, l.world.now, until, shown})
 	}
 }
 
@@ -78,7 +78,7 @@ func (l *storyLine) expectBills() {
 // checkForecasts compares them with the statement, which has net prices without their tax, and does not say which are.
 func (l *storyLine) checkForecasts() {
 	for _, f := range l.forecasts {
-		fees := l.feeLines(l.service, f.from, f.until)
+		fees := l.feeLines(f.service, f.from, f.until)
 		sums := []amount{0} // with and without the tax of each fee
 		for _, fee := range fees {
 			for i := range sums {
@@ -179,6 +179,8 @@ func (s *story) twinLaw() int {
 		return 2
 	case withoutMove:
 		return 3
+	case doesRight:
+		return 8
 	}
 	return 6
 }
@@ -213,6 +215,8 @@ func (s *story) compareTotals() {
 		cents = 0
 	}
 	switch s.twinLaw() {
+	case 8:
+		s.compareCorrectedFees()
 	case 2:
 		// Exception: if a step is refused only for one of them, they no longer buy the same.
 		common := maps.Clone(l.outcomes)

@@ -52,9 +52,9 @@ type volumeAt struct {
 
 // feeForecast is the sum of the service's fees and refunds in some time, as something has shown it.
 type feeForecast struct {
-	what        string
-	from, until time.Time
-	sum         amount
+	what, service string
+	from, until   time.Time
+	sum           amount
 }
 
 // storyService is a service on the customer's page.
@@ -146,15 +146,15 @@ type storyInvoice struct {
 	Due       string `json:"due_date"`
 	AmountDue amount `json:"amount_due"`
 	Lines     []struct {
-		Kind, Description, Subscription string
-		To                              string `json:"period_to"`
-		Amount                          amount
+		Kind, Description, Subscription, Component string
+		To                                         string `json:"period_to"`
+		Amount, Net, Tax                           amount
 	}
 }
 
 // law counts a use of a law, and notes its first breach.
 func (l *storyLine) law(number int, holds bool, format string, args ...any) {
-	if l.isTwin() {
+	if l.isTwin() || l.s.slip != nil && !slices.Contains([]int{1, 7, 8}, number) { // the others follow one subscription
 		return
 	}
 	l.s.checked[number]++
@@ -216,8 +216,8 @@ func (l *storyLine) join() {
 		l.post("/v1/accounts/"+l.login+"/billing-profile", object{"cycle": "half_monthly", "term_days": term}, nil)
 		l.post("/v1/accounts/"+l.login+"/credit-limit", object{"amount": ampleMoney, "kind": "usage"}, nil)
 	}
-	l.service = l.confirm(l.connection(s.planID(s.sold, false), l.login))
-	l.note(fmt.Sprintf("Take a payment of %s, and sell the plan %s.", l.paid, s.planID(s.sold, false)))
+	l.service = l.confirm(l.connection(s.planID(l.soldPlan(), false), l.login))
+	l.note(fmt.Sprintf("Take a payment of %s, and sell the plan %s.", l.paid, s.planID(l.soldPlan(), false)))
 	if s.has("neighbour") {
 		l.neighbour.ID = l.confirm(l.connection("neighbour", l.login+"-other"))
 		l.note("Sell another service on the account, for a refundable 31.00 a calendar month.")
@@ -226,7 +226,7 @@ func (l *storyLine) join() {
 
 // take takes a step, unless the service has ended.
 func (l *storyLine) take(x storyStep) {
-	if l.observe(); l.err != nil || l.over() {
+	if l.observe(); l.err != nil || l.over() && x.action.name != "correction" {
 		return
 	}
 	if l.isTwin() && x.action.usage && l.s.twinLaw() == 2 && !l.s.line.outcomes[x.number] {
@@ -366,7 +366,7 @@ func (l *storyLine) readAccount() {
 	l.statement = statement.Lines
 	for _, d := range slices.Backward(l.documents(l.login)) {
 		printed := storyInvoice{document: d}
-		if l.s.twinLaw() == 6 || !l.isTwin() && d.Kind == "invoice" {
+		if l.s.twinLaw() == 6 || l.s.twinLaw() == 8 || !l.isTwin() && d.Kind == "invoice" {
 			l.get("/v1/invoices/"+d.ID, &printed)
 		}
 		l.invoices = append(l.invoices, printed)

@@ -191,7 +191,7 @@ func yamlList(key string, items []string) string {
 func (s *story) eachPlan(do func(plan int, equal bool)) {
 	for plan := range storyPlans {
 		chosen := func(x storyStep) bool { return x.action.changesPlan && x.target == plan }
-		if plan != s.sold && !slices.ContainsFunc(s.steps, chosen) {
+		if plan != s.sold && s.slip == nil && !slices.ContainsFunc(s.steps, chosen) {
 			continue
 		}
 		if do(plan, false); s.does("move") {
@@ -247,7 +247,7 @@ func TestStoriesUseEveryFieldOfTheRecipes(t *testing.T) {
 		t.Fatalf("the page's recipes were not read: %v", wanted)
 	}
 	for seed := 1; seed <= storyBatch; seed++ {
-		for _, file := range newStory(seed, nil).catalog() {
+		for _, file := range newStory(seed, nil, false).catalog() {
 			read(used, file)
 		}
 	}

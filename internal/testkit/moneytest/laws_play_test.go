@@ -188,6 +188,7 @@ func (t *storyTable) cutLinkOverMidnight() {
 func (s *story) observe() {
 	s.line.observe()
 	s.compareServices()
+	s.compareCorrected()
 	for _, l := range s.lines() {
 		l.invoiced = true
 		l.payInvoices()

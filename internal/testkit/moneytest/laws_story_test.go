@@ -52,6 +52,7 @@ const (
 	atOtherHours  = "acts at other hours"
 	keepsClerk    = "has clerks who stay"
 	keepsLink     = "is in a region that stays connected"
+	doesRight     = "needs no correction"
 	noTwin        = ""
 )
 
@@ -69,6 +70,7 @@ type story struct {
 	saleDay  day
 	saleSlot int
 	steps    []storyStep
+	slip     *storySlip // nil unless the twin doesRight
 
 	id          string
 	line, twin  *storyLine
@@ -79,13 +81,16 @@ type story struct {
 	checked     map[int]int    // how often each law was applied
 }
 
-func newStory(seed int, omitted []string) *story {
+func newStory(seed int, omitted []string, corrected bool) *story {
 	dice := rand.New(rand.NewPCG(uint64(seed), 5))
 	twists := []string{withoutPause, withoutMove, atOtherHours, noTwin, withoutCredit, keepsClerk, keepsLink, noTwin}
 	s := &story{seed: seed, omitted: omitted, id: fmt.Sprint("s", seed), twist: twists[seed%len(twists)],
 		sold: dice.IntN(storyPlans), saleDay: firstSale + day(3*dice.IntN(2)), saleSlot: dice.IntN(3),
 		account: oneOf(dice, wellFunded, payer), extra: oneOf(dice, storyExtras()...),
 		broken: map[int]string{}, checked: map[int]int{}}
+	if corrected {
+		s.twist = doesRight
+	}
 	if s.twist == noTwin {
 		s.account = oneOf(dice, shortOfIt, shortOfIt, debtor)
 	}
@@ -148,10 +153,14 @@ func (s *story) chooseSteps(dice *rand.Rand) {
 			plan = (plan + 1 + x.choice%2) % storyPlans
 			x.target = plan
 		}
-		if !slices.Contains(s.omitted, fmt.Sprint(x.number)) && (x.action.name != "extra" || s.has("extra")) {
-			s.steps = append(s.steps, x)
-		}
+		s.steps = append(s.steps, x)
 	}
+	if s.twist == doesRight {
+		s.chooseSlip(dice, s.steps)
+	}
+	s.steps = slices.DeleteFunc(s.steps, func(x storyStep) bool {
+		return slices.Contains(s.omitted, fmt.Sprint(x.number)) || x.action.name == "extra" && !s.has("extra")
+	})
 }
 
 func (s *story) has(feature string) bool { return slices.Contains(s.features, feature) }
@@ -208,8 +217,8 @@ func (s *story) parts() []string {
 func (s *story) report(law int) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "story %d breaks law %d: %s\n", s.seed, law, s.broken[law])
-	fmt.Fprintf(&text, "Replay it with -run '^TestLaws$' -after %d -stories 1 -laws %d -omit '%s'\n",
-		s.seed-1, cmp.Or(law, 1), strings.Join(s.omitted, ","))
+	fmt.Fprintf(&text, "Replay it with -run '^TestLaws$' -after %d -stories 1 -laws %d -omit '%s'%s\n",
+		s.seed-1, cmp.Or(law, 1), strings.Join(s.omitted, ","), strings.Repeat(" -corrected", count(s.slip != nil)))
 	s.eachPlan(func(plan int, equal bool) {
 		if !equal {
 			_, terms, _ := strings.Cut(s.planFile(plan, false, false), "recurring")

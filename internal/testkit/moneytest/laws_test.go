@@ -13,11 +13,13 @@ var (
 	storyCount = flag.Int("stories", 16, "how many stories TestLaws plays, from the seed after -after")
 	chosenLaws = flag.String("laws", "all", "the `numbers` of the laws that must hold, or all")
 	omitParts  = flag.String("omit", "", "the `steps and features` that each story leaves out, such as 2,3,term")
+	onlySlips  = flag.Bool("corrected", false, "give every story of TestLaws a mistake and its correction")
 )
 
 const (
-	allLaws    = "1,2,3,4,5,6,7,9"
+	allLaws    = "1,2,3,4,5,6,7,8,9"
 	storyBatch = 250 // stories in one sandbox
+	slipEvery  = 4   // each such seed also gives a corrected story
 	shrunkEach = 2   // failures of each law in one sandbox
 )
 
@@ -31,6 +33,7 @@ const (
 //  5. A day whose fee is paid has its allowance. What was bought can be used.
 //  6. No fee depends on the hour of an action, on its author being disabled, or on a link that is cut after it.
 //  7. An action on one service changes no paid day of another.
+//  8. A corrected story equals the right one.
 //  9. Every date and amount in a message or on an invoice comes true, unless something is done in between.
 //
 // Each check names its exceptions.
@@ -48,7 +51,13 @@ func TestLaws(t *testing.T) {
 	}
 	var stories []*story
 	for seed := *after + 1; seed <= *after+*storyCount; seed++ {
-		stories = append(stories, newStory(seed, strings.FieldsFunc(*omitParts, func(r rune) bool { return r == ',' })))
+		omitted := strings.FieldsFunc(*omitParts, func(r rune) bool { return r == ',' })
+		if !*onlySlips {
+			stories = append(stories, newStory(seed, omitted, false))
+		}
+		if *onlySlips || seed%slipEvery == 0 {
+			stories = append(stories, newStory(seed, omitted, true))
+		}
 	}
 	for some := range slices.Chunk(stories, storyBatch) {
 		t.Run(fmt.Sprint("from ", some[0].seed), func(t *testing.T) { checkStories(t, some, laws) })
@@ -67,6 +76,9 @@ func checkStories(t *testing.T, stories []*story, laws []int) {
 	table.wantNoWrongFees()
 	table.verify()
 	table.stop()
+	if t.Failed() && len(stories) == 1 {
+		t.Log(stories[0].report(0))
+	}
 
 	var first, others []breach
 	for law := range 10 {
@@ -80,7 +92,7 @@ func checkStories(t *testing.T, stories []*story, laws []int) {
 		if applied+len(broken) > 0 {
 			t.Logf("law %d applies to %d of %d stories, and %d break it", law, applied, len(stories), len(broken))
 		}
-		if slices.Contains(laws, law) && applied == 0 && len(stories) >= 16 {
+		if slices.Contains(laws, law) && applied == 0 && len(stories) >= 16 && (!*onlySlips || law == 8) {
 			t.Errorf("law %d applies to no story", law)
 		}
 		if law == 0 || slices.Contains(laws, law) { // law 0 stands for a request that has failed
@@ -114,7 +126,7 @@ func (s *story) shorterForms() (forms []*story) {
 		for _, cut := range [][]string{parts[i : i+1], parts[i:], slices.Concat(parts[:i], parts[i+1:])} {
 			if len(cut) > 0 && !slices.ContainsFunc(cuts, func(c []string) bool { return slices.Equal(c, cut) }) {
 				cuts = append(cuts, cut)
-				forms = append(forms, newStory(s.seed, slices.Concat(s.omitted, cut)))
+				forms = append(forms, newStory(s.seed, slices.Concat(s.omitted, cut), s.twist == doesRight))
 			}
 		}
 	}

@@ -35,6 +35,7 @@ func workedExamples() map[string][]func(*example) {
 		"office/change-a-plan.md":    {changeInApril, whenAChangeStarts},
 		"office/collections.md":      {lateFeeAfterAWeek},
 		"office/connect.md":          {connectionInApril},
+		"office/corrections.md":      {wrongYearIsCorrected},
 		"office/customer-care.md":    {unpaidServiceResumes, nextBillsOfAChange},
 		"office/customers.md":        {annLeeJoins},
 		"office/discounts.md":        {tenPercentUntilJune},

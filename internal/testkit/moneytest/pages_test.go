@@ -25,7 +25,7 @@ func TestEveryPageInEveryState(t *testing.T) {
 	t.Parallel()
 	var stories []*story
 	for seed := *after + 1; seed <= *after+*pageStories; seed++ {
-		stories = append(stories, newStory(seed, nil))
+		stories = append(stories, newStory(seed, nil, false))
 	}
 	table := newStoryTable(t, stories)
 	desk := &pageDesk{world: table.world, admin: table.staff("admin"), faults: map[string]string{}}

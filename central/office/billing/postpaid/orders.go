@@ -35,14 +35,20 @@ type Charge struct {
 // EndedForDebt is the reason of an exit fee after a termination for debt.
 const EndedForDebt = "left early, because the service was terminated for debt"
 
-// BookCharge books a manual charge, which goes on the account's next invoice.
-func BookCharge(ctx context.Context, tx store.Tx, env *feature.Env, c Charge) error {
+// BookCharge books a manual charge, which goes on the account's next invoice. It returns the charge's id.
+func BookCharge(ctx context.Context, tx store.Tx, env *feature.Env, c Charge) (string, error) {
 	user, _ := access.PrincipalFrom(ctx)
-	_, err := service{Env: env}.adjust(ctx, tx, &api.Call{User: user}, AdjustmentRequest{
+	made, err := service{Env: env}.adjust(ctx, tx, &api.Call{User: user}, AdjustmentRequest{
 		Account: c.Account, Kind: string(payments.ManualCharge), Amount: c.Amount.String(),
 		Reason: cmp.Or(c.Reason, c.Text), Description: c.Text, TaxCode: c.TaxCode, exitFee: c.ExitFee,
 	})
-	return err
+	return made.ID, err
+}
+
+// InvoiceOf returns the invoice of a manual charge, which is empty until it is invoiced.
+func InvoiceOf(ctx context.Context, tx store.Tx, account, charge string) (string, error) {
+	return db.Value[string](ctx, tx, "find a charge's invoice",
+		`SELECT invoice FROM adjustments WHERE account = $1 AND id = $2`, account, charge)
 }
 
 // BookedCharge is a charge with its invoice, which is empty until it is invoiced.

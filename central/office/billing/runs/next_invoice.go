@@ -56,6 +56,9 @@ func (u *Upcoming) load(ctx context.Context, tx store.Tx, until time.Time) error
 	return u.service.load(ctx, tx, &u.batch, []projection.CutOff{{Account: u.account.ID, Until: until}})
 }
 
+// Invoiced forgets the unbilled charges, because they are about to get an invoice of their own.
+func (u *Upcoming) Invoiced() { u.batch.charges, u.batch.adjustments = nil, nil }
+
 // Invoice returns the first invoice from an instant on, or nil if some charges that are still to come bring none.
 // final is when the account's last service ends, or zero.
 func (u *Upcoming) Invoice(
@@ -115,6 +118,9 @@ func (u *Upcoming) compose(ctx context.Context, b *batch, end time.Time) (v *inv
 // expect adds previewed lines to an account's unbilled charges. It leaves out those that get a document of their own.
 func (b *batch) expect(ctx context.Context, id string, lines []change.Line) error {
 	for _, l := range lines {
+		if l.Amount < 0 && l.Kind != change.Refund { // a credit note
+			continue
+		}
 		if l.Kind == change.ExitFee {
 			fee := postpaid.Unbilled{Account: id, Amount: l.Amount, CreatedAt: l.Due}
 			fee.Description, fee.TaxCode = web.T(ctx, "Fee for leaving early"), b.offerings[l.Plan.ID].taxCode

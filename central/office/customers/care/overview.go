@@ -140,6 +140,8 @@ func (s *service) listServices(ctx context.Context, tx store.Tx, user access.Pri
 		FROM published.accounts a JOIN published.subscriptions s ON s.account = a.id LEFT JOIN published.subscription_status p ON p.subscription = s.id
 		WHERE a.customer = $1 AND ($2::TEXT = '' OR a.id = $2::TEXT) AND ($3::TEXT = '' OR s.id = $3::TEXT)
 			AND strpos(lower(s.login), lower($4)) > 0 AND ($5::BOOL OR s.home = ANY($6::TEXT[]))
+			AND (s.id = $3::TEXT OR NOT s.terminated OR NOT EXISTS (SELECT 1 FROM published.service_corrections AS c
+				WHERE c.account = a.id AND c.subscription = s.id AND c.successor <> ''))
 		ORDER BY s.terminated, s.barred OR coalesce(p.unpaid, FALSE) DESC, s.login LIMIT $7 OFFSET $8`,
 		in.Customer, in.Account, in.Service, in.Login, !user.Limited(), user.Regions, in.Limit, int64(offset))
 	if err != nil {

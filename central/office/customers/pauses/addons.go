@@ -23,7 +23,7 @@ func (s *Service) PreviewAll(ctx context.Context, tx store.Tx, in Request) (out 
 	if err != nil {
 		return out, err
 	}
-	p, err := plan(in, others, s.env.Now().In(zone))
+	p, err := Plan(in, others, s.env.Now().In(zone))
 	if err != nil {
 		return out, err
 	}

@@ -53,8 +53,8 @@ type Request struct {
 	Reason       string `help:"a {text} for colleagues" json:"reason,omitempty" maxLength:"200"`
 }
 
-// plan checks a request against the limits and the subscription's other pauses. Now is in the plan's time zone.
-func plan(in Request, others []orders.Pause, now time.Time) (orders.Pause, error) {
+// Plan checks a request against the limits and the subscription's other pauses. Now is in the plan's time zone.
+func Plan(in Request, others []orders.Pause, now time.Time) (orders.Pause, error) {
 	var c fault.Collector
 	p := orders.Pause{Subscription: in.Subscription, Cause: cmp.Or(in.Cause, feed.PauseHoliday), Reason: in.Reason}
 	today := now.Format(time.DateOnly)

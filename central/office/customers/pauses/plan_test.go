@@ -38,7 +38,7 @@ func TestPlan(t *testing.T) {
 		{in: Request{From: "25.03.2027", Until: "2027-02-30"}, refusal: "not a date"},
 		{in: Request{From: "2027-12-09", Until: "2027-12-20"}, refusal: "already has a pause"},
 	} {
-		p, err := plan(c.in, others, now)
+		p, err := Plan(c.in, others, now)
 		switch {
 		case c.refusal != "" && (err == nil || !strings.Contains(err.Error(), c.refusal)):
 			t.Errorf("%+v: got %v, want %q", c.in, err, c.refusal)

@@ -67,7 +67,7 @@ func (s *Service) Add(ctx context.Context, tx store.Tx, in Request) (Pause, erro
 	if err != nil {
 		return Pause{}, err
 	}
-	p, err := plan(in, others, s.env.Now().In(zone))
+	p, err := Plan(in, others, s.env.Now().In(zone))
 	if err != nil {
 		return Pause{}, err
 	}

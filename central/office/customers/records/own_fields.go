@@ -226,7 +226,7 @@ func (s *Service) moveServiceFields(ctx context.Context, tx store.Tx, from, to s
 }
 
 // PassServiceFields copies the values that are not personal to the service that continues another.
-func (s *Service) PassServiceFields(ctx context.Context, tx store.Tx, from, to string) error {
+func (s *Service) PassServiceFields(ctx context.Context, tx store.Tx, from, to string, sameHolder bool) error {
 	old, err := s.fieldsOfService(ctx, tx, from)
 	if err != nil {
 		return err
@@ -236,5 +236,8 @@ func (s *Service) PassServiceFields(ctx context.Context, tx store.Tx, from, to s
 		return err
 	}
 	next.values.Plain = old.values.Plain
+	if sameHolder {
+		next.values.Personal = old.values.Personal
+	}
 	return s.saveServiceFields(ctx, tx, next)
 }

@@ -24,6 +24,7 @@ type Line struct {
 
 	entries   []journal.Entry
 	history   contract.History
+	continued *contract.Continued   // see rewind.go
 	volume    map[string]allocation // by allowance
 	credited  []*Period             // its past, if it has a pause and a credit note: see walk
 	recovered contract.Position     // by the ledger
@@ -37,7 +38,7 @@ func (l *Line) recoverContract() error {
 		return err
 	}
 	plan = plan.Under(l.before)
-	from := contract.Recovery{History: l.history, Find: l.Catalog.Version, Now: l.now}
+	from := contract.Recovery{History: l.history, Find: l.Catalog.Version, Now: l.now, Continued: l.continued}
 	from.Changed = time.UnixMicro(l.changed).Unix()
 	for _, fee := range regions.ContractFees(&l.Subscription, l.entries) {
 		from.Charged = append(from.Charged, contract.Charged(fee))

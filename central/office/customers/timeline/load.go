@@ -275,6 +275,9 @@ func (l *loader) readLines(ctx context.Context) (map[string]*Line, error) {
 	if err := l.catalog.ReadKnown(ctx, l.tx, earlier); err != nil {
 		return nil, err
 	}
+	if err := l.readContinued(ctx, lines); err != nil {
+		return nil, err
+	}
 	if err := l.readVolume(ctx, lines); err != nil {
 		return nil, err
 	}

@@ -20,6 +20,7 @@ type pastLine struct {
 	IssueDate, PeriodFrom, PeriodTo time.Time
 	Exact, Net, Tax                 money.Amount
 	NetPrice                        bool
+	CreatedAt                       time.Time
 	Corrects                        string
 	CorrectsLine                    int
 
@@ -41,7 +42,8 @@ func readPastDocuments(ctx context.Context, tx store.Tx, services map[string]*pa
 	}
 	const ofServices = ` WHERE account = ANY($1::TEXT[]) AND subscription = ANY($2::TEXT[])`
 	lines, err := db.Rows[pastLine](ctx, tx, "read the lines of fees", `SELECT subscription, invoice, number, n, offering,
-			component, unit, issue_date, period_from, period_to, exact, net, tax, net_price, corrects, corrects_line
+			component, unit, issue_date, period_from, period_to, exact, net, tax, net_price, corrects, corrects_line,
+			created_at
 		FROM published.fee_lines`+ofServices+` ORDER BY created_at, number, n`, accounts, ids)
 	if err != nil {
 		return err
@@ -167,7 +169,7 @@ func (s *pastService) attachCredit(periods []*Period, note *pastLine) {
 	}
 	nets, grosses := Apportion(-note.Net, weights), Apportion(-note.Net-note.Tax, weights)
 	for k, part := range Apportion(amount, weights) {
-		r := Reduction{Day: note.IssueDate, Amount: part, Net: nets[k], Lost: lost}
+		r := Reduction{Day: note.IssueDate, Amount: part, Net: nets[k], Lost: lost, issued: note.CreatedAt}
 		r.Note, r.Number, r.Part = note.Invoice, note.Number, note.Component
 		r.line, r.gross = periods[k].correctedBy(note), grosses[k]
 		periods[k].addCredit(r, days)

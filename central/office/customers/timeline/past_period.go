@@ -102,8 +102,9 @@ type Reduction struct {
 	Net          money.Amount // Amount without tax
 	Lost         uptime.Spans // the time without service, if it compensates for an outage
 
-	line  *PeriodLine // that it reduces; nil for the line of an earlier period
-	gross money.Amount
+	line   *PeriodLine // that it reduces; nil for the line of an earlier period
+	gross  money.Amount
+	issued time.Time
 }
 
 // Reduced adds up the period's reductions of one kind.

@@ -10,11 +10,15 @@ import (
 // earlierStart describes a backdated start whose first fees are on their way, or wait for money.
 func (l *Line) earlierStart() (*contract.EarlierStart, error) {
 	entered := time.UnixMicro(l.CreatedAt).Unix()
-	plan, err := l.Catalog.Link(l.Catalog.versions[l.Offering], l.bought, entered)
+	had, sold := l.continued.State(), entered
+	if had != nil {
+		sold = l.FirstDay
+	}
+	plan, err := l.Catalog.Link(l.Catalog.versions[l.Offering], l.bought, sold)
 	if err != nil {
 		return nil, err
 	}
-	return &contract.EarlierStart{Plan: plan, First: l.FirstDay, Until: entered}, nil
+	return &contract.EarlierStart{Plan: plan, First: l.FirstDay, Until: entered, Continues: had}, nil
 }
 
 // expectRestarts gives unpaid lines the money with which their regions will try to restart them.

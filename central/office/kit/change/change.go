@@ -41,7 +41,8 @@ type Request struct {
 	Priced bool   // a preview is to have its lines and losses
 	Sold   string // the promotion with which a plan change is priced; the default is the best one
 
-	Discount *contract.Discount // asks Card for one more personal discount, in place of an Action
+	Discount   *contract.Discount // asks Card for one more personal discount, in place of an Action
+	Correction *Correction        // the request corrects the service's last action, and its own Action is Correct
 }
 
 // Sale is what a sales order has beyond its command.
@@ -72,6 +73,7 @@ type Receipt struct {
 	SalesOrder  string       // set if the change is scheduled, or has further steps
 	ScheduledAt time.Time
 	Termination string // set if an end has begun
+	Successor   string // the subscription that has taken the place of a corrected one
 }
 
 // Check previews one request. It returns when the request would be carried out, or its refusal as the error.

@@ -28,6 +28,8 @@ type Plan struct {
 	Ends    []Loss
 
 	Services []string // whose charges Lines replace
+
+	InvoicesNow bool // the account gets an invoice at once, with its unbilled charges and the change's own lines
 }
 
 // Kinds of lines.

@@ -39,6 +39,10 @@ const (
 	PauseEnded   Kind = "service.pause_ended"
 )
 
+// ServiceCorrected is written when the correction of a mistake is settled. Its amount is what is left to pay of the
+// invoices that it has caused. Its data: mistake, corrected (the subscription), result, offering, from, until, due.
+const ServiceCorrected Kind = "service.corrected"
+
 // Event is one thing that happened to a customer.
 type Event struct {
 	ID           string            `json:"ID"` // default: a new id

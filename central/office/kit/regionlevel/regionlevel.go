@@ -25,6 +25,9 @@ const Sold = 10
 // Moves is the level whose service states a region of a lower level cannot take whole.
 const Moves = 10
 
+// Continued is the level from which a new subscription can continue the contract of a corrected one.
+const Continued = 10
+
 // wait bounds a question to a region.
 const wait = 2 * time.Second
 

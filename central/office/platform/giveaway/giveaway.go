@@ -103,6 +103,11 @@ func give(ctx context.Context, tx store.Tx, env *feature.Env, g Gift) error {
 	return g.record(ctx, tx, env)
 }
 
+// Record notes an act that gives nothing in all, so that Resume finds the author of its credit notes.
+func Record(ctx context.Context, tx store.Tx, env *feature.Env, g Gift) error {
+	return g.record(ctx, tx, env)
+}
+
 func (g *Gift) record(ctx context.Context, tx store.Tx, env *feature.Env) error {
 	names := access.AuthorsOf(ctx)
 	row, _ := ctx.Value(rowKey{}).(string)
@@ -148,6 +153,9 @@ func Resume(ctx context.Context, tx store.Tx, kind Kind, source, account string)
 
 // EndOf names the backdated end of a service.
 func EndOf(subscription string) string { return "end/" + subscription }
+
+// CorrectionOf names the correction of a mistake.
+func CorrectionOf(id string) string { return "correction/" + id }
 
 // OutageOf names a service's credit for an outage.
 func OutageOf(outage, subscription string) string { return "outage/" + outage + "/" + subscription }

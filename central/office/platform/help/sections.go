@@ -61,6 +61,7 @@ var sections = []struct{ section, pages string }{
 	{"office/terminate", "customers/*/terminate"},
 	{"office/order-dates#on-a-later-date", "customers/*/cancel-change"},
 	{"office/minimum-terms#waive-the-fee", "customers/*/waive-fee"},
+	{"office/corrections", "customers/*/correct"},
 	{"office/pauses", "customers/*/pause"},
 	{"office/self-care#helping-a-customer", "customers/*/self-care"},
 	{"office/self-care#set-it-up", "portal"},

@@ -182,6 +182,9 @@ func (s *service) tell(ctx context.Context, tx store.Tx, o *record, topic string
 // farewell tells the customer of a termination, whichever door it came through.
 func (s *service) farewell(ctx context.Context, tx store.Tx, t termination.Termination) error {
 	const topic = "order.terminated"
+	if told, err := takesSaleBack(ctx, tx, t.Account, t.ID); told || err != nil {
+		return err
+	}
 	logins, err := termination.Logins(ctx, tx, t.ID)
 	if err != nil {
 		return err

@@ -27,7 +27,7 @@ func (s *service) card(
 	ctx context.Context, tx store.Tx, plan *change.Plan, adjust func(*pricing),
 ) (*change.CostCard, error) {
 	p, card := s.newPricing(new(*plan)), &change.CostCard{}
-	if p.Subscription != "" {
+	if p.Subscription != "" && p.Correction == nil {
 		if err := s.price(ctx, tx, p); err != nil {
 			return nil, err
 		}

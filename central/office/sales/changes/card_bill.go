@@ -72,10 +72,16 @@ func (s *service) addBills(ctx context.Context, tx store.Tx, p *pricing, card *c
 			services = append(slices.Clone(services), l.Subscription)
 		}
 	}
-	if card.NextBill, err = next(services, with); err != nil || len(p.Services)+len(p.Lines) == 0 {
-		return err
+	if len(p.Services)+len(p.Lines) > 0 {
+		if card.Without, err = next(asIs.Services, slices.Clone(asIs.Lines)); err != nil {
+			return err
+		}
 	}
-	card.Without, err = next(asIs.Services, asIs.Lines)
+	if p.InvoicesNow && upcoming != nil {
+		upcoming.Invoiced()
+		with = slices.DeleteFunc(with, func(l change.Line) bool { return l.Kind != change.End && p.owns(&l) })
+	}
+	card.NextBill, err = next(services, with)
 	return err
 }
 

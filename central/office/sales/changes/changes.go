@@ -46,6 +46,8 @@ type ChangeRequest struct {
 	Channel, CommandNote string `json:"-"`
 
 	Cause orders.Cause `json:"-"` // the default is the customer
+
+	at time.Time // the instant of Date, if a correction has found it
 }
 
 // Change is the response of POST /v1/service-changes.
@@ -97,6 +99,8 @@ func (s *service) draft(ctx context.Context, tx store.Tx, user access.Principal,
 	c.guided = d.guided
 	if o.Process == PlanChange && o.Cause == orders.ByOperator { // a move has its own timing rule
 		c.stage = undated
+	} else if !in.at.IsZero() {
+		d.at = in.at
 	} else if d.at, err = s.chooseInstant(ctx, tx, o, in.Date); err != nil {
 		return d, err
 	}

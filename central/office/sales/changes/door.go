@@ -70,6 +70,9 @@ func (s *service) rowsOf(ctx context.Context, tx store.Tx, requests []change.Req
 }
 
 func (s *service) plan(ctx context.Context, tx store.Tx, p *change.Plan) error {
+	if p.Correction != nil {
+		return s.priceAsCorrection(ctx, tx, p)
+	}
 	if p.Sale == nil {
 		c := s.commandOf(p.Request)
 		p.At = c.at
@@ -110,6 +113,9 @@ func salesRequest(r *change.Request) ChangeRequest {
 // Submit applies the rules to a request, and places it.
 func (f *Flows) Submit(ctx context.Context, tx store.Tx, r change.Request) (out change.Receipt, err error) {
 	s := f.s
+	if r.Correction != nil {
+		return s.correct(ctx, tx, &r)
+	}
 	if r.Sale == nil {
 		if err := s.check(ctx, tx, s.commandOf(r)); err != nil {
 			return out, err

@@ -3,7 +3,6 @@ package changes
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"net/http"
 	"slices"
 	"strconv"
@@ -17,13 +16,11 @@ import (
 	"meridian/central/core/accounts"
 	"meridian/central/core/orders"
 	"meridian/central/core/regions"
-	"meridian/central/database/corerows"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/care"
 	"meridian/central/office/customers/offerings/minterm"
 	"meridian/central/office/customers/timeline"
 	"meridian/central/office/network/loginrules"
-	"meridian/central/office/platform/regionsettings"
 	"meridian/central/office/sales/equipment"
 	"meridian/central/office/sales/termination"
 	"meridian/internal/pure/feed"
@@ -225,13 +222,8 @@ func (s *service) handOver(ctx context.Context, tx store.Tx, c *api.Call, in *Ch
 
 // endHolding ends the old subscription, and frees its login, fixed address and equipment for the new one.
 func (s *service) endHolding(ctx context.Context, tx store.Tx, h *handover, currency money.Currency) error {
-	const kept, suffix = 200, 6 // bytes of the old login, and of the order's random id
 	o := h.next
-	former := strings.ToValidUTF8(o.Login[:min(len(o.Login), kept)], "") + "~" + o.ID[max(len(o.ID)-suffix, 0):]
-	if err := corerows.RenameLogin(ctx, tx, h.sub.ID, former); err != nil {
-		return err
-	}
-	if _, _, err := s.Core.Accounts.SetAddressTx(ctx, tx, accounts.NewAddress{Subscription: h.sub.ID}); err != nil {
+	if err := s.vacate(ctx, tx, &h.sub, o.ID); err != nil {
 		return err
 	}
 	items := equipment.Reservation{Order: o.ID, Customer: o.Customer, Region: o.Region, Currency: currency}
@@ -261,13 +253,8 @@ func (s *service) passLine(ctx context.Context, tx store.Tx, h *handover) error 
 	if err := loginrules.HandedOver(ctx, s.Env, tx, to, s.Wall()); err != nil {
 		return err
 	}
-	if err := s.Customers.PassServiceFields(ctx, tx, from, to); err != nil {
+	if err := s.Customers.PassServiceFields(ctx, tx, from, to, false); err != nil {
 		return err
 	}
-	attributes, err := regionsettings.Get[json.RawMessage](ctx, tx,
-		regionsettings.Ref{Kind: reply.KindSubscription, Key: from})
-	if err != nil || attributes == nil {
-		return err
-	}
-	return regionsettings.Put(ctx, s.Env, tx, regionsettings.Ref{Kind: reply.KindSubscription, Key: to}, *attributes)
+	return s.passSettings(ctx, tx, from, to, reply.KindSubscription)
 }

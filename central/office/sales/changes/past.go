@@ -9,7 +9,6 @@ import (
 	"meridian/central/core/accounts"
 	"meridian/central/office/billing/entities"
 	"meridian/central/office/billing/invoices"
-	"meridian/central/office/billing/postpaid"
 	"meridian/central/office/customers/care"
 	"meridian/central/office/customers/timeline"
 )
@@ -78,19 +77,8 @@ func (s *service) chargePastDays(ctx context.Context, tx store.Tx, o *record, su
 		return err
 	}
 	for _, fee := range fees {
-		for _, part := range fee.Plan.Split(fee.Component, 0, fee.Amount) {
-			if part.Amount == 0 {
-				continue
-			}
-			charge := postpaid.UsageCharge{ID: s.NewID(), Account: o.Account, Subscription: o.Subscription,
-				Offering: o.Offering,
-				Amount:   part.Amount, Currency: fee.Plan.Currency, FirstDay: fee.First, LastDay: fee.Last,
-				Due:         s.Now().Truncate(time.Second),
-				Description: part.Name} // the invoice translates it
-			charge.TaxCode, _ = fee.Plan.Earning(part.Name)
-			if err := postpaid.BookUsage(ctx, tx, s.Env, &charge); err != nil {
-				return err
-			}
+		if err := s.Billing.BookPastFee(ctx, tx, o.Account, o.Subscription, fee); err != nil {
+			return err
 		}
 	}
 	return nil

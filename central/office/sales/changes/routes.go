@@ -43,6 +43,7 @@ func (s *service) routes() {
 	preview.And = []access.Permission{access.CustomersRead}
 	api.Get(s.API, preview, s.previewOrder)
 	s.changeRoutes()
+	s.correctionRoutes()
 	visits := op("/v1/visits", "list-visits", "List a technician's installations and repairs of a day", access.SalesWrite)
 	visits.And = Installation.needs()[1:]
 	readtx.Get(s.Env, visits, s.visits)

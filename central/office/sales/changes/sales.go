@@ -214,6 +214,8 @@ func Register(env *feature.Env, deps Deps) *Flows {
 	env.Jobs.Register(jobs.Kind{Name: reviewJob, Run: s.reviewStandby, AnyOrder: true})
 	env.Jobs.Register(jobs.Kind{Name: delayJob, Run: s.creditDelay})
 	env.Core.Changes.Subscribe(s.bindDirectSales)
+	env.Core.Changes.Subscribe(s.watchCorrections)
+	env.Jobs.Register(jobs.Kind{Name: correctionJob, Run: s.settleCorrection, Irrevocable: true})
 	env.Events.Consume("sales.prices", []events.Kind{warnings.PriceChanged}, s.watchPrices)
 	env.Events.Consume("sales.renewals", []events.Kind{events.ServiceResumed, events.PauseEnded}, s.watchRenewals)
 	s.Termination.OnInvoiced(s.farewell)

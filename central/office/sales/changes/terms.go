@@ -122,7 +122,12 @@ func (s *service) bindDirectSale(ctx context.Context, tx store.Tx, c *observe.Ch
 	if err != nil || plan.Term.Months == 0 && !plan.HasOffers() {
 		return err
 	}
-	o, err := s.newOrder(ctx, tx, NewConnection, "", c.Subscription)
+	return s.beginTerm(ctx, tx, c.Subscription, time.Time{})
+}
+
+// beginTerm gives a new service an order and a contract, if its offer has a term. The zero time is now.
+func (s *service) beginTerm(ctx context.Context, tx store.Tx, subscription string, from time.Time) error {
+	o, err := s.newOrder(ctx, tx, NewConnection, "", subscription)
 	if err != nil {
 		return err
 	}
@@ -131,6 +136,7 @@ func (s *service) bindDirectSale(ctx context.Context, tx store.Tx, c *observe.Ch
 		return err
 	}
 	o.Steps, o.Step, o.Region, o.Offering, o.DueAt = []Step{Activation}, Activation, sub.Home, sub.Offering, o.CreatedAt
+	o.TermFrom = from
 	if err := s.offerTerm(ctx, tx, o, sub.Promotion); err != nil || !o.Offered {
 		return err
 	}

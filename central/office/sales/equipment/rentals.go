@@ -72,6 +72,13 @@ func Rented(ctx context.Context, tx store.Tx, subscriptions []string) ([]Rental,
 	return readRentals(ctx, tx, `r.subscription = ANY($1::TEXT[]) AND r.state = 'rented' ORDER BY r.serial_number`, subscriptions)
 }
 
+// PassRentals gives a service's rented items to the subscription that takes its place on the same account.
+func PassRentals(ctx context.Context, tx store.Tx, from, to string) error {
+	_, err := db.Exec(ctx, tx, "pass rented items on",
+		`UPDATE equipment_rentals SET subscription = $2 WHERE subscription = $1 AND state = 'rented'`, from, to)
+	return err
+}
+
 // Deposits sums the deposits of results of Rented or OfOrder.
 func Deposits(rentals []Rental) (sum money.Amount) {
 	for i := range rentals {

@@ -99,7 +99,8 @@ func (s *Service) bookCharge(ctx context.Context, tx store.Tx, r *Rental, in *Re
 		text = web.T(theirs, "Lost equipment {serial}", r.Serial)
 	}
 	fee := postpaid.Charge{Account: r.Account, Amount: charge, Text: web.Plain(text), TaxCode: in.TaxCode}
-	return postpaid.BookCharge(ctx, tx, s.env, fee)
+	_, err = postpaid.BookCharge(ctx, tx, s.env, fee)
+	return err
 }
 
 func (s *Service) takeBack(ctx context.Context, tx store.Tx, c *api.Call, in Return) (Rental, error) {

@@ -66,7 +66,7 @@ func oneFlow(s shop) {
 	// A role without permissions for orders gets the same settlement.
 	s.admin().Post("/v1/roles", body{"name": "desk", "permissions": []string{"customers:read", "services:write"}}, nil)
 	desk := s.centre.User("dan", "desk")
-	s.Contains(s.centre.SubmitPage(desk, page+"/terminate"+service, "reason", "price").Text(), "final invoice", "This cannot be undone.")
+	s.Contains(s.centre.SubmitPage(desk, page+"/terminate"+service, "reason", "price").Text(), "final invoice", "Open sessions are disconnected")
 	s.Equal("commands after the preview", s.commands(sub), 0)
 	for range 2 {
 		s.Equal("status", s.centre.SubmitPage(desk, page+"/terminate"+service, "_key", "end", "_step", "confirm",

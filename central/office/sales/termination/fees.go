@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 	"strings"
 	"time"
 
@@ -46,10 +45,11 @@ func (f *ExitFee) declined(at time.Time) money.Amount {
 	return f.Amount / f.Unit * money.Amount(left) / money.Amount(f.Steps) * f.Unit
 }
 
-// PassFees gives a service's fees for leaving early to the service that continues it.
+// PassFees gives a service's fees for leaving early to the service that continues it. An empty language keeps theirs.
 func PassFees(ctx context.Context, tx store.Tx, from, to, language string) error {
 	_, err := db.Exec(ctx, tx, "pass fees for leaving early on",
-		`UPDATE exit_fees SET subscription = $2, language = $3 WHERE subscription = $1`, from, to, language)
+		`UPDATE exit_fees SET subscription = $2, language = coalesce(nullif($3::TEXT, ''), language) WHERE subscription = $1`,
+		from, to, language)
 	if err != nil {
 		return err
 	}
@@ -69,10 +69,18 @@ func Bind(ctx context.Context, tx store.Tx, fee ExitFee) error {
 // ExitFeeAt returns the fee for ending a service at an instant. Its amount is 0 if none is due.
 func ExitFeeAt(ctx context.Context, tx store.Tx, subscription string, at time.Time) (ExitFee, error) {
 	found, err := contractFees(ctx, tx, subscription, at)
+	if err != nil {
+		return ExitFee{}, err
+	}
+	return firstDue(ctx, tx, found, at)
+}
+
+// firstDue returns the first of some fees that is not waived at an instant.
+func firstDue(ctx context.Context, tx store.Tx, found []ExitFee, at time.Time) (_ ExitFee, err error) {
 	for i := range found {
 		fee := &found[i]
 		if !fee.WaivedUntil.After(at) {
-			fee.WaivedUntil, err = warnings.FreeExit(ctx, tx, subscription, fee.SignedAt, at)
+			fee.WaivedUntil, err = warnings.FreeExit(ctx, tx, fee.Subscription, fee.SignedAt, at)
 		}
 		if err != nil || fee.WaivedUntil.IsZero() {
 			return *fee, err
@@ -87,15 +95,17 @@ func contractFees(ctx context.Context, tx store.Tx, subscription string, at time
 	fees, err := db.Rows[ExitFee](ctx, tx, "read fees for leaving early", `SELECT subscription, amount, language, free_from,
 			steps, unit,
 			coalesce(signed_at, $3::TIMESTAMPTZ) AS signed_at,
-			greatest(coalesce(waived_until, $3::TIMESTAMPTZ), (SELECT coalesce(max(w.waived_until), $3::TIMESTAMPTZ)
-				FROM exit_fee_waivers AS w WHERE w.subscription = $1 AND w.sales_order = f.sales_order)) AS waived_until
+			`+waivedUntil(`$3`)+` AS waived_until
 		FROM exit_fees AS f WHERE subscription = $1 AND free_from > $2 ORDER BY free_from DESC`,
 		subscription, at, time.Time{})
-	for i := range fees {
-		fees[i].Amount = fees[i].declined(at)
-	}
-	slices.SortStableFunc(fees, func(a, b ExitFee) int { return cmp.Compare(b.Amount, a.Amount) })
-	return fees, err
+	return highestFirst(fees, at), err
+}
+
+// waivedUntil is the end of the last waiver of the exit fee f of the subscription $1. never is the placeholder of the
+// zero time.
+func waivedUntil(never string) string {
+	return `greatest(coalesce(waived_until, ` + never + `::TIMESTAMPTZ), (SELECT coalesce(max(w.waived_until), ` + never +
+		`::TIMESTAMPTZ) FROM exit_fee_waivers AS w WHERE w.subscription = $1 AND w.sales_order = f.sales_order))`
 }
 
 // chargeFees charges the services that have ended early, also those that have no termination.
@@ -127,23 +137,35 @@ func (s *Service) chargeFee(ctx context.Context, tx store.Tx, subscription strin
 	if err != nil {
 		return err
 	}
-	if err := dropFees(ctx, tx, subscription); err != nil || fee.Amount == 0 {
-		return err
-	}
-	sub, err := s.env.Core.Accounts.Subscription(ctx, tx, "subscription", subscription)
+	charge, err := s.bookFee(ctx, tx, fee, ended[0].Reason)
 	if err != nil {
 		return err
+	}
+	if err := keepSettled(ctx, tx, subscription, charge, fee.Amount); err != nil {
+		return err
+	}
+	return dropFees(ctx, tx, subscription)
+}
+
+// bookFee charges a fee that is not zero, and returns the charge's id. reason is that of the termination.
+func (s *Service) bookFee(ctx context.Context, tx store.Tx, fee ExitFee, reason string) (string, error) {
+	if fee.Amount == 0 {
+		return "", nil
+	}
+	sub, err := s.env.Core.Accounts.Subscription(ctx, tx, "subscription", fee.Subscription)
+	if err != nil {
+		return "", err
 	}
 	plan, err := s.env.Core.Catalog.Latest(ctx, tx, "offering", sub.Offering)
 	if err != nil {
-		return err
+		return "", err
 	}
 	words := web.WithLocale(ctx, web.Locale{Language: fee.Language, Zone: time.UTC, Context: textContext})
 	charge := postpaid.Charge{Account: sub.Account, Amount: fee.Amount, Text: web.T(words, "Fee for leaving early"), ExitFee: true}
 	if len(plan.Recurring) > 0 {
 		charge.TaxCode = plan.Recurring[0].Tax
 	}
-	if ended[0].Reason == nonPayment {
+	if reason == nonPayment {
 		charge.Reason = postpaid.EndedForDebt
 	}
 	return postpaid.BookCharge(ctx, tx, s.env, charge)

@@ -107,7 +107,7 @@ func (s *Service) endable(ctx context.Context, tx store.Tx, ids []string) (subs 
 	return subs, nil
 }
 
-// Start orders the region to end the services. It cannot be undone. A repeat for an order returns its termination.
+// Start orders the region to end the services. A repeat for an order returns its termination.
 func (s *Service) Start(ctx context.Context, tx store.Tx, in Request) (Termination, error) {
 	t, err := s.OfOrder(ctx, tx, in.Order)
 	if err != nil || t.ID != "" {

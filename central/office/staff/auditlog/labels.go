@@ -47,6 +47,7 @@ func routeLabels() map[string]string { //nolint:funlen // a table
 		"/v1/subscriptions":                  web.Mark("Service created"),
 		"/v1/subscriptions/password":         web.Mark("Subscriber's password set"),
 		"/v1/subscriptions/address":          web.Mark("Fixed address changed"),
+		"/v1/subscriptions/{id}/correction":  web.Mark("A mistake was corrected"),
 		"/v1/subscriptions/{id}/fields":      web.Mark("Fields of a service changed"),
 		"/v1/customer-base/settings":         web.Mark("Churn and analysis settings changed"),
 		"/v1/own-fields":                     web.Mark("Own field saved"),

@@ -36,6 +36,7 @@ func kindsOfRoutes() map[string]string {
 		"debit_note":       `invoices/{id}/debit-notes`,
 		"write_off":        `invoices/{id}/write-off recovery/write-off`,
 		"discount":         `subscriptions/{id}/discounts`,
+		"correction":       `subscriptions/{id}/correction`,
 		"waived_fee":       `subscriptions/{id}/waive-exit-fee`,
 		"service_change":   `orders service-changes terminations sales-orders sales-orders/{id}/activation`,
 		"exit_fee":         `sales-orders/{id}/contract`,
@@ -97,6 +98,7 @@ func titles() map[string]string {
 		"waived_fee":       web.Mark("Waive an exit fee of {amount} for {customer}"),
 		"exit_fee":         web.Mark("Raise the exit fee of {customer} by {amount}"),
 		"backdating":       web.Mark("Backdate the end of a service, and credit {amount} to {customer}"),
+		"correction":       web.Mark("Correct a mistake, and credit {amount} to {customer}"),
 		"service_change":   web.Mark("Change a service of {customer}, for {amount}"),
 		"vouchers":         web.Mark("Create vouchers worth {amount}"),
 		"card_sale":        web.Mark("Book {amount} for hotspot cards"),
@@ -150,6 +152,7 @@ func fieldLabels() map[string]string {
 		"net": web.Mark("Prices exclude tax"), "lead_time_hours": web.Mark("Lead time in hours"),
 		"groups": web.Mark("Groups"), "count": web.Mark("At most this many accounts"),
 		"rest": web.Mark("All accounts that have not moved"), "override": web.Mark("Reason"),
+		"undo": web.Mark("Undo the last action"),
 	}
 }
 

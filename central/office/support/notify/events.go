@@ -27,7 +27,7 @@ import (
 func followed() []events.Kind {
 	return []events.Kind{
 		invoices.EventIssued, observe.PaymentReceived, observe.OrderExecuted, events.ServiceSuspended,
-		events.ServiceResumed, events.PauseStarted, events.PauseEnded,
+		events.ServiceResumed, events.PauseStarted, events.PauseEnded, events.ServiceCorrected,
 		"collection.step", "collection.restored", "balance.low", "balance.short", "usage.threshold", "price.changed",
 		"plan.retiring", "plan.altered", "plan.kept", "account.overdue", "balance.used_up",
 	}
@@ -76,6 +76,9 @@ func (s *Service) onEvents(ctx context.Context, tx store.Tx, list []events.Event
 		return err
 	}
 	if all, err = withoutSuspense(ctx, tx, all); err != nil {
+		return err
+	}
+	if all, err = withoutCorrections(ctx, tx, all); err != nil {
 		return err
 	}
 	people, err := s.recipients(ctx, tx, db.Column(all, (*facts).customer))
@@ -225,6 +228,7 @@ func (f *facts) values(language string) map[string]string {
 			v["amount_due"] = amount((n.AmountDue() - n.CarriedForward()).String())
 		}
 	}
+	f.addCorrection(ctx, language, v)
 	for name, text := range v {
 		v[name] = gsm.Replace(web.Plain(text))
 	}

@@ -65,6 +65,7 @@ var ofEvents = []topic{
 	{"service.limit_reached", ordinary, warningLife, "login plan"},
 	{"service.resumed", immediate, warningLife, "login plan"},
 	{"plan.changed", ordinary, messageLife, "login plan next_bill"},
+	{"service.corrected", ordinary, messageLife, "login plan result"},
 	{"price.changed", ordinary, messageLife, "login plan amount old_price date free_exit"},
 	{"plan.retiring", ordinary, messageLife, "login plan amount old_price date discount free_exit effects"},
 	{"plan.altered", ordinary, messageLife, "login plan date effects free_exit"},

@@ -27,7 +27,7 @@ func Types() []string {
 		"payment.received", "payment.reversed",
 		"plan.altered", "plan.kept", "plan.retiring", "price.changed",
 		"sales_order.activated", "sales_order.cancelled", "sales_order.created", "sales_order.provisioned", "sales_order.sent_back",
-		"service.pause_ended", "service.paused", "service.resumed", "service.suspended",
+		"service.corrected", "service.pause_ended", "service.paused", "service.resumed", "service.suspended",
 		"subscription.address_changed", "subscription.created", "subscription.password_reset",
 		"termination.closed", "termination.started",
 		"ticket.attached", "ticket.closed", "ticket.customer_replied", "ticket.dispute_ended", "ticket.opened", "ticket.rated", "ticket.reopened",

@@ -78,12 +78,14 @@ func (b *builder) lakesideService(n int) service {
 	return first[service](b, "/v1/subscriptions?login="+lakesideLogin(n))
 }
 
-// moveTourCustomer gives one customer a change of plan, a discount and a pause after the takeover.
+// moveTourCustomer gives one customer a change of plan, a correction, a discount and a pause after the takeover.
 func (b *builder) moveTourCustomer(s step) {
 	day := func(after int) string { return s.at.AddDate(0, 0, after).Format(time.DateOnly) }
 	switch s.week {
 	case takeoverWeek + 1:
 		b.changePlan(b.lakesideService(tourCustomer), "fibre-100")
+	case takeoverWeek + 3:
+		b.correctTourCustomer(s)
 	case takeoverWeek + 4:
 		until := weekStart(b.plant.History.End, s.week+2*weeksPerMonth)
 		b.giveDiscount("finance", b.lakesideService(tourCustomer), "20", until, "A customer for many years")
@@ -91,6 +93,23 @@ func (b *builder) moveTourCustomer(s step) {
 		b.post("agent", "/v1/subscriptions/"+b.lakesideService(tourCustomer).ID+"/pauses", "holiday",
 			object{"from": day(3), "until": day(13), "reason": "On holiday"})
 	}
+}
+
+// correctTourCustomer upgrades the tour customer by mistake, and corrects that an hour later.
+func (b *builder) correctTourCustomer(s step) {
+	line := b.lakesideService(tourCustomer)
+	var timeline struct{ Corrections []object }
+	if b.read("/v1/subscriptions/"+line.ID+"/timeline", &timeline); len(timeline.Corrections) > 0 { // the step is repeated
+		return
+	}
+	b.post("finance", "/v1/deposits", "wrong-line", object{"account": line.Account, "amount": "40.00", "method": "card"})
+	b.post("agent", "/v1/service-changes", "wrong-line",
+		object{"process": "plan_change", "subscription": line.ID, "offering": "fibre-500", "date": "now"})
+	if s.at = s.at.Add(time.Hour); b.err == nil {
+		b.err = b.advanceTo(s)
+	}
+	b.post("agent", "/v1/subscriptions/"+line.ID+"/correction", "wrong-line",
+		object{"mistake": "plan_change", "undo": true, "reason": "The upgrade was meant for a neighbour"})
 }
 
 // scheduleUpgrade is the tour customer's coming change.

@@ -12,6 +12,8 @@ type Extra struct {
 	Line    int
 	Amount  money.Amount
 	Whole   money.Amount // of its line
+
+	Offering, Component string // of a set-up charge
 }
 
 // End is the end of a service, as far as the centre's credits depend on it.

@@ -71,6 +71,7 @@ func ServiceActions(r *console.Request, o *status.Overview, s *status.Service) [
 		action(web.T(r, "Relocate"), "relocate", write && r.Can(access.SalesWrite)),
 		action(web.T(r, "Hand over to another customer"), "hand-over", write),
 		action(web.T(r, "End a part"), "end-part", write && hasBundle(o, s)),
+		{Label: web.T(r, "Correct a mistake"), Href: Link(o.ID, "correct", "service", id), Hide: !write || o.Erased},
 		action(web.T(r, "Terminate"), "terminate", write),
 	}
 }

@@ -20,6 +20,7 @@ func journeyText(kind string) string {
 		"credit_check.decided": web.Mark("Credit checked"), "contract.issued": web.Mark("Contract prepared"),
 		"equipment.rented": web.Mark("Equipment handed over"), "equipment.taken_back": web.Mark("Equipment rental ended"),
 		"termination.started": web.Mark("Termination started"), "termination.closed": web.Mark("Termination settled"),
+		"service.corrected": web.Mark("A mistake was corrected"),
 
 		"ticket.opened": web.Mark("Ticket opened"), "ticket.attached": web.Mark("Ticket linked to the customer"),
 		"ticket.replied": web.Mark("Ticket answered"), "ticket.customer_replied": web.Mark("Customer replied to a ticket"),

@@ -30,12 +30,13 @@ func timelineCard(r *console.Request, customer string, s *status.Service) templ.
 	if err := r.Get(web.URL(web.Path("/v1/subscriptions", s.ID, "timeline"), "periods", r.Query("periods")), &t); err != nil {
 		return orProblem(r, err, nil)
 	}
-	var pauses string
+	var pauses, correct string
 	if r.Can(access.ServicesWrite) {
 		pauses = frame.Link(customer, "pause", "service", s.ID)
+		correct = frame.Link(customer, "correct", "service", s.ID)
 	}
 	return t.Card(r, view.Links{
-		Pauses: pauses,
+		Pauses: pauses, Correct: correct,
 		Document: func(d view.TimelineDocument) string {
 			if d.Line == 0 {
 				return web.Path("/console/invoices", d.Invoice)

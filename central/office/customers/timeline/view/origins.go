@@ -30,20 +30,22 @@ const selfCare = "self-care"
 
 // origins knows who has ordered a service's changes, and why.
 type origins struct {
+	subscriptions []string // the service's own, after those that corrections have replaced
+
 	authors map[string]string // by the id of an order or a sales order
 	causes  map[string]string // of the orders and sales orders that wait
 	sales   []events.Event    // the creation of each sales order that was not cancelled, oldest first
 	pauses  []orders.Pause
 }
 
-func readOrigins(ctx context.Context, tx store.Tx, env *feature.Env, customer, subscription string) (*origins, error) {
-	o := &origins{authors: map[string]string{}, causes: map[string]string{}}
+func readOrigins(ctx context.Context, tx store.Tx, env *feature.Env, customer string, subscriptions []string) (*origins, error) {
+	o := &origins{subscriptions: subscriptions, authors: map[string]string{}, causes: map[string]string{}}
 	history, err := events.Since(ctx, tx, []string{customer}, time.Time{}, observe.OrderPlaced, saleCreated, saleCancelled)
 	if err != nil {
 		return nil, err
 	}
 	for _, e := range history {
-		if e.Subscription != subscription {
+		if !slices.Contains(subscriptions, e.Subscription) {
 			continue
 		}
 		if strings.HasPrefix(e.Actor, "customer ") {
@@ -67,14 +69,14 @@ func readOrigins(ctx context.Context, tx store.Tx, env *feature.Env, customer, s
 	for _, sale := range sales {
 		o.causes[sale.ID] = sale.Cause
 	}
-	open, err := env.DB.Orders(tx).OpenOf(ctx, []string{subscription})
+	open, err := env.DB.Orders(tx).OpenOf(ctx, subscriptions)
 	if err != nil {
 		return nil, err
 	}
 	for i := range open {
 		o.causes[open[i].ID], o.authors[open[i].ID] = string(open[i].Cause), o.authorOf(&open[i])
 	}
-	o.pauses, err = orders.Pauses(ctx, env.DB.Orders(tx), []string{subscription})
+	o.pauses, err = orders.Pauses(ctx, env.DB.Orders(tx), subscriptions)
 	return o, err
 }
 
@@ -115,11 +117,11 @@ func (o *origins) ofLivePause(p contract.Pause) TimelineOrigin {
 
 // readChanges adds the orders that were carried out in the time of the listed periods. held is the service's plan.
 func (t *ServiceTimeline) readChanges(ctx context.Context, tx store.Tx, env *feature.Env, held string, who *origins) error {
-	changes, err := env.DB.Orders(tx).ChangesOf(ctx, []string{t.Subscription})
+	changes, err := env.DB.Orders(tx).ChangesOf(ctx, who.subscriptions)
 	if err != nil {
 		return err
 	}
-	bars, err := env.DB.Orders(tx).BarsOf(ctx, []string{t.Subscription})
+	bars, err := env.DB.Orders(tx).BarsOf(ctx, who.subscriptions)
 	if err != nil {
 		return err
 	}
@@ -134,7 +136,8 @@ func (t *ServiceTimeline) readChanges(ctx context.Context, tx store.Tx, env *fea
 		if o.NotBefore > o.PlacedAt/1_000_000 { // it counts from its date, whenever the region has heard of it
 			at = unix(o.NotBefore)
 		}
-		if o.Cause != orders.Repeated && (t.Earlier == 0 || !at.Before(t.Periods[0].From)) {
+		replaced := o.Cause == orders.ByCorrection && o.Subscription != t.Subscription
+		if o.Cause != orders.Repeated && !replaced && (t.Earlier == 0 || !at.Before(t.Periods[0].From)) {
 			t.Changes = append(t.Changes, TimelineOrder{Action: string(o.Action), At: at, Plan: names[cmp.Or(o.Offering, held)],
 				TimelineOrigin: TimelineOrigin{Cause: string(o.Cause), Author: who.authorOf(&o)}})
 		}

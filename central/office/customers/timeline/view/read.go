@@ -51,7 +51,14 @@ func read(ctx context.Context, tx store.Tx, env *feature.Env, in timelineRequest
 		return t, err
 	}
 	t = ServiceTimeline{Subscription: sub.ID, Currency: string(account.Currency), Periods: []TimelinePeriod{}, Bills: []TimelineBill{}}
-	who, err := readOrigins(ctx, tx, env, account.Customer, sub.ID)
+	subscriptions, corrections, err := timeline.Corrections(ctx, tx, &sub)
+	if err != nil {
+		return t, err
+	}
+	for _, c := range corrections {
+		t.Corrections = append(t.Corrections, TimelineCorrection{c.Mistake, c.CreatedAt.UTC(), c.CreatedBy})
+	}
+	who, err := readOrigins(ctx, tx, env, account.Customer, subscriptions)
 	if err != nil {
 		return t, err
 	}
@@ -73,11 +80,14 @@ func read(ctx context.Context, tx store.Tx, env *feature.Env, in timelineRequest
 }
 
 func (t *ServiceTimeline) readPast(ctx context.Context, tx store.Tx, env *feature.Env, most int, who *origins) error {
-	past, err := timeline.Past(ctx, tx, env, []string{t.Subscription})
+	past, err := timeline.Past(ctx, tx, env, who.subscriptions)
 	if err != nil {
 		return err
 	}
-	groups := join(past[t.Subscription])
+	var groups [][]*timeline.Period
+	for _, id := range who.subscriptions {
+		groups = append(groups, join(past[id])...)
+	}
 	t.Earlier = max(len(groups)-most, 0)
 	for _, group := range groups[t.Earlier:] {
 		t.Periods = append(t.Periods, periodOf(ctx, group))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/a-h/templ"
 
+	"meridian/central/office/kit/change"
 	"meridian/internal/pure/feed"
 	"meridian/internal/web"
 )
@@ -18,6 +19,7 @@ type Links struct {
 	Document func(TimelineDocument) string
 	Order    func(TimelineOrder) string
 	Pauses   string // where a scheduled pause can be cancelled
+	Correct  string // where the last action can be corrected
 }
 
 // shape is how the bar draws a row. It is a class of the style sheet.
@@ -73,6 +75,10 @@ func (t *ServiceTimeline) Card(ctx context.Context, links Links) templ.Component
 		what := web.Link(orderText(ctx, o), links.Order(o)).WithNote(o.text(ctx))
 		d.future = append(d.future, row{at: o.At, from: o.At, until: o.At, shape: ordered, what: what})
 	}
+	for _, c := range t.Corrections {
+		what := web.Text(correctionText(ctx, c.Mistake)).WithNote(TimelineOrigin{Author: c.By}.text(ctx))
+		d.past = append(d.past, row{at: c.At, from: c.At, until: c.At, shape: ordered, what: what})
+	}
 	for _, b := range t.Bills {
 		d.addBill(ctx, b)
 	}
@@ -81,6 +87,13 @@ func (t *ServiceTimeline) Card(ctx context.Context, links Links) templ.Component
 	}
 	all := web.Action{Label: web.T(ctx, "Whole history"), Href: web.Here(ctx, "periods", "1000"), Hide: t.Earlier == 0}
 	return card(d, barOf(ctx, slices.Concat(d.past, d.future)), all)
+}
+
+func correctionText(ctx context.Context, mistake change.Mistake) string {
+	return web.T(ctx, map[change.Mistake]string{
+		change.WrongSale: web.Mark("The sale was corrected"), change.WrongChange: web.Mark("The plan change was corrected"),
+		change.WrongPause: web.Mark("The pause was corrected"), change.WrongEnd: web.Mark("The termination was corrected"),
+	}[mistake])
 }
 
 func orderText(ctx context.Context, o TimelineOrder) string {

@@ -21,6 +21,15 @@ type ServiceTimeline struct {
 	Bills        []TimelineBill   `doc:"The next three, if each is paid on time. Usage and exit fees are not in them." json:"bills" nullable:"false"`
 
 	NextBill *change.NextBill `doc:"Of the whole account, with unbilled charges, exit fees and tax." json:"next_bill,omitempty" needs:"money:read"`
+
+	Corrections []TimelineCorrection `doc:"The periods and pauses include those of the subscriptions that were replaced." json:"corrections,omitempty"`
+}
+
+// TimelineCorrection is a mistake that was put right.
+type TimelineCorrection struct {
+	Mistake change.Mistake `enum:"sale,plan_change,pause,termination" json:"mistake"`
+	At      time.Time      `json:"at"`
+	By      string         `doc:"A staff user's login." json:"by,omitempty"`
 }
 
 // TimelineFee is a charge or a refund for some time.
@@ -114,5 +123,8 @@ func (t *ServiceTimeline) ForCustomer(own []string) {
 	}
 	for i := range t.Pauses {
 		t.Pauses[i].Author = ""
+	}
+	for i := range t.Corrections {
+		t.Corrections[i].By = ""
 	}
 }

@@ -47,7 +47,7 @@ func (b *batch) missedFees(s *service) (out []*timeline.Period, _ error) {
 	changed := slices.ContainsFunc(b.turns[s.Account], func(t turn) bool {
 		return t.Subscription == s.ID && t.Action == string(feed.ActionChange)
 	})
-	if s.CutOver != 0 || changed {
+	if s.CutOver != 0 || s.Continues || changed {
 		return out, nil
 	}
 	starts, err := b.catalog.Starts(s.Offering, s.CreatedAt)

@@ -21,6 +21,7 @@ type service struct {
 	ID, Account, Customer, Home, Offering string
 	CreatedAt, ClosedAt, CutOver          int64
 	Stopped                               bool  // it is barred or unpaid now
+	Continues                             bool  // a correction has given it the periods of another
 	CheckedAt                             int64 // when the centre last knew whether it is paid
 	Watermark                             int64 // the books have all that its region has charged until then
 	Discounts                             []discount
@@ -61,6 +62,7 @@ type batch struct {
 // selectServices includes those that ended up to a year before, because a fee that is not refunded is still earned.
 const selectServices = `SELECT s.id, s.account, a.customer, s.home, s.offering, s.cut_over,
 		div(s.created_at, 1000000)::INT8 AS created_at, div(s.closed_at, 1000000)::INT8 AS closed_at,
+		EXISTS (SELECT 1 FROM published.service_corrections AS c WHERE c.account = s.account AND c.successor = s.id) AS continues,
 		s.barred OR coalesce(t.unpaid, FALSE) AS stopped, coalesce(extract(epoch FROM t.as_of), 0)::INT8 AS checked_at,
 		coalesce((SELECT max(watermark) FROM published.projection_cursors WHERE region = s.home), 0) AS watermark,
 		coalesce((SELECT d.discounts FROM published.service_discounts AS d

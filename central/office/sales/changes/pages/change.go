@@ -145,7 +145,7 @@ func costView(r *console.Request, customer, account string, p *changes.Preview) 
 			web.T(r, "Nothing is charged before then, and it can be cancelled until then.")))}
 	if p.Termination != nil {
 		return web.Group(append(parts, termination.View(r, p.Termination, p.Card),
-			when(p.At.IsZero() && !p.Guided, web.Notice(web.Warn, web.T(r, "This cannot be undone."),
+			when(p.At.IsZero() && !p.Guided, web.Notice(web.Warn, "",
 				web.T(r, "Open sessions are disconnected, and the login cannot be used again. To stop the service for a while, bar it."))))...)
 	}
 	parts = append(parts, termNotice(r, p),

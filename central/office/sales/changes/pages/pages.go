@@ -45,6 +45,7 @@ func Register(c *console.Console) {
 	p.Form(customer+"/terminate", access.ServicesWrite, carepages.OnService(terminatePage))
 	p.Form(customer+"/end-part", access.ServicesWrite, carepages.OnService(endPartPage))
 	p.Form(customer+"/hand-over", access.ServicesWrite, carepages.OnService(handoverPage))
+	p.Form(customer+"/correct", access.ServicesWrite, carepages.OnService(correctPage))
 	p.Form("/console/tickets/{id}/visit", access.SalesWrite, repairPage)
 	p.Get(visitsPath, access.SalesWrite, visitsPage)
 	p.Get(customer+"/relocate", access.SalesWrite, carepages.OnService(relocatePage))
