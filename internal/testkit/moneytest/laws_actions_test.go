@@ -148,7 +148,7 @@ func (l *storyLine) submit(previewed func(), path string, request object, made a
 func (l *storyLine) submitChange(request object) (shown storyPreview, done bool) {
 	previewed := func() { l.post("/v1/service-changes/preview", request, &shown) }
 	if done = l.submit(previewed, "/v1/service-changes", request, nil); done {
-		l.expectCard(shown.Card)
+		l.expectCard(shown.Card, request["process"] == "termination")
 	}
 	return shown, done
 }

@@ -2,6 +2,7 @@ package moneytest
 
 import (
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -29,8 +30,9 @@ func (c *client) nextBill(account string) nextBill {
 // expectCard wants a step that is carried out at once to cost its card's total, and to leave the card's next bill.
 //
 // Exception: the card assumes that each fee is paid on time. A debtor's invoice also gets late fees.
-func (l *storyLine) expectCard(card storyCard) {
-	if !l.s.ample() || !card.At.IsZero() || l.isTwin() {
+// Exception: an allowance of money counts in the balance, and expires with the service.
+func (l *storyLine) expectCard(card storyCard, ends bool) {
+	if !l.s.ample() || !card.At.IsZero() || l.isTwin() || l.dated {
 		return
 	}
 	l.then = append(l.then, func() {
@@ -41,7 +43,9 @@ func (l *storyLine) expectCard(card storyCard) {
 		l.law(1, got.Date == card.NextBill.Date && got.Total == card.NextBill.Total,
 			"the card shows the next bill as %+v, and it is %+v", card.NextBill, got)
 	})
-	l.expectCost("the card", card.Total)
+	if !ends || !strings.Contains(l.s.extra.allowance, "unit: money") {
+		l.expectCost("the card", card.Total)
+	}
 }
 
 // expectNextBill notes the account's next bill. A further step cancels the expectation.
@@ -61,7 +65,7 @@ func (l *storyLine) checkNextBill() {
 		day, _ := time.ParseInLocation(time.DateOnly, bill.Date, storyZone())
 		var sum amount
 		for _, x := range l.statement {
-			fee := slices.Contains([]string{"recurring", "one_time", "credit", "manual_charge"}, x.Kind) && !isMinimum(x)
+			fee := slices.Contains([]string{"recurring", "one_time", "credit", "exit_fee"}, x.Kind) && !isMinimum(x)
 			if fee && localDay(x.At) == localDay(day) && x.At.After(l.lastStep.Add(stepLasts)) {
 				sum -= x.Amount
 			}

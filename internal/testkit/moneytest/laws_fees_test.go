@@ -89,10 +89,10 @@ func (l *storyLine) checkForecasts() {
 			}
 		}
 		sum, cents := sums[0], amount(2*count(len(sums) > 1))
-		// A termination's preview knows what a credit note has already returned of its refund.
-		reductions := []amount{0}
-		if strings.Contains(f.what, "termination") {
-			reductions = l.reducedRefunds(f.from, f.until)
+		// Forecasts know what a credit note has returned of paused days. Only a termination's knows it of other refunds.
+		reductions := l.reducedRefunds(f.from, f.until)
+		if !strings.Contains(f.what, "termination") {
+			reductions = append(reductions, 0)
 		}
 		same := slices.ContainsFunc(sums, func(s amount) bool {
 			return slices.ContainsFunc(reductions, func(r amount) bool { return withinCents(s+r, f.sum, cents) })

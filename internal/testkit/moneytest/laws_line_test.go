@@ -31,6 +31,7 @@ type storyLine struct {
 	packs       []volumeAt
 	forecasts   []feeForecast
 	promised    nextBill
+	dated       bool            // the present step is for a later day
 	invoiced    bool            // there may be a new document
 	paidFor     map[string]bool // documents
 
@@ -239,7 +240,7 @@ func (l *storyLine) take(x storyStep) {
 	}
 	now := l.world.now
 	l.forecasts = slices.DeleteFunc(l.forecasts, func(f feeForecast) bool { return f.until.After(now) })
-	l.promised = nextBill{}
+	l.promised, l.dated = nextBill{}, x.isLater()
 	l.costBefore(x)
 	text := x.action.do(l, x)
 	if text == "" {

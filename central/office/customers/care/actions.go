@@ -116,7 +116,7 @@ func (s *service) sale(
 		out.preview.Tax = unlessZero(tax.apart())
 	}
 	if how.card {
-		card, err := s.cardOfSale(ctx, tx, in.Account, catalog, x, q.Opening, past, how)
+		card, err := s.cardOfSale(ctx, tx, in.Account, catalog, x, &q, past, how)
 		if err != nil {
 			return out, err
 		}

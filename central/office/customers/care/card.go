@@ -14,13 +14,13 @@ import (
 	"meridian/internal/pure/money"
 )
 
-// cardOfSale draws a new service. x is its contract, and first has the charges of its start.
+// cardOfSale draws a new service. x is its contract, and q has the charges of its start.
 func (s *service) cardOfSale(
 	ctx context.Context, tx store.Tx, account string, plans *timeline.Catalog, x contract.Position,
-	first []contract.QuoteLine, past earlierDays, how opening,
+	q *contract.Quote, past earlierDays, how opening,
 ) (*change.CostCard, error) {
 	start, offering := unix(x.Now), x.Plan.Offering
-	plan := &change.Plan{Account: account, At: unix(how.at), Lines: plans.Quoted("", offering, first, start)}
+	plan := &change.Plan{Account: account, At: unix(how.at)}
 	for _, l := range past.lines {
 		amount, _ := money.Parse(l.Amount) // pastLines has written it
 		plan.Lines = append(plan.Lines, change.Line{
@@ -37,9 +37,13 @@ func (s *service) cardOfSale(
 	if past.firstDay != 0 {
 		x.Now = past.firstDay
 	}
-	later, err := plans.ChargesOfSale(x, start.AddDate(0, int(contract.LongestMonths(offering))+yearMonths, 0).Unix())
+	until := start.AddDate(0, int(contract.LongestMonths(offering))+yearMonths, 0)
+	later, waits, err := plans.ChargesOfSale(ctx, tx, s.Env, account, x, until.Unix())
 	if err != nil {
 		return nil, err
+	}
+	if !waits || q.Short > 0 { // the payment that is asked for starts an unpaid plan too
+		plan.Lines = append(plan.Lines, plans.Quoted("", offering, q.Opening, start)...)
 	}
 	later = slices.DeleteFunc(later, func(l change.Line) bool { return !l.Due.After(start) })
 	plan.Lines = append(plan.Lines, later...)

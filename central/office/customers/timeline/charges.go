@@ -16,16 +16,6 @@ func (l *Line) Charges(until int64) ([]change.Line, error) {
 	return linesOf(l.ID, l.Catalog, l.present.State, bills), err
 }
 
-// ChargesOfSale returns the charges of a service that is yet to be sold, after a quote's first ones and up to an instant.
-func (c *Catalog) ChargesOfSale(x contract.Position, until int64) ([]change.Line, error) {
-	x, _, err := x.Running()
-	if err != nil {
-		return nil, err
-	}
-	_, steps, err := x.Walk(until)
-	return linesOf("", c, x.State, billsOf(steps)), err
-}
-
 // Quoted returns the lines of a quote that a plan charges at an instant.
 func (c *Catalog) Quoted(subscription string, plan *tariff.Offering, quoted []contract.QuoteLine, at time.Time) (lines []change.Line) {
 	for _, q := range quoted {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"meridian/central/base/store"
+	"meridian/central/office/kit/change"
 	"meridian/central/office/kit/feature"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/contract/addon"
@@ -13,6 +14,42 @@ import (
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 )
+
+// sold stands for the id of a service that is yet to be sold.
+const sold = "new"
+
+// ChargesOfSale returns the charges of a service that is yet to be sold, after those of its start and up to an instant.
+// x is its contract. An add-on pauses and ends with its plan; if it waits for that at its start, it has no other charges.
+func (c *Catalog) ChargesOfSale(
+	ctx context.Context, tx store.Tx, env *feature.Env, account string, x contract.Position, until int64,
+) (lines []change.Line, waits bool, _ error) {
+	s := &Schedule{Catalog: c, now: max(x.Now, env.Now().Unix()), bought: x.Plan.Version}
+	s.ID, s.Offering = sold, x.Plan.ID
+	if account != "" && len(x.Plan.Requires) > 0 {
+		subs, err := env.DB.Accounts(tx).SubscriptionsOf(ctx, account)
+		if err != nil {
+			return nil, false, fmt.Errorf("list the services of account %s: %w", account, err)
+		}
+		if s.account, err = Schedules(ctx, tx, env, subs); err != nil {
+			return nil, false, err
+		}
+	}
+	s.account = append(s.account, s)
+	orders, pauses := s.Ahead()
+	waits = slices.ContainsFunc(pauses, func(p contract.Pause) bool { return p.Covers(s.now) })
+	var err error
+	if !waits {
+		if x, _, err = x.Running(); err != nil {
+			return nil, false, err
+		}
+	}
+	x.Pauses = pauses
+	for _, o := range orders {
+		x.Events = append(x.Events, contract.Event{At: o.At, Kind: contract.Ends})
+	}
+	_, steps, err := x.Walk(until)
+	return linesOf("", c, x.State, billsOf(steps)), waits, err
+}
 
 // DueBeforeAddOn returns what an account must pay before a new add-on can start: the fees of the unpaid plan that it
 // would wait for, and of the add-ons that resume with that plan.
@@ -30,7 +67,6 @@ func DueBeforeAddOn(
 	if err != nil {
 		return 0, err
 	}
-	const sold = "new"
 	services := []addon.Service{{ID: sold, Offering: addOn}}
 	for i := range subs {
 		if l := lines[subs[i].ID]; l != nil {
