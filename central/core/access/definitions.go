@@ -133,7 +133,7 @@ func (e RoleEdit) Apply(base RoleDefinition) RoleDefinition {
 		d.Limits[p] = money.Amount(limit)
 	}
 	maps.DeleteFunc(d.Limits, func(p Permission, limit money.Amount) bool {
-		return limit == noLimit || !bounds(p, d.Permissions)
+		return limit == noLimit || !Bounds(p, d.Permissions)
 	})
 	return d
 }
@@ -145,7 +145,7 @@ func EditOf(base, want RoleDefinition) RoleEdit {
 		Granted: without(ordered(want.Permissions), base.Permissions), Withheld: without(base.Permissions, want.Permissions),
 	}
 	for _, p := range LimitedPermissions() {
-		if !bounds(p, want.Permissions) {
+		if !Bounds(p, want.Permissions) {
 			continue
 		}
 		limit, limited := want.Limits[p]

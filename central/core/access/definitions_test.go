@@ -27,3 +27,15 @@ func TestAnEditedRoleGainsWhatALaterReleaseAdds(t *testing.T) {
 		t.Errorf("a custom role whose name became built in is %+v", custom)
 	}
 }
+
+// A backdated change credits money, so a role that changes services keeps the limit though it takes no payments.
+func TestARoleThatChangesServicesKeepsItsLimitOnCredits(t *testing.T) {
+	limits := access.Limits{access.PaymentsTake: 10}
+	for held, kept := range map[access.Permission]int{access.ServicesWrite: 1, access.CustomersRead: 0} {
+		want := access.RoleDefinition{Name: "support", Permissions: []access.Permission{held}, Limits: limits}
+		got := access.EditOf(access.RoleDefinition{}, want).Apply(access.RoleDefinition{})
+		if len(got.Limits) != kept {
+			t.Errorf("a role with %s has the limits %v, want %d", held, got.Limits, kept)
+		}
+	}
+}

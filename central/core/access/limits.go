@@ -23,9 +23,10 @@ func LimitedBy(p Permission) Permission {
 	}
 }
 
-// bounds reports whether the limit of a permission bounds one of those that are held.
-func bounds(limit Permission, held []Permission) bool {
-	return slices.ContainsFunc(held, func(p Permission) bool { return LimitedBy(p) == limit })
+// Bounds reports whether the limit of a permission bounds one of those that are held.
+func Bounds(limit Permission, held []Permission) bool {
+	backdates := limit == PaymentsTake && slices.Contains(held, ServicesWrite) // that credit counts against this limit
+	return backdates || slices.ContainsFunc(held, func(p Permission) bool { return LimitedBy(p) == limit })
 }
 
 // HasApproverTx reports whether an active user other than the one with this id could approve a request that needs a

@@ -38,7 +38,7 @@ func (role Role) limit(ctx context.Context, p access.Permission) web.Cell {
 	switch limit, limited := role.Limits[string(p)]; {
 	case limited:
 		return web.MoneyCell(ctx, limit, "")
-	case !slices.ContainsFunc(role.Permissions, func(held access.Permission) bool { return access.LimitedBy(held) == p }):
+	case !access.Bounds(p, role.Permissions):
 		return web.Text(web.None)
 	}
 	return web.Text(web.T(ctx, "No limit"))
