@@ -3,7 +3,6 @@ package moneytest
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -36,9 +35,7 @@ func newStoryTable(t *testing.T, stories []*story) *storyTable {
 		files = append(files, s.catalog()...)
 		table.cast(s)
 	}
-	for some := range slices.Chunk(files, 200) {
-		w.post("/v1/offerings", strings.Join(some, "---\n"))
-	}
+	w.publishAll(files)
 	for _, s := range stories {
 		s.eachPlan(func(plan int, equal bool) {
 			if s.plans[plan].net {

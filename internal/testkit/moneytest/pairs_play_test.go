@@ -48,7 +48,7 @@ func newPairTable(t *testing.T, pairs []*pair) *pairTable {
 			p.twin = newPairLine(w, p, p.id+"twin", p.twinOrigin())
 		}
 	}
-	w.post("/v1/offerings", catalogOf(pairs))
+	w.publishAll(catalogOf(pairs))
 	return &pairTable{world: w, pairs: pairs}
 }
 

@@ -90,7 +90,7 @@ func TestEachActionSurvivesARestoreOfTheCentre(t *testing.T) {
 		}
 		w.awaitRest()
 	}
-	w.post("/v1/offerings", catalogOf(pairs))
+	w.publishAll(catalogOf(pairs))
 	each(func(l *pairLine) {
 		l.addHolder()
 		request := l.connection(l.pair.planID(l.tier), l.login)

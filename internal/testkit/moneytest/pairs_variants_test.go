@@ -165,7 +165,7 @@ func (p *pair) versionFile(t tier, rise amount, from day) string {
 }
 
 // catalogOf returns the plans and add-ons of some pairs. An add-on costs 1.00 a day.
-func catalogOf(pairs []*pair) string {
+func catalogOf(pairs []*pair) []string {
 	var files []string
 	for _, p := range pairs {
 		for _, t := range p.tiers() {
@@ -180,5 +180,12 @@ func catalogOf(pairs []*pair) string {
 		}
 	}
 	slices.Sort(files)
-	return strings.Join(slices.Compact(files), "---\n")
+	return slices.Compact(files)
+}
+
+// publishAll publishes plan files, a hundred in a request: a file may have two versions, and a request takes 200.
+func (w *world) publishAll(files []string) {
+	for some := range slices.Chunk(files, 100) {
+		w.post("/v1/offerings", strings.Join(some, "---\n"))
+	}
 }
