@@ -36,13 +36,16 @@ func WithoutSubscribers(ctx context.Context, tx store.Tx, offerings []string) ([
 type HeldPlan struct {
 	Offering string
 	Since    int64
+	Changed  bool // it got it by a plan change
 }
 
 // PlanOf reads a subscription's plan.
 func PlanOf(ctx context.Context, tx store.Tx, subscription string) (HeldPlan, error) {
-	return db.Row[HeldPlan](ctx, tx, "read since when a plan is held", `SELECT offering, coalesce((SELECT max(done_at)
-			FROM orders WHERE subscription = $1 AND action = 'change_offering' AND status = 'executed'), created_at) AS since
-		FROM subscriptions WHERE id = $1`, subscription)
+	return db.Row[HeldPlan](ctx, tx, "read since when a plan is held", `SELECT s.offering,
+			coalesce(o.last, s.created_at) AS since, o.last IS NOT NULL AS changed
+		FROM subscriptions AS s CROSS JOIN (SELECT max(done_at) AS last
+			FROM orders WHERE subscription = $1 AND action = 'change_offering' AND status = 'executed') AS o
+		WHERE s.id = $1`, subscription)
 }
 
 // RenameLogin frees the login of a subscription that is about to end. Its region needs no update: there a login belongs

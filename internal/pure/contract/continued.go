@@ -15,15 +15,16 @@ const ContinuedSetting = "continued"
 
 // Continued is the contract with which a subscription begins. Regions read it from feature level 10 on.
 type Continued struct {
-	Offering string `json:"offering"`
-	Encoded  []byte `json:"state"`
+	Offering  string `json:"offering"`
+	Encoded   []byte `json:"state"`
+	Corrected int64  `json:"corrected"` // Unix seconds; what was used before belongs to the earlier subscription
 }
 
 // Continue describes a position that Split has returned.
-func Continue(x Position) Continued {
+func Continue(x Position, corrected int64) Continued {
 	var w canon.Writer
 	x.State.Append(&w)
-	return Continued{Offering: x.Plan.ID, Encoded: w.B}
+	return Continued{Offering: x.Plan.ID, Encoded: w.B, Corrected: corrected}
 }
 
 // State decodes the contract. It is nil if there is none, or if it cannot be read.

@@ -65,6 +65,7 @@ func slips() []slip {
 	undo := func(mistake string) object { return object{"mistake": mistake, "undo": true} }
 	plan := func(mistake, id string) object { return object{"mistake": mistake, "offering": id} }
 	on := func(mistake string, d day) object { return object{"mistake": mistake, "date": d.String()} }
+	notice := ends((august + 14).String())
 	const sale, change, end = "sale", "plan_change", "termination"
 	return []slip{
 		{name: "yearly", wrong: sells("year"), right: sells("home"), correction: plan(sale, "home")},
@@ -98,6 +99,8 @@ func slips() []slip {
 			lostDay: 2 * whole},
 		{name: "left-before", sold: "home", addOn: true, wrong: ends(""), right: ends((mistakeDay - 3).String()),
 			correction: on(end, mistakeDay-3)},
+		{name: "had-notice", sold: "plus", wrong: func(l *slipLine) { notice(l); ends("")(l) }, right: notice,
+			correction: undo(end), lostDay: 2 * whole},
 		{name: "net-end", sold: "net", wrong: ends(""), correction: undo(end), lostDay: 238 * whole / 100, postpaidOnly: true},
 	}
 }
@@ -318,6 +321,37 @@ func TestACorrectedCustomerEndsUpAsTheTwin(t *testing.T) {
 	}
 	w.wantNoWrongFees()
 	w.verify()
+}
+
+// The price has risen, so the customer may leave without the exit fee of 150.00.
+func TestACorrectedServiceKeepsTheRightToLeaveAfterARise(t *testing.T) {
+	t.Parallel()
+	w := newFeeWorld(t, correctedSale.at(10, 0))
+	const fee, term = calendarMonth + ", cancel: unused", "term: {months: 12, exit_fee: 150.00}\n"
+	w.post("/v1/offerings", speedPlan("plus", 20, "62.00, "+fee, term))
+	l := &slipLine{client: w.client(), id: "ann"}
+	l.join(false)
+	for i, step := range []func(){
+		func() { l.sell("plus", "") },
+		func() {
+			w.post("/v1/offerings", speedPlan("plus", 20, "93.00, "+fee, term+"valid_from: "+august.String()))
+		},
+		func() { ends("")(l) },
+		func() {
+			var made struct{ Successor string }
+			request := object{"mistake": "termination", "undo": true, "reason": "a slip"}
+			l.post("/v1/subscriptions/"+l.service+"/correction", request, &made)
+			l.service = made.Successor
+		},
+		func() { ends("")(l) },
+	} {
+		w.moveTo((correctedSale + day(i)).at(11, 0))
+		step()
+	}
+	w.moveTo(mistakeDay.at(11, 0))
+	if cost := l.cost(); l.err != nil || cost != 10*whole {
+		t.Errorf("five days at 2.00 have cost %s, with the error %v", cost, l.err)
+	}
 }
 
 // wrongYearIsCorrected is the manual's example.

@@ -107,7 +107,8 @@ func (s *story) correction() object {
 // correctionRefusals are the reasons for which the manual lets a correction be refused.
 func correctionRefusals() []string {
 	return []string{"paused, barred or unpaid at the time", "already has a running order", "has a pack", "an add-on requires",
-		"this is what was ordered", "already has a pause in these days", "not the service's last action"}
+		"this is what was ordered", "already has a pause in these days", "not the service's last action",
+		"cannot be scheduled again"}
 }
 
 func (l *storyLine) correctMistake(storyStep) string {
@@ -194,6 +195,7 @@ func (l *storyLine) grossFees() (sum amount) {
 //
 // Exception: days without service are not charged. TestACorrectedCustomerEndsUpAsTheTwin has their exact price.
 // Exception: volume that was used before the correction no longer cuts a refund.
+// Exception: volume that a login has reserved at a plan change is not used, which can save a day.
 // Exception: a credit note for half of the last invoice finds another invoice after a correction.
 func (s *story) compareCorrectedFees() {
 	x := s.slip
@@ -203,8 +205,10 @@ func (s *story) compareCorrectedFees() {
 	const dearestDay = 5 * whole // with tax, a price rise and the add-on
 	own, twins := s.line.grossFees(), s.twin.grossFees()
 	saved, most := twins-own, amount(s.lostDays())*dearestDay
-	if x.usedAhead && s.anyPlan(func(p storyPlan) bool { return p.data.allowance != "" }) {
-		most = twins
+	if len(s.line.downloads) > 0 && s.anyPlan(func(p storyPlan) bool { return p.data.allowance != "" }) {
+		if most += dearestDay; x.usedAhead {
+			most = twins
+		}
 	}
 	cents := amount(1+3*count(s.hasNetPrices())) * whole / 100
 	s.line.law(8, -cents <= saved && saved <= most+cents, "the customer's fees are %s, and the twin's %s", own, twins)

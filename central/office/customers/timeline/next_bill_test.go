@@ -47,7 +47,8 @@ func TestDaysLeft(t *testing.T) {
 	now := time.Date(2027, 1, 20, 12, 0, 0, 0, time.UTC)
 	line := func(fees, more string) *Line { return lineWith(t, now, "recurring: ["+fees+"]"+more) }
 	monthly, daily := line(month, ""), line(day, "")
-	paused := monthly.WithPause(contract.Pause{
+	paused := line(month, "")
+	paused.pauses = append(paused.pauses, contract.Pause{
 		From: time.Date(2027, 2, 1, 0, 0, 0, 0, time.UTC).Unix(), Until: time.Date(2027, 3, 1, 0, 0, 0, 0, time.UTC).Unix(),
 	})
 	for name, c := range map[string]struct {

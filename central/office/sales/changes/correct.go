@@ -243,11 +243,7 @@ func (s *service) rightChange(ctx context.Context, tx store.Tx, c *correction, t
 	if err != nil {
 		return err
 	}
-	var catalog timeline.Catalog
-	if err := catalog.Read(ctx, tx, plan); err != nil {
-		return err
-	}
-	to, err := catalog.Sold(plan, at.Unix())
+	to, err := planSoldAt(ctx, tx, plan, at)
 	if err != nil {
 		return err
 	}
@@ -293,7 +289,11 @@ func (s *service) correctEnd(ctx context.Context, tx store.Tx, c *correction) (e
 		return err
 	}
 	var last time.Time // the last second of service, if that has passed
-	if !c.Correction.Undo {
+	if c.Correction.Undo {
+		if err := s.restoreOrder(ctx, tx, c, &t); err != nil {
+			return err
+		}
+	} else {
 		c.outcome = outcome{Result: resultEnds, From: c.Correction.Date}
 		next := c.midnight(c.day(), 1)
 		if at := justBefore(next); at.After(c.now) {

@@ -168,7 +168,8 @@ func (s *service) replace(ctx context.Context, tx store.Tx, c *correction, x *co
 	}
 	if !x.plain {
 		next.FirstDay = x.next.Now
-		if err := regionsettings.Put(ctx, s.Env, tx, timeline.ContinuedRef(next.ID), contract.Continue(*x.next)); err != nil {
+		continued := contract.Continue(*x.next, c.now.Unix())
+		if err := regionsettings.Put(ctx, s.Env, tx, timeline.ContinuedRef(next.ID), continued); err != nil {
 			return "", err
 		}
 	}

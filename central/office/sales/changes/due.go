@@ -93,7 +93,7 @@ func (s *service) sendDue(ctx context.Context, tx store.Tx, o *record) error {
 			return err
 		}
 		if o.Region = sub.Home; sub.Terminated {
-			s.note(ctx, o, LogCancelled, "the service is terminated")
+			s.note(ctx, o, LogCancelled, serviceEnded)
 			return s.undo(ctx, tx, o)
 		}
 	}
