@@ -92,6 +92,9 @@ func (s *service) sale(
 		sold, x = "", timeline.Sale{Plan: plan, At: now, Facts: facts, Money: f.available}.TakenOver(how.paidUntil.Unix())
 	}
 	q, pastTotal, err := past.quote(x)
+	if err != nil {
+		return out, err
+	}
 	if how.continues && how.barred { // no fee falls due until the bar is lifted
 		q = contract.Quote{Money: q.Money, Left: q.Money}
 	}
@@ -105,25 +108,31 @@ func (s *service) sale(
 		out.preview = out.preview.on(how.at, 0)
 	}
 	out.preview.warnOfLimit(q, out.offering, f, others, now)
-	if err != nil {
+	if out.preview.Tax, err = s.taxOfSale(ctx, tx, in, out.offering, &q); err != nil {
 		return out, err
 	}
-	if in.Account != "" {
-		tax, err := s.netTaxOf(ctx, tx, in.Account, in.Region, out.offering, out.offering)
-		if err := cmp.Or(err, tax.addTo(&q)); err != nil {
-			return out, err
-		}
-		out.preview.Tax = unlessZero(tax.apart())
+	if out.preview.Plan.Parts, err = bundles.Parts(ctx, tx, s.Env, out.offering); err != nil || !how.card {
+		return out, err
 	}
-	if how.card {
-		card, err := s.cardOfSale(ctx, tx, in.Account, catalog, x, &q, past, how)
-		if err != nil {
-			return out, err
-		}
+	card, err := s.cardOfSale(ctx, tx, in.Account, catalog, x, &q, past, how)
+	if err == nil {
 		out.preview.setCard(card)
 	}
-	out.preview.Plan.Parts, err = bundles.Parts(ctx, tx, s.Env, out.offering)
 	return out, err
+}
+
+// taxOfSale adds the tax on net prices to a quote, and returns the part of it that an invoice will charge.
+func (s *service) taxOfSale(
+	ctx context.Context, tx store.Tx, in offersRequest, plan *tariff.Offering, q *contract.Quote,
+) (string, error) {
+	if in.Account == "" {
+		return "", nil
+	}
+	tax, err := s.netTaxOf(ctx, tx, in.Account, in.Region, plan, plan)
+	if err := cmp.Or(err, tax.addTo(q)); err != nil {
+		return "", err
+	}
+	return unlessZero(tax.apart()), nil
 }
 
 type servicePreviewRequest struct {

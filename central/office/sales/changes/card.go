@@ -31,7 +31,7 @@ func (s *service) card(
 		if err := s.price(ctx, tx, p); err != nil {
 			return nil, err
 		}
-		if err := s.useQuote(ctx, tx, p, card); err != nil {
+		if err := s.useQuote(ctx, p, card); err != nil {
 			return nil, err
 		}
 		if err := s.addChargedAgain(ctx, tx, p); err != nil {
@@ -56,7 +56,7 @@ func (s *service) card(
 
 // useQuote replaces the service's own lines of an order at once by its region's quote, which knows the newest usage.
 // Unlike the timeline, a quote also says what an unpaid service or an early renewal needs.
-func (s *service) useQuote(ctx context.Context, tx store.Tx, p *pricing, card *change.CostCard) error {
+func (s *service) useQuote(ctx context.Context, p *pricing, card *change.CostCard) error {
 	if !slices.Contains([]feed.Action{feed.ActionChange, feed.ActionTerminate, feed.ActionUnbar, feed.ActionRenew}, p.Action) {
 		return nil
 	}

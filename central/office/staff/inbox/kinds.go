@@ -23,7 +23,7 @@ const (
 // kindsOfRoutes has every route that can wait for approval, by its path below /v1.
 func kindsOfRoutes() map[string]string {
 	kinds := map[string]string{}
-	for kind, paths := range map[string]string{
+	for kind, paths := range map[string]string{ //nolint:gosec // routes, not credentials
 		"payment": `deposits cash/receipts vouchers/redeem bank/transactions/{id}/assign bank/suggestions/accept
 			terminals/differences/{id}/credit`,
 		"reversal": `chargebacks deposits/reverse cash/receipts/{id}/reverse bank/transactions/{id}/reverse
