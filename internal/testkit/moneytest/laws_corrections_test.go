@@ -179,7 +179,7 @@ func (s *story) compareCorrected() {
 	s.line.law(8, own == twins, "the service is {%s}, and its twin {%s}", own, twins)
 }
 
-// grossFees is the sum of the documents' lines with their tax, without usage and minimums.
+// grossFees is the sum of the documents' lines with their tax, without usage.
 func (l *storyLine) grossFees() (sum amount) {
 	for _, d := range l.invoices {
 		for _, x := range d.Lines {
@@ -196,6 +196,7 @@ func (l *storyLine) grossFees() (sum amount) {
 // Exception: days without service are not charged. TestACorrectedCustomerEndsUpAsTheTwin has their exact price.
 // Exception: volume that was used before the correction no longer cuts a refund.
 // Exception: volume that a login has reserved at a plan change is not used, which can save a day.
+// Exception: no minimum spend is due for the period of the correction.
 // Exception: a credit note for half of the last invoice finds another invoice after a correction.
 func (s *story) compareCorrectedFees() {
 	x := s.slip
@@ -209,6 +210,9 @@ func (s *story) compareCorrectedFees() {
 		if most += dearestDay; x.usedAhead {
 			most = twins
 		}
+	}
+	if s.anyPlan(hasMinimum) {
+		most += 1845 * whole / 100 // 15.50 with tax
 	}
 	cents := amount(1+3*count(s.hasNetPrices())) * whole / 100
 	s.line.law(8, -cents <= saved && saved <= most+cents, "the customer's fees are %s, and the twin's %s", own, twins)

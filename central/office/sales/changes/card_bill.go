@@ -33,6 +33,9 @@ func (s *service) addAccount(ctx context.Context, tx store.Tx, p *pricing, card 
 	if err != nil {
 		return err
 	}
+	if p.line != nil { // the lines take those fees as paid
+		balance.Balance -= p.line.Unreported
+	}
 	card.Currency, card.Balance = string(balance.Currency), balance.Balance.String()
 	if card.At.IsZero() {
 		card.BalanceAfter = (balance.Balance - total).String()
