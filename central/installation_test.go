@@ -143,7 +143,7 @@ func TestSingleAdminWaiverCoversProposals(t *testing.T) {
 
 func TestWaiverEndsForGoodWithASecondAdmin(t *testing.T) {
 	o := newOffice(t, api.Installation{SingleAdmin: true})
-	for _, step := range [][2]string{
+	for i, step := range [][2]string{
 		{"/v1/users", `{"login":"bob","role":"admin","token":"the-first-token-of-bob-here"}`},
 		{"/v1/users/bob/disable", `{}`},
 		{"/v1/users", `{"login":"bob","role":"auditor","token":"the-second-token-of-bob-here","reuse_login":true}`},
@@ -151,7 +151,7 @@ func TestWaiverEndsForGoodWithASecondAdmin(t *testing.T) {
 		{"/v1/users", `{"login":"bob","role":"operator","token":"the-third-token-of-bob-here","reuse_login":true}`},
 	} {
 		o.post(step[0], step[1], 201)
-		id := o.proposalID(o.post("/v1/offerings", plan("free", "0"), 201, `"offerings":[]`))
+		id := o.proposalID(o.post("/v1/offerings", plan(fmt.Sprint("free-", i), "0"), 201, `"offerings":[]`))
 		o.post("/v1/proposals/decide", fmt.Sprintf(`{"id":%q,"outcome":"approved"}`, id), 403)
 	}
 }

@@ -53,7 +53,7 @@ func withoutCorrections(ctx context.Context, tx store.Tx, all []*facts) ([]*fact
 
 // addCorrection words the result of a correction, and what is to pay after it.
 func (f *facts) addCorrection(ctx context.Context, language string, v map[string]string) {
-	if f.Kind != events.ServiceCorrected {
+	if v["result"] = ""; f.Kind != events.ServiceCorrected {
 		return
 	}
 	v["login"], _, _ = strings.Cut(v["login"], "~") // a sale that is taken back frees its login
