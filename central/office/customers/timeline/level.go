@@ -13,7 +13,7 @@ func (l *loader) readLevels(ctx context.Context) (err error) {
 	held := map[string]bool{} // by region
 	for _, s := range l.wanted {
 		if _, known := held[s.Home]; !known {
-			if held[s.Home], err = regionlevel.Lacks(ctx, l.tx, l.env, s.Home, regionlevel.Sold); err != nil {
+			if held[s.Home], err = regionlevel.SeemsToLack(ctx, l.tx, l.env, s.Home, regionlevel.Sold); err != nil {
 				return err
 			}
 		}

@@ -28,19 +28,28 @@ const Moves = 10
 // Continued is the level from which a new subscription can continue the contract of a corrected one.
 const Continued = 10
 
-// wait bounds a question to a region.
-const wait = 2 * time.Second
+// How long a question to a region may take: for a decision, and for an estimate that a page waits for.
+const (
+	wait      = 2 * time.Second
+	briefWait = 200 * time.Millisecond
+)
 
 // Reached reports whether a region is known to have a level. A level never falls, so it asks the region only if the
 // ledger's hourly watermark does not state enough.
 func Reached(ctx context.Context, tx store.Tx, env *feature.Env, region string, level uint64) (bool, error) {
-	found, err := find(ctx, tx, env, region, level)
+	found, err := find(ctx, tx, env, question{region, level, wait})
 	return found == reached, err
 }
 
 // Lacks reports whether a region has started, and is not known to have a level.
 func Lacks(ctx context.Context, tx store.Tx, env *feature.Env, region string, level uint64) (bool, error) {
-	found, err := find(ctx, tx, env, region, level)
+	found, err := find(ctx, tx, env, question{region, level, wait})
+	return found == below, err
+}
+
+// SeemsToLack is Lacks for estimates. It hardly waits for a region that is offline.
+func SeemsToLack(ctx context.Context, tx store.Tx, env *feature.Env, region string, level uint64) (bool, error) {
+	found, err := find(ctx, tx, env, question{region, level, briefWait})
 	return found == below, err
 }
 
@@ -52,17 +61,19 @@ const (
 	reached
 )
 
-func find(ctx context.Context, tx store.Tx, env *feature.Env, region string, level uint64) (standing, error) {
+func find(ctx context.Context, tx store.Tx, env *feature.Env, q question) (standing, error) {
 	// Each row of a batch would otherwise wait for a region that is offline.
-	return readahead.Once(ctx, tx, question{region, level}, func() (standing, error) { return ask(ctx, tx, env, region, level) })
+	return readahead.Once(ctx, tx, q, func() (standing, error) { return ask(ctx, tx, env, q) })
 }
 
 type question struct {
 	region string
 	level  uint64
+	wait   time.Duration
 }
 
-func ask(ctx context.Context, tx store.Tx, env *feature.Env, region string, level uint64) (standing, error) {
+func ask(ctx context.Context, tx store.Tx, env *feature.Env, q question) (standing, error) {
+	region, level := q.region, q.level
 	raw, err := corerows.LastEntry(ctx, tx, region, int16(journal.KindWatermark), int16(journal.KindEpoch))
 	if err != nil || len(raw) == 0 {
 		return notStarted, err
@@ -74,7 +85,7 @@ func ask(ctx context.Context, tx store.Tx, env *feature.Env, region string, leve
 	if stated.Level() >= level {
 		return reached, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, wait)
+	ctx, cancel := context.WithTimeout(ctx, q.wait)
 	defer cancel()
 	status, _ := env.Core.Regions.Ask(ctx, region, feed.QueryStatus, "") // an offline region states no level
 	if fleet.LevelOf(status) >= level {

@@ -10,6 +10,7 @@ import (
 	"meridian/central/core/accounts"
 	"meridian/central/core/orders"
 	"meridian/central/database/db"
+	"meridian/central/office/billing/runs"
 	"meridian/central/office/customers/care"
 	"meridian/central/office/kit/change"
 	"meridian/central/office/kit/regionlevel"
@@ -45,6 +46,7 @@ type candidate struct {
 	continues                        bool // it connects a service that another customer hands over
 
 	service accounts.Subscription // set by checkCommand
+	anyNet  bool                  // some plan has net prices; set by checkNetPrices
 }
 
 // rule may refuse a change. It writes nothing, and reads through package readahead where a mass change needs it.
@@ -196,6 +198,10 @@ func (s *service) checkRenewal(ctx context.Context, tx store.Tx, c *candidate) e
 }
 
 func (s *service) checkNetPrices(ctx context.Context, tx store.Tx, c *candidate) error {
+	net, err := runs.NetOfferings(ctx, tx)
+	if c.anyNet = len(net) > 0; !c.anyNet {
+		return err
+	}
 	return s.Billing.CheckNetSale(ctx, tx, c.account, c.Offering)
 }
 
@@ -204,6 +210,9 @@ func (s *service) checkCarriedValue(ctx context.Context, tx store.Tx, c *candida
 }
 
 func (s *service) checkDiscountLimit(ctx context.Context, tx store.Tx, c *candidate) error {
+	if !c.anyNet {
+		return nil
+	}
 	return s.Billing.CheckDiscountLimit(ctx, tx, &c.service, c.Offering, c.at)
 }
 

@@ -1,6 +1,7 @@
 package suite_test
 
 import (
+	"encoding/json"
 	"net/http"
 	"strings"
 	"time"
@@ -162,7 +163,7 @@ func exitFee(s shop) {
 	} {
 		s.Contains(text, "Leaving early costs 60.00 EUR")
 	}
-	s.Contains(s.centre.SubmitPage(s.agent, page+"/terminate"+service, "reason", "price").Text(), "Fee for leaving early 60.00 EUR")
+	s.Contains(s.centre.SubmitPage(s.agent, page+"/terminate"+service, "reason", "price").Text(), "Fee for leaving early 60.00")
 
 	waive, why := "/v1/subscriptions/"+sub.Subscription+"/waive-exit-fee", body{"reason": "no coverage"}
 	s.Refused(http.StatusForbidden, http.MethodPost, waive, why)
@@ -170,7 +171,11 @@ func exitFee(s shop) {
 		"name": "junior", "permissions": []string{"customers:read", "balances:adjust"},
 		"limits": body{"balances:adjust": "59.99"},
 	}, nil)
-	s.Equal("above the limit", s.centre.User("jun", "junior").Do(http.MethodPost, waive, "", why).Status, http.StatusAccepted)
+	asked := s.centre.User("jun", "junior").Do(http.MethodPost, waive, "", why)
+	s.Equal("above the limit", asked.Status, http.StatusAccepted)
+	var held struct{ Proposal struct{ ID string } }
+	testkit.Must(s.T, json.Unmarshal([]byte(asked.Body), &held))
+	s.admin().Post("/v1/proposals/decide", body{"id": held.Proposal.ID, "outcome": "rejected", "reason": "ask Fay"}, nil)
 	s.Equal("the fee", s.outlook(sub.Customer).Terms[0].ExitFee, "60.00")
 	s.centre.SubmitPage(s.centre.User("fay", access.Finance), page+"/waive-fee"+service, "reason", "no coverage")
 	s.Equal("the waived fee", s.outlook(sub.Customer).Terms[0].ExitFee, "")

@@ -43,7 +43,7 @@ func TestTickets(t *testing.T) {
 		{"unknown sender", unknownSender}, {"privacy", privacy}, {"settings", settings},
 		{"queue", queue}, {"breach", breach}, {"waiting", waiting},
 		{"credited dispute", creditedDispute}, {"refused dispute", refusedDispute}, {"credit from the invoice", creditFromInvoice},
-		{"payment during a dispute", paymentDuringDispute}, {"consolidated invoice", consolidated}, {"approvals", approvals},
+		{"payment during a dispute", paymentDuringDispute}, {"consolidated invoice", consolidated},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			f, centre := f, *f.Centre
@@ -53,6 +53,9 @@ func TestTickets(t *testing.T) {
 		})
 	}
 }
+
+// It has a centre of its own, because pass moves the clock of the pages but not that of the proposals.
+func TestTicketApprovals(t *testing.T) { approvals(startTickets(t)) }
 
 // pass moves the clock, and checks the tickets twice at once, as two servers would.
 func (f ticketWorld) pass(d time.Duration) {
