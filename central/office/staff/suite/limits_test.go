@@ -110,8 +110,8 @@ func requestsAddUp(w limitsWorld) {
 	w.Contains(w.Page(agent, "/console/approvals/"+id).Text(), "Already booked that day", "180.00")
 	w.approve(id)
 	agent.Post("/v1/deposits", deposit(s.Account, "20"), nil) // an approved amount uses none of the limit
-	for range 9 {
-		ask(w.t, agent, "/v1/deposits", "", deposit(s.Account, "200"))
+	for i := range 9 { // equal requests would wait only once
+		ask(w.t, agent, "/v1/deposits", "", deposit(s.Account, fmt.Sprint(200-i)))
 	}
 	expectBalance(w.t, w.World, s.Account, "220.01")
 
@@ -125,7 +125,9 @@ func simultaneousRequests(w limitsWorld) {
 	var wg sync.WaitGroup
 	for range 10 {
 		wg.Go(func() {
-			if got := agent.Do(post, "/v1/deposits", "", deposit(account, "100")); got.Status != http.StatusCreated && got.Status != http.StatusAccepted {
+			got := agent.Do(post, "/v1/deposits", "", deposit(account, "100"))
+			waits := got.Status == http.StatusAccepted || strings.Contains(got.Body, "already waits for approval")
+			if got.Status != http.StatusCreated && !waits {
 				w.t.Errorf("a simultaneous payment: %+v", got)
 			}
 		})
