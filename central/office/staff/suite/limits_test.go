@@ -110,7 +110,7 @@ func requestsAddUp(w limitsWorld) {
 	w.Contains(w.Page(agent, "/console/approvals/"+id).Text(), "Already booked that day", "180.00")
 	w.approve(id)
 	agent.Post("/v1/deposits", deposit(s.Account, "20"), nil) // an approved amount uses none of the limit
-	for i := range 9 { // equal requests would wait only once
+	for i := range 9 {                                        // equal requests would wait only once
 		ask(w.t, agent, "/v1/deposits", "", deposit(s.Account, fmt.Sprint(200-i)))
 	}
 	expectBalance(w.t, w.World, s.Account, "220.01")
