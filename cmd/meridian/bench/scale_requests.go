@@ -162,7 +162,7 @@ func isRead(route string, op *operationDoc) bool {
 	_, isJSON := op.Responses["200"].Content["application/json"]
 	return isJSON && !strings.HasSuffix(route, "preview") &&
 		!slices.Contains([]string{"/v1/dashboard", "/v1/billing/runs/{id}/accounts", "/v1/print-batch", "/v1/regions/late",
-			"/v1/subscriptions/{id}/burst", "/v1/traffic-classes/table"}, route)
+			"/v1/subscriptions/{id}/burst", "/v1/subscriptions/{id}/last-action", "/v1/traffic-classes/table"}, route)
 }
 
 // searchRequests has each kind of search, for one customer.

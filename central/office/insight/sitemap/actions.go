@@ -32,7 +32,7 @@ var actions = []page{
 		hint: web.Mark("Cancel a service or end a contract")},
 	{label: web.Mark("Hand over to another customer"), path: forCustomer + "hand-over"},
 	{label: web.Mark("Correct a mistake"), path: forCustomer + "correct",
-		hint: web.Mark("Undo a wrong sale, upgrade, pause or termination")},
+		hint: web.Mark("Undo what was last done to a service")},
 	{label: web.Mark("Relocate"), path: forCustomer + "relocate"},
 	{label: web.Mark("Bar"), path: forCustomer + "bar", hint: web.Mark("Block a service")},
 	{label: web.Mark("Unbar"), path: forCustomer + "unbar", hint: web.Mark("Unblock a service")},
