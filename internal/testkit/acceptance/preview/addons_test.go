@@ -82,7 +82,7 @@ func addOnEndsWithAChange(w *feeWorld) {
 	w.want("15.00 are paid by 1.00 and refunds of 10.00 and 4.00", fmt.Sprint(p.Short, " ", p.Left), "false 0.00")
 	w.contains(w.c.SubmitPage(w.c.User("clerk", access.Agent),
 		"/console/customers/ann/change-plan?service=line-ann", "offering", "other").Text(),
-		"The add-on Television ends too.", "Television · Refund for unused days", "4.00 EUR")
+		"The add-on Television ends too.", "Television · Refund for unused days", "−4.00")
 	var placed struct{ Warnings []string }
 	w.c.Post("/v1/orders", object{"id": "change-ann", "subscription": "line-ann", "action": "change_offering",
 		"offering": "other"}, &placed)
@@ -118,7 +118,7 @@ func addOnPauses(w *feeWorld) {
 		`"add_ons":[{"subscription":"tv-eve","plan":"Television","at_start":"0.00","at_end":"-3.00"}]`)
 	w.contains(portaltest.New(w.t, w.c).SignIn("eve").SubmitPage("/my/services/line-eve/pause", "from", day(1),
 		"until", day(3)).Text(),
-		"The add-on Television is paused too.", "Television · Refund for unused days", "2.00 EUR")
+		"The add-on Television is paused too.", "Television · Refund for unused days", "−2.00")
 	var pause struct{ ID string }
 	w.c.Post("/v1/subscriptions/line-eve/pauses", object{"until": day(3)}, &pause)
 	w.execute(pause.ID)

@@ -254,6 +254,7 @@ func TestTheForecastKnowsWhenAPromotionEnds(t *testing.T) {
 		o := w.overview("anna")
 		w.want("the next fee", o.Services[0].NextFee, want)
 		promotion := status.Promotion{Name: "Half price", Until: april, Price: "15.50", After: "31.00", Currency: "EUR"}
+		promotion.LastDay = april.AddDate(0, 0, -1).Format(time.DateOnly)
 		if months == 3 { // no discounted fee is still to come
 			promotion.Price = ""
 		}
