@@ -108,7 +108,7 @@ func testReratingIdle(t *testing.T, open Opener) {
 	w.holds("V1", "V7")
 }
 
-// By hand. Version 1 should have cost 3.10 a month at least, and nothing was used. The last 10 days of November cost
+// Version 1 should have cost 3.10 a month at least, and nothing was used. The last 10 days of November cost
 // 1.03. A pause begins on 10 December and lasts: December's 9 days cost 0.90, and January nothing.
 func testReratingPaused(t *testing.T, open Opener) {
 	const day, december = 86400 * int64(1_000_000), start + 10*86400*int64(1_000_000)

@@ -86,7 +86,7 @@ func testReratingFamily(t *testing.T, open Opener) {
 	w.holds("V1", "V2", "V7")
 }
 
-// By hand. 100 MB cost 0.10, and only version 2 includes 600 MB with the fee of each 30 days. Of 800 MB (0.80), 0.60
+// 100 MB cost 0.10, and only version 2 includes 600 MB with the fee of each 30 days. Of 800 MB (0.80), 0.60
 // come back if the ledger has the fee's period. Without that the record is skipped.
 func testReratingFeeDays(t *testing.T, open Opener) {
 	for _, charged := range []bool{true, false} {
