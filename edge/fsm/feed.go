@@ -371,6 +371,7 @@ func (s *State) terminate(sub *Subscription) {
 	if !sub.Terminated {
 		s.beforeSubscription(sub)
 		s.endContract(sub)
+		s.keepRemains(sub)
 		had := s.watchedFixed(sub)
 		s.giveUpLogin(sub)
 		s.endTenure(ofService, sub.ID, sub.ID)

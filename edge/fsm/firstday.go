@@ -149,6 +149,6 @@ func (s *State) oweEarlier(sub *Subscription) {
 // keepStarted takes over the contract of an earlier start that has been charged.
 func (s *State) keepStarted(sub *Subscription, x contract.Position) {
 	sub.Contract, sub.Lapsed = *x.State, x.Unpaid || sub.overLimit()
-	s.giveAllowances(sub, true)
+	s.giveFirstAllowances(sub)
 	s.dropFirstDay(sub)
 }

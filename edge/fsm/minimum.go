@@ -121,7 +121,6 @@ func (s *State) endPeriods(sub *Subscription, o *version, component int, at int6
 // leastOf is what a period costs at least, by the version that was in force when it began,
 // and what it has cost. Nothing is due of the period in which an epoch began, of which this
 // region does not know all that was used; who came since then brought that along.
-// The same holds for the period in which a correction has replaced the subscription.
 func (s *State) leastOf(sub *Subscription, o *version, c *counted) journal.Least {
 	v := s.inForce(sub, c.from)
 	if v == nil || v.ID != o.ID {
@@ -129,9 +128,6 @@ func (s *State) leastOf(sub *Subscription, o *version, c *counted) journal.Least
 	}
 	l := journal.Least{Offering: v.ID, Version: v.Version, Usage: c.tally.Charged}
 	if max(c.from, sub.seldom().arrived) < s.Since {
-		return l
-	}
-	if continued := s.continuedBy(sub.ID); continued != nil && c.from < continued.Corrected {
 		return l
 	}
 	if s.Level >= command.LevelSold {

@@ -15,16 +15,36 @@ const ContinuedSetting = "continued"
 
 // Continued is the contract with which a subscription begins. Regions read it from feature level 10 on.
 type Continued struct {
-	Offering  string `json:"offering"`
-	Encoded   []byte `json:"state"`
-	Corrected int64  `json:"corrected"` // Unix seconds; what was used before belongs to the earlier subscription
+	Offering string `json:"offering"`
+	Encoded  []byte `json:"state"`
+	Replaces string `json:"replaces"`          // the earlier subscription
+	Changed  int64  `json:"changed,omitempty"` // when that one got a wrong plan by a change, in Unix seconds
 }
 
+// CorrectableDays is for how many days a mistake can be corrected.
+const CorrectableDays = 90
+
 // Continue describes a position that Split has returned.
-func Continue(x Position, corrected int64) Continued {
+func Continue(x Position, replaces string) Continued {
 	var w canon.Writer
 	x.State.Append(&w)
-	return Continued{Offering: x.Plan.ID, Encoded: w.B, Corrected: corrected}
+	return Continued{Offering: x.Plan.ID, Encoded: w.B, Replaces: replaces}
+}
+
+// LeftAfterCorrection returns what a new subscription has of an allowance in the period from one instant to another.
+// old is what the earlier subscription had left, after using some. From a wrong plan change on, the right plan's amount
+// takes the place of the wrong one's.
+func (p *Plan) LeftAfterCorrection(c *Continued, a *tariff.Allowance, old *Remainder, used, from, until int64) int64 {
+	if *a.Every != *old.Allowance.Every || until != old.Until {
+		return max(a.Amount-used, 0)
+	}
+	since := max(c.Changed, from)
+	left := old.Left + p.shareOf(a, from, until, since, until) - p.shareOf(old.Allowance, from, until, since, until)
+	most := a.Amount
+	if a.Rollover != nil {
+		most += a.Rollover.Max
+	}
+	return max(min(left, max(most-used, old.Left)), 0)
 }
 
 // State decodes the contract. It is nil if there is none, or if it cannot be read.

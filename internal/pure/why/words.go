@@ -106,7 +106,7 @@ func english() *words {
 		},
 		period: " from %s to %s", part: ", %s of %d at %s", unused: ", %s of %d unused", off: ", less %s %s", sum: "%s%s: %s",
 		taken: "{by} takes {amount} off {what}.", retaken: "The discount {by} on {what} is reduced by {amount}.", usedUp: " %s was not applied: its limit has been reached.",
-		resumed:  " The service has resumed after a pause, so these days cost what was refunded for them.",
+		resumed:  " The service has resumed after a pause or a correction, so these days cost what was refunded for them.",
 		counted:  ", less %s for the unused days of the previous plan",
 		withheld: " Another %s is not refunded, because the unused days of the previous plan paid for it.",
 	}
@@ -149,7 +149,7 @@ func russian() *words {
 		},
 		period: " с %s по %s", part: ", %s из %d при цене %s", unused: ", не использовано: %s из %d", off: ", скидка «%s» %s", sum: "%s%s — %s",
 		taken: "{what}: скидка «{by}» {amount}.", retaken: "{what}: скидка «{by}» уменьшена на {amount}.", usedUp: " Скидка «%s» не предоставлена: она исчерпана.",
-		resumed:  " Услуга возобновлена после паузы, поэтому эти дни стоят столько, сколько за них было возвращено.",
+		resumed:  " Услуга возобновлена после паузы или исправления, поэтому эти дни стоят столько, сколько за них было возвращено.",
 		counted:  ", зачтено %s за неиспользованные дни прежнего тарифа",
 		withheld: " Ещё %s не возвращается: эта часть оплачена неиспользованными днями прежнего тарифа.",
 	}
@@ -193,7 +193,7 @@ func arabic() *words {
 		},
 		period: " من %s إلى %s", part: "، %s من %d بسعر %s", unused: "، غير مستخدم: %s من %d", off: "، خصم «%s» %s", sum: "%s%s، المبلغ %s",
 		taken: "{what}: خصم «{by}» بقيمة {amount}.", retaken: "{what}: نقص خصم «{by}» بمقدار {amount}.", usedUp: " لم يُمنح خصم «%s» لأنه استُنفد.",
-		resumed:  " استُؤنفت الخدمة بعد إيقاف مؤقت، لذا تكلّف هذه الأيام ما رُدّ عنها.",
+		resumed:  " استُؤنفت الخدمة بعد إيقاف مؤقت أو تصحيح، لذا تكلّف هذه الأيام ما رُدّ عنها.",
 		counted:  "، مع احتساب %s عن الأيام غير المستخدمة من الباقة السابقة",
 		withheld: " لا يُردّ مبلغ %s إضافي لأنه دُفع بالأيام غير المستخدمة من الباقة السابقة.",
 	}

@@ -65,7 +65,7 @@ func slips() []slip {
 	undo := func(mistake string) object { return object{"mistake": mistake, "undo": true} }
 	plan := func(mistake, id string) object { return object{"mistake": mistake, "offering": id} }
 	on := func(mistake string, d day) object { return object{"mistake": mistake, "date": d.String()} }
-	notice := ends((august + 14).String())
+	notice, later := ends((august + 14).String()), changesTo("max", (august+14).String())
 	const sale, change, end = "sale", "plan_change", "termination"
 	return []slip{
 		{name: "yearly", wrong: sells("year"), right: sells("home"), correction: plan(sale, "home")},
@@ -100,6 +100,8 @@ func slips() []slip {
 		{name: "left-before", sold: "home", addOn: true, wrong: ends(""), right: ends((mistakeDay - 3).String()),
 			correction: on(end, mistakeDay-3)},
 		{name: "had-notice", sold: "plus", wrong: func(l *slipLine) { notice(l); ends("")(l) }, right: notice,
+			correction: undo(end), lostDay: 2 * whole},
+		{name: "had-change", sold: "plus", wrong: func(l *slipLine) { later(l); ends("")(l) }, right: later,
 			correction: undo(end), lostDay: 2 * whole},
 		{name: "net-end", sold: "net", wrong: ends(""), correction: undo(end), lostDay: 238 * whole / 100, postpaidOnly: true},
 	}

@@ -18,7 +18,6 @@ type storySlip struct {
 	number       int    // of the step that is wrong; 0 for the sale
 
 	corrected bool
-	usedAhead bool // some volume was used before the correction
 }
 
 // chooseSlip turns two successive steps into a mistake and its correction.
@@ -106,7 +105,7 @@ func (s *story) correction() object {
 
 // correctionRefusals are the reasons for which the manual lets a correction be refused.
 func correctionRefusals() []string {
-	return []string{"paused, barred or unpaid at the time", "already has a running order", "has a pack", "an add-on requires",
+	return []string{"paused, barred or unpaid at the time", "already has a running order", "an add-on requires",
 		"this is what was ordered", "already has a pause in these days", "not the service's last action",
 		"cannot be scheduled again"}
 }
@@ -127,7 +126,6 @@ func (l *storyLine) correctMistake(storyStep) string {
 		l.s.checked[8] = 0
 		return fmt.Sprint("Correct: ", request, ".")
 	}
-	x.usedAhead = len(l.downloads) > 0
 	if made.Successor != "" {
 		l.service, l.shown, l.order = made.Successor, storyService{}, nil
 	}
@@ -153,8 +151,7 @@ func (s *story) lostDays() day {
 
 // agrees reports whether a corrected line and its twin have been allowed the same steps since.
 //
-// Exception: a corrected service begins with new volume, so it may be allowed to download or to renew when its twin is
-// not.
+// Exception: usage under a wrong plan stays as it was charged, so only one of the two may have used up its volume.
 func (s *story) agrees() bool {
 	x := s.slip
 	return x != nil && x.corrected && !slices.ContainsFunc(s.steps, func(y storyStep) bool {
@@ -194,9 +191,8 @@ func (l *storyLine) grossFees() (sum amount) {
 // compareCorrectedFees wants the fees of both to be the same, within the cents that a split period is rounded by.
 //
 // Exception: days without service are not charged. TestACorrectedCustomerEndsUpAsTheTwin has their exact price.
-// Exception: volume that was used before the correction no longer cuts a refund.
 // Exception: volume that a login has reserved at a plan change is not used, which can save a day.
-// Exception: no minimum spend is due for the period of the correction.
+// Exception: no minimum spend is due for days under a wrong plan that does not count the same usage.
 // Exception: a credit note for half of the last invoice finds another invoice after a correction.
 func (s *story) compareCorrectedFees() {
 	x := s.slip
@@ -207,9 +203,7 @@ func (s *story) compareCorrectedFees() {
 	own, twins := s.line.grossFees(), s.twin.grossFees()
 	saved, most := twins-own, amount(s.lostDays())*dearestDay
 	if len(s.line.downloads) > 0 && s.anyPlan(func(p storyPlan) bool { return p.data.allowance != "" }) {
-		if most += dearestDay; x.usedAhead {
-			most = twins
-		}
+		most += dearestDay
 	}
 	if s.anyPlan(hasMinimum) {
 		most += 1845 * whole / 100 // 15.50 with tax

@@ -46,6 +46,13 @@ func ChargedVersions(ctx context.Context, tx store.Tx, env *feature.Env, charges
 		if err := catalog.Read(ctx, tx, c.Offering); err != nil {
 			return nil, err
 		}
+		held, err := HeldPlan(ctx, tx, c.Subscription)
+		if err != nil {
+			return nil, err
+		}
+		if !held.Changed { // a correction may have replaced the subscription
+			joined[i] = held.Since
+		}
 		bought := catalog.Bought(c.Offering, time.UnixMicro(joined[i]))
 		out[i] = tariff.Held(catalog.Versions(c.Offering), bought, c.At.Unix()).Version
 	}

@@ -7,6 +7,7 @@ import (
 
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
+	"meridian/central/database/corerows"
 	"meridian/central/office/kit/feature"
 	"meridian/central/office/platform/regionsettings"
 	"meridian/internal/pure/contract"
@@ -93,6 +94,19 @@ func ContinuedRef(subscription string) regionsettings.Ref {
 	return regionsettings.Ref{Kind: contract.ContinuedSetting, Key: subscription}
 }
 
+// HeldPlan returns a service's plan. A corrected service has had it since the contract that it continues bought it.
+func HeldPlan(ctx context.Context, tx store.Tx, subscription string) (corerows.HeldPlan, error) {
+	plan, err := corerows.PlanOf(ctx, tx, subscription)
+	if err != nil || plan.Changed {
+		return plan, err
+	}
+	continued, err := regionsettings.Get[contract.Continued](ctx, tx, ContinuedRef(subscription))
+	if had := continued.State(); had != nil && had.Bought != 0 {
+		plan.Since = min(plan.Since, had.Bought*1e6)
+	}
+	return plan, err
+}
+
 // readContinued gives the lines that began with a correction their contracts.
 func (l *loader) readContinued(ctx context.Context, lines map[string]*Line) (err error) {
 	for id, line := range lines {
@@ -109,26 +123,12 @@ func (l *loader) readContinued(ctx context.Context, lines map[string]*Line) (err
 	return nil
 }
 
-// HasPack reports whether a service has volume left of a pack that it has bought.
-func (l *Line) HasPack(ctx context.Context, tx store.Tx, env *feature.Env) (bool, error) {
-	var ids []string
-	for i := range l.entries {
-		if e := &l.entries[i]; e.Kind == journal.KindGiven {
-			if grant, _ := e.Grant(); grant.Offering != "" {
-				ids = append(ids, e.Bucket)
-			}
-		}
-	}
-	if len(ids) == 0 {
-		return false, nil
-	}
-	states, err := env.DB.Buckets(tx).Load(ctx, distinct(ids))
-	for i := range states {
-		if leftAtHome(&states[i]) > 0 {
-			return true, err
-		}
-	}
-	return false, err
+// BoughtPack reports whether a service has bought a pack.
+func (l *Line) BoughtPack() bool {
+	return slices.ContainsFunc(l.entries, func(e journal.Entry) bool {
+		grant, _ := e.Grant()
+		return e.Kind == journal.KindGiven && grant.Offering != ""
+	})
 }
 
 // FirstPlan returns the plan of a service's first fee, or "".

@@ -144,11 +144,9 @@ func (s *service) findLow(ctx context.Context, tx store.Tx, set *WarningSettings
 // findNotices turns the plans' thresholds that a batch has crossed into events.
 func (s *service) findNotices(ctx context.Context, tx store.Tx, set *WarningSettings, c cursor, upTo int64) (out []events.Event, err error) {
 	rows, err := db.Rows[struct {
-		Raw      []byte
-		Offering string
-		Since    int64
-	}](ctx, tx, "find threshold notices", `SELECT n.raw, s.offering, coalesce((SELECT max(o.done_at) FROM published.orders AS o
-			WHERE o.subscription = s.id AND o.action = 'change_offering' AND o.status = 'executed'), s.created_at) AS since
+		Raw          []byte
+		Subscription string
+	}](ctx, tx, "find threshold notices", `SELECT n.raw, n.subscription
 		FROM (SELECT l.seq, l.raw, l.subscription`+freshEntries+`) AS n
 		JOIN published.subscriptions AS s ON s.id = n.subscription WHERE NOT s.terminated ORDER BY n.seq`, s.batchArgs(c, upTo, journal.KindNotice)...)
 	if err != nil {
@@ -160,11 +158,15 @@ func (s *service) findNotices(ctx context.Context, tx store.Tx, set *WarningSett
 		if err != nil {
 			return nil, fmt.Errorf("read a notice of region %s: %w", c.Region, err)
 		}
-		if err := plans.Read(ctx, tx, r.Offering); err != nil {
+		held, err := timeline.HeldPlan(ctx, tx, r.Subscription)
+		if err != nil {
 			return nil, err
 		}
-		bought := plans.Bought(r.Offering, time.UnixMicro(r.Since))
-		o := tariff.Held(plans.Versions(r.Offering), bought, time.UnixMicro(e.At).Unix())
+		if err := plans.Read(ctx, tx, held.Offering); err != nil {
+			return nil, err
+		}
+		bought := plans.Bought(held.Offering, time.UnixMicro(held.Since))
+		o := tariff.Held(plans.Versions(held.Offering), bought, time.UnixMicro(e.At).Unix())
 		if event, ok := noticeEvent(&e, o); ok && (event.Kind != BalanceLow || set.threshold(o.Currency) == 0) {
 			out = append(out, event)
 		}

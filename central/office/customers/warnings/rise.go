@@ -11,7 +11,6 @@ import (
 	"meridian/central/database/corerows"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/timeline"
-	"meridian/central/office/platform/regionsettings"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/tariff"
 )
@@ -38,7 +37,7 @@ func (w *WarningSettings) exitDeadline(rise time.Time) time.Time {
 // right begins when the version is published. For a contract that was signed later, it begins with the version.
 // An add-on also has the right of the plans that it requires.
 func FreeExit(ctx context.Context, tx store.Tx, subscription string, signed, at time.Time) (until time.Time, _ error) {
-	own, err := heldPlan(ctx, tx, subscription)
+	own, err := timeline.HeldPlan(ctx, tx, subscription)
 	if err != nil {
 		return until, err
 	}
@@ -72,19 +71,6 @@ func FreeExit(ctx context.Context, tx store.Tx, subscription string, signed, at 
 	return until, nil
 }
 
-// heldPlan returns a service's plan. A corrected service has had it since the contract that it continues bought it.
-func heldPlan(ctx context.Context, tx store.Tx, subscription string) (corerows.HeldPlan, error) {
-	plan, err := corerows.PlanOf(ctx, tx, subscription)
-	if err != nil || plan.Changed {
-		return plan, err
-	}
-	continued, err := regionsettings.Get[contract.Continued](ctx, tx, timeline.ContinuedRef(subscription))
-	if had := continued.State(); had != nil && had.Bought != 0 {
-		plan.Since = min(plan.Since, had.Bought*1e6)
-	}
-	return plan, err
-}
-
 // requiredPlan finds how an add-on's account holds a plan, or its own price of that plan. The add-on's fee is charged
 // after the plan has ended or changed, so it falls back on an ended service, and then on the plan as of since.
 func requiredPlan(
@@ -101,7 +87,7 @@ func requiredPlan(
 			return none, err
 		}
 		if s.Offering == required || catalog.Versions(s.Offering)[0].PriceOf == required {
-			return heldPlan(ctx, tx, s.ID)
+			return timeline.HeldPlan(ctx, tx, s.ID)
 		}
 	}
 	return corerows.HeldPlan{Offering: required, Since: since}, nil

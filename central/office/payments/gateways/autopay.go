@@ -50,11 +50,12 @@ func (c card) public() SavedCard {
 	return c.SavedCard
 }
 
-const selectCards = `SELECT account, gateway, sealed, saved_at, top_up_below AS threshold, top_up_amount AS refill FROM card_tokens `
+const selectCards = `SELECT account, gateway, sealed, saved_at, top_up_below AS threshold, top_up_amount AS refill
+	FROM card_tokens WHERE ended_at IS NULL `
 
 // readCard returns the zero card if the account has none.
 func readCard(ctx context.Context, tx store.Tx, account string) (card, error) {
-	c, err := db.Row[card](ctx, tx, "read a saved card", selectCards+`WHERE account = $1`, account)
+	c, err := db.Row[card](ctx, tx, "read a saved card", selectCards+`AND account = $1`, account)
 	if errors.Is(err, store.ErrNotFound) {
 		return card{}, nil
 	}
@@ -72,7 +73,7 @@ func (s *service) saveCard(ctx context.Context, tx store.Tx, l link, token strin
 	if _, err := db.Exec(ctx, tx, "save a card", `INSERT INTO card_tokens (account, gateway, sealed, saved_at,
 		top_up_below, top_up_amount) VALUES ($1, $2, $3, $4, $5, $6)
 		ON CONFLICT (account) DO UPDATE SET gateway = excluded.gateway, sealed = excluded.sealed, saved_at = excluded.saved_at,
-			top_up_below = excluded.top_up_below, top_up_amount = excluded.top_up_amount`,
+			top_up_below = excluded.top_up_below, top_up_amount = excluded.top_up_amount, ended_at = NULL`,
 		l.Account, l.Gateway, sealed, s.Now(), int64(l.TopUpBelow), int64(l.Amount)); err != nil {
 		return err
 	}
@@ -83,8 +84,17 @@ func (s *service) saveCard(ctx context.Context, tx store.Tx, l link, token strin
 	return s.Events.Emit(ctx, tx, events.Event{Kind: EventCardSaved, Account: l.Account, Data: map[string]string{"gateway": l.Gateway}})
 }
 
-// removeCard also withdraws the offers of earlier links, whose payment would bring a card back.
 func (s *service) removeCard(ctx context.Context, tx store.Tx, account string) error {
+	if err := s.endCard(ctx, tx, account); err != nil {
+		return err
+	}
+	_, err := db.Exec(ctx, tx, "remove a saved card", `DELETE FROM card_tokens WHERE account = $1`, account)
+	return err
+}
+
+// endCard announces the end of an account's card. It also withdraws the offers of earlier links, whose payment would
+// bring a card back.
+func (s *service) endCard(ctx context.Context, tx store.Tx, account string) error {
 	if err := s.recordCardEnd(ctx, tx, account); err != nil {
 		return err
 	}
@@ -92,11 +102,12 @@ func (s *service) removeCard(ctx context.Context, tx store.Tx, account string) e
 		WHERE account = $1 AND save_card`, account); err != nil {
 		return err
 	}
-	gone, err := db.Values[string](ctx, tx, "remove a saved card", `DELETE FROM card_tokens WHERE account = $1 RETURNING gateway`, account)
-	if err != nil || len(gone) == 0 {
+	c, err := readCard(ctx, tx, account)
+	if err != nil || c.Account == "" {
 		return err
 	}
-	return s.Events.Emit(ctx, tx, events.Event{Kind: EventCardRemoved, Account: account, Data: map[string]string{"gateway": gone[0]}})
+	removed := events.Event{Kind: EventCardRemoved, Account: account, Data: map[string]string{"gateway": c.Gateway}}
+	return s.Events.Emit(ctx, tx, removed)
 }
 
 func (s *service) removeCardRoute(ctx context.Context, tx store.Tx, c *api.Call, in byAccount) (CardPayments, error) {
@@ -110,7 +121,7 @@ func (s *service) removeCardRoute(ctx context.Context, tx store.Tx, c *api.Call,
 const ofCustomer = `account IN (SELECT id FROM published.accounts WHERE customer = $1)`
 
 func exportCustomer(ctx context.Context, tx store.Tx, customer string) (any, error) {
-	cards, err := db.Rows[card](ctx, tx, "export saved cards", selectCards+`WHERE `+ofCustomer+` ORDER BY account`, customer)
+	cards, err := db.Rows[card](ctx, tx, "export saved cards", selectCards+`AND `+ofCustomer+` ORDER BY account`, customer)
 	return db.Column(cards, card.public), err
 }
 
@@ -144,7 +155,7 @@ func (s *service) startRun(ctx context.Context, tx store.Tx, _ *api.Call, _ stru
 }
 
 func (s *service) run(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) error {
-	cards, err := db.Rows[card](ctx, tx, "list saved cards", selectCards+`WHERE account > $1 ORDER BY account LIMIT $2`, p.Checkpoint, cardsInStep)
+	cards, err := db.Rows[card](ctx, tx, "list saved cards", selectCards+`AND account > $1 ORDER BY account LIMIT $2`, p.Checkpoint, cardsInStep)
 	if err != nil {
 		return err
 	}
@@ -157,7 +168,9 @@ func (s *service) run(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Pro
 		}
 		p.Checkpoint, p.Done = c.Account, p.Done+1
 	}
-	p.Finished = len(cards) < cardsInStep
+	if p.Finished = len(cards) < cardsInStep; p.Finished {
+		return s.forgetEndedCards(ctx, tx)
+	}
 	return nil
 }
 

@@ -71,7 +71,8 @@ func (s *service) listers(ctx context.Context, tx store.Tx) ([]gateway, error) {
 	if err != nil {
 		return nil, err
 	}
-	withCards, err := db.Values[string](ctx, tx, "list gateways with saved cards", `SELECT DISTINCT gateway FROM card_tokens`)
+	withCards, err := db.Values[string](ctx, tx, "list gateways with saved cards",
+		`SELECT DISTINCT gateway FROM card_tokens WHERE ended_at IS NULL`)
 	return slices.DeleteFunc(all, func(g gateway) bool {
 		_, lists := s.provider(g).(provider.Lister)
 		return !lists || !s.admitted(g) || g.Disabled && !slices.Contains(withCards, g.ID)
@@ -204,7 +205,7 @@ func (s *service) checkGatewaySince(ctx context.Context, r *jobs.Run, g gateway,
 // cardHolders returns the accounts of a gateway's saved cards, by token.
 func (s *service) cardHolders(ctx context.Context, gateway string) (map[string]string, error) {
 	cards, err := store.Read(ctx, s.Reports, "cards.holders", func(ctx context.Context, tx store.Tx) ([]card, error) {
-		return db.Rows[card](ctx, tx, "list saved cards", selectCards+`WHERE gateway = $1`, gateway)
+		return db.Rows[card](ctx, tx, "list saved cards", selectCards+`AND gateway = $1`, gateway)
 	})
 	holders := make(map[string]string, len(cards))
 	for _, c := range cards {

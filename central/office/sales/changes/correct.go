@@ -51,7 +51,7 @@ type correction struct {
 	invoicesNow bool          // it credits a charge that must be invoiced first
 }
 
-// outcome is what the customer is told.
+// outcome has the facts for the message to the customer.
 type outcome struct {
 	Result   string `json:"result"`
 	Offering string `json:"offering,omitempty"`

@@ -20,6 +20,7 @@ import (
 	"meridian/central/office/customers/timeline"
 	"meridian/central/office/kit/change"
 	"meridian/central/office/network/loginrules"
+	"meridian/central/office/payments/gateways"
 	"meridian/central/office/platform/giveaway"
 	"meridian/central/office/platform/regionsettings"
 	"meridian/central/office/sales/equipment"
@@ -120,6 +121,9 @@ func (s *service) replaceServices(ctx context.Context, tx store.Tx, c *correctio
 		if err := s.restoreCreditLimit(ctx, tx, c); err != nil {
 			return out, err
 		}
+		if err := gateways.ResumeAutomaticPayment(ctx, tx, s.Env, c.sub.Account, c.at.Add(-time.Minute)); err != nil {
+			return out, err
+		}
 	}
 	for _, x := range c.services {
 		if err := s.Termination.ChargeMore(ctx, tx, x.exitFee); err != nil {
@@ -168,7 +172,10 @@ func (s *service) replace(ctx context.Context, tx store.Tx, c *correction, x *co
 	}
 	if !x.plain {
 		next.FirstDay = x.next.Now
-		continued := contract.Continue(*x.next, c.now.Unix())
+		continued := contract.Continue(*x.next, old.ID)
+		if c.mistake == change.WrongChange {
+			continued.Changed = c.at.Unix()
+		}
 		if err := regionsettings.Put(ctx, s.Env, tx, timeline.ContinuedRef(next.ID), continued); err != nil {
 			return "", err
 		}

@@ -22,6 +22,7 @@ import (
 	"meridian/central/office/kit/events"
 	"meridian/central/office/kit/regionlevel"
 	"meridian/central/office/sales/termination"
+	"meridian/internal/pure/contract"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/web"
@@ -59,7 +60,7 @@ func (s *service) checkCorrection(ctx context.Context, tx store.Tx, c *correctio
 
 // checkDayIsOpen wants the documents of the corrected days to be possible.
 func (s *service) checkDayIsOpen(ctx context.Context, tx store.Tx, c *correction) error {
-	if c.dated.Before(c.midnight(c.now, -maxDaysBack)) {
+	if c.dated.Before(c.midnight(c.now, -contract.CorrectableDays)) {
 		return cannotCorrect("the day is more than 90 days ago", byHand())
 	}
 	day := invoices.Day(c.dated.Add(time.Second).In(c.zone))
@@ -185,18 +186,7 @@ func (s *service) checkReplaceable(ctx context.Context, tx store.Tx, c *correcti
 			return err
 		}
 	}
-	if c.sub.Terminated {
-		return nil
-	}
-	line, err := timeline.LoadOne(ctx, tx, s.Env, &c.sub)
-	if err != nil {
-		return err
-	}
-	pack, err := line.HasPack(ctx, tx, s.Env)
-	if pack {
-		return cannotCorrect(web.Mark("the service has a pack, which would be lost"), byHand())
-	}
-	return err
+	return nil
 }
 
 // checkAddressIsFree refuses a service whose fixed address somebody else has now, or whose account has moved.
@@ -255,8 +245,13 @@ func (s *service) checkCorrectionIsPaid(ctx context.Context, tx store.Tx, c *cor
 		return err
 	}
 	if c.mistake == change.WrongSale && c.date(c.dated) == c.date(c.now) {
-		main.plain = true
-		return nil
+		line, err := timeline.LoadOne(ctx, tx, s.Env, &c.sub)
+		if err != nil {
+			return err
+		}
+		if main.plain = !line.BoughtPack(); main.plain { // an ordinary sale would lose a pack
+			return nil
+		}
 	}
 	return fault.New(fault.Conflict, "amount", invoices.AmountText(short, b.Currency),
 		web.Mark("the balance does not cover the right fees"), web.Mark("take a payment first"))
