@@ -74,7 +74,7 @@ func TestAnOrderCountsFromItsDate(t *testing.T) {
 	c := w.of["notice"]
 	c.post("/v1/users", object{"login": "leaver", "role": "admin", "new_token": true}, &made)
 	clerk := &client{url: c.url, token: made.Token}
-	clerk.mass(object{"action": "terminate", "when": "2028-04-30"}, "subscriptions", "mass-notice")
+	notices := clerk.mass(object{"action": "terminate", "when": "2028-04-30"}, "subscriptions", "mass-notice")
 	clerk.mass(object{"action": "terminate", "when": "2028-04-20", "caused_by": "operator"}, "subscriptions", "mass-end")
 	clerk.mass(object{"action": "pause", "when": "2028-04-11", "until": "2028-04-21"}, "subscriptions", "mass-pause")
 	w.must(clerk.err)
@@ -105,7 +105,9 @@ func TestAnOrderCountsFromItsDate(t *testing.T) {
 	w.moveTo(april(33, 3, 0))
 	var shown struct{ State, Problem string }
 	c.get("/v1/mass-changes/"+held.ID, &shown)
-	c.want("a held change that the region has carried out", shown.State+shown.Problem, "done")
+	c.want("the operator's ends, which nobody has adopted", shown.State+shown.Problem, "cancelled")
+	c.get("/v1/mass-changes/"+notices.ID, &shown)
+	c.want("the customers' notices, which were carried out", shown.State+shown.Problem, "done")
 
 	for id, want := range map[string]string{
 		"notice": "-30.00", "late-notice": "-30.00", "stays": "-90.00", "too-late": "-60.00",

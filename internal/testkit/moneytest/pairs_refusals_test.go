@@ -31,6 +31,7 @@ func listedRefusals() []listedRefusal {
 		{"add-on", "requires offering", ended},
 		{"upgrade downgrade scheduled move handover", "already has a running order", waiting},
 		{"scheduled", "no paid period is running", func(l *pairLine) bool { return len(l.stops) > 0 }},
+		{"upgrade", "the balance does not cover the change", after("late-payment")}, // a chargeback has emptied it
 		{"pause", "already has a pause", after("pause")},
 		{"late-payment", "already has a pause", after("late-payment")},
 		{"discount", "already has a discount", after("discount")},

@@ -96,10 +96,13 @@ func TestARetirementKeepsToEachContract(t *testing.T) {
 	route := forecasts + "/" + f.ID
 	c.post(route+"/overrule", object{"subscription": "spared-tv", "stay": true}, nil)
 	c.wantBoughtForecast(f.ID)
-	for id, target := range map[string]string{"viewer-tv": "home", "viewer": "tv", "prepaid": "giga", "tight": "home"} {
+	for id, target := range map[string]string{
+		"viewer-tv": "home", "viewer": "tv", "prepaid": "giga", "tight": "home",
+		"half": "home", // the limit of its discount is without tax
+	} {
 		c.want(id+" gets "+target, c.try(route+"/overrule", object{"subscription": id, "target": target}, nil), "false")
 	}
-	for id, target := range map[string]string{"fast": "giga", "bound": "home", "half": "home"} {
+	for id, target := range map[string]string{"fast": "giga", "bound": "home", "half": "giga"} {
 		c.post(route+"/overrule", object{"subscription": id, "target": target}, nil)
 	}
 	discount := object{"percent": "50", "until": "2028-01-31", "reason": "the forecast does not know it"}
@@ -116,7 +119,7 @@ func TestARetirementKeepsToEachContract(t *testing.T) {
 	people["buys"].addTV("box")
 	s.wantMail("bound", "37.20 EUR instead of 47.60 EUR", "download speed falls to 100", "without a fee")
 	s.wantMail("fast", "73.78 EUR instead of 36.89 EUR", "discount of 36.89 EUR")
-	s.wantMail("half", "21.70 EUR instead of 18.45 EUR")
+	s.wantMail("half", "55.34 EUR instead of 18.45 EUR")
 	s.wantMail("viewer-tv", "33.48 EUR instead of 33.48 EUR", "no longer pause or end")
 	s.wantMail("late", "in advance")
 	s.wantMail("mid", "first renews on 1 Feb 2028")
@@ -140,7 +143,7 @@ func TestARetirementKeepsToEachContract(t *testing.T) {
 	for id, want := range map[string]string{ // five days of December with tax, then January and February
 		"viewer": "-152.40", // 5.95 + 36.89 + 37.20, and 5.40 + 2 * 33.48
 		"late":   "-80.04",
-		"half":   "-46.10", // 5.95 + 18.45 + 21.70, as announced
+		"half":   "-79.74", // 5.95 + 18.45 + 55.34, as announced
 		"after":  "-64.54", // 5.95 + 21.39 with its taper of 0.31, + 37.20
 		"paused": "0.00",   // the first day of a pause is free
 	} {
@@ -178,7 +181,7 @@ func (c *customer) wantBoughtForecast(forecast string) {
 		}
 	}
 	c.get(forecasts+"/"+forecast, &report)
-	// home brings 31.26 without tax. The higher rise moves fast (31.00), free (5.21) and half (2.74).
-	c.want("the relaxed rules", report.Relaxed, "[{[slower] 1 0.26 1 0.00} {[dearer] 3 38.95  0.00} "+
+	// home brings 31.26 without tax. The higher rise moves fast, free and half to giga, for 31.00 more each.
+	c.want("the relaxed rules", report.Relaxed, "[{[slower] 1 0.26 1 0.00} {[dearer] 3 93.00  0.00} "+
 		"{[slower minimum_term] 1 -8.74 0 120.00} {[dearer minimum_term] 1 22.00 55 120.00}]")
 }

@@ -100,8 +100,9 @@ func (s *sandbox) up(flags ...string) {
 	defer func() { _ = log.Close() }()
 	cmd := exec.Command(*binary, append([]string{"up", "--dir", s.dir}, flags...)...)
 	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = log, log, &syscall.SysProcAttr{Pdeathsig: syscall.SIGTERM}
-	// Each new connection parses and plans every statement again.
-	cmd.Env = append(os.Environ(), "MERIDIAN_CENTRAL_STORE_CONNECTIONS=8")
+	// Each new connection parses and plans every statement again. With tables this small, a plan for each call's own
+	// arguments only costs time.
+	cmd.Env = append(os.Environ(), "MERIDIAN_CENTRAL_STORE_CONNECTIONS=8", "PGOPTIONS=-c plan_cache_mode=force_generic_plan")
 	s.must(cmd.Start())
 	ended := make(chan struct{})
 	go func() { _ = cmd.Wait(); close(ended) }()

@@ -82,7 +82,7 @@ func (s *service) check(ctx context.Context, tx store.Tx, c *candidate) error {
 		{sells && c.stage == asked && c.PromoCode != "", s.checkPromoCode},
 		{changes || connects && !c.guided, s.checkNetPrices}, // a new account can become postpaid during the steps
 		{changes && dated, s.checkCarriedValue},
-		{changes && dated, s.checkDiscountLimit},
+		{changes && dated && open, s.checkDiscountLimit},
 		{ordered && changes && c.stage == asked, s.checkCreditedFee},
 		{changes && c.stage == asked && c.at.IsZero() && !c.guided && c.Cause.Rules().SetUp, s.checkCovered},
 	} {
