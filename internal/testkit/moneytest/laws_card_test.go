@@ -19,6 +19,7 @@ type nextBill struct {
 	Date      string
 	Total     amount
 	PlusUsage bool `json:"plus_usage"`
+	Lines     []struct{ Kind, Plan, Amount string }
 }
 
 func (c *client) nextBill(account string) nextBill {

@@ -51,6 +51,9 @@ func (l *Line) walk(x contract.Position, until int64) (contract.Position, []cont
 func (l *Line) Horizon(renewals int) int64 {
 	const maxYears = 10
 	last, months := max(l.now, l.present.State.PaidUntil(l.present.Plan)), int64(1)
+	if l.present.State.Carry > 0 { // the unused days of an earlier plan pay the first fees
+		last = max(last, l.now+yearSeconds)
+	}
 	orders, pauses := l.Ahead()
 	for _, o := range orders {
 		last = max(last, o.At)

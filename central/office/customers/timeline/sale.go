@@ -23,7 +23,7 @@ const sold = "new"
 func (c *Catalog) ChargesOfSale(
 	ctx context.Context, tx store.Tx, env *feature.Env, account string, x contract.Position, until int64,
 ) (lines []change.Line, waits bool, _ error) {
-	s := &Schedule{Catalog: c, now: max(x.Now, env.Now().Unix()), bought: x.Plan.Version}
+	s := &Schedule{Catalog: c, bought: x.Plan.Version}
 	s.ID, s.Offering = sold, x.Plan.ID
 	if account != "" && len(x.Plan.Requires) > 0 {
 		subs, err := env.DB.Accounts(tx).SubscriptionsOf(ctx, account)
@@ -34,6 +34,7 @@ func (c *Catalog) ChargesOfSale(
 			return nil, false, err
 		}
 	}
+	s.now = max(x.Now, env.Now().Unix()) // not before that of the other schedules, which begin then
 	s.account = append(s.account, s)
 	orders, pauses := s.Ahead()
 	waits = slices.ContainsFunc(pauses, func(p contract.Pause) bool { return p.Covers(s.now) })
