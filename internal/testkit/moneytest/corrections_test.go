@@ -86,6 +86,8 @@ func slips() []slip {
 			correction: on(change, august)},
 		{name: "to-net", sold: "double", wrong: changesTo("net", ""), right: changesTo("max", ""),
 			correction: plan(change, "max"), postpaidOnly: true},
+		{name: "kept-to-net", sold: "month", wrong: changesTo("max", ""), right: changesTo("net", ""),
+			correction: plan(change, "net"), postpaidOnly: true},
 
 		{name: "paused", sold: "double", wrong: pausesFor(mistakeDay, august+10), correction: undo("pause"), lostDay: 2 * whole},
 		{name: "short-pause", sold: "plus", wrong: pausesFor(mistakeDay+1, mistakeDay+2), right: pausesFor(mistakeDay, august+4),

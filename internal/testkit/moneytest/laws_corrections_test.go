@@ -107,7 +107,7 @@ func (s *story) correction() object {
 func correctionRefusals() []string {
 	return []string{"paused, barred or unpaid at the time", "already has a running order", "an add-on requires",
 		"this is what was ordered", "already has a pause in these days", "not the service's last action",
-		"cannot be scheduled again"}
+		"cannot be scheduled again", "between a net price and a price with tax"}
 }
 
 func (l *storyLine) correctMistake(storyStep) string {

@@ -20,7 +20,8 @@ import (
 var pageStories = flag.Int("page-stories", 5, "how many stories TestEveryPageInEveryState plays, from the seed after -after")
 
 // TestEveryPageInEveryState plays random stories. After each step it requests all that the customer's page, the service's
-// page and self-care link to: as an admin, as the customer, and as one more role in turn.
+// page and self-care link to: as an admin, as the customer, and as one more role in turn, or with
+// -all-variants as each.
 func TestEveryPageInEveryState(t *testing.T) {
 	t.Parallel()
 	var stories []*story
@@ -194,12 +195,16 @@ func (d *pageDesk) browse(l *storyLine, r *reader, text string, paths ...string)
 }
 
 func (d *pageDesk) visit(l *storyLine) {
-	other := d.others[int(d.steps.Add(1))%len(d.others)]
+	turn := int(d.steps.Add(1)) % len(d.others)
 	bill := l.nextBill(l.login).summary()
 	customer := "/console/customers/" + l.login
 	service := customer + "/service?service=" + l.service
 	d.browse(l, d.admin, bill, customer, service)
-	d.browse(l, other, "", customer, service)
+	for i, other := range d.others {
+		if i == turn || *allVariants {
+			d.browse(l, other, "", customer, service)
+		}
+	}
 	d.browse(l, d.customer(l), bill, "/my", "/my/services/"+l.service)
 	d.previewEnd(l, customer+"/terminate?service="+l.service)
 }

@@ -32,22 +32,31 @@ func (s *Service) CheckCarriedValue(ctx context.Context, tx store.Tx, subscripti
 	if err != nil {
 		return err
 	}
-	refuse := func(why string) error {
-		return fault.New(fault.Conflict, "offering", offering, why, web.Mark("change the plan when the paid days have run out"))
-	}
 	if carry.Undervalued {
-		return refuse(web.Mark("days that were paid elsewhere would count only at the present plan's lower price"))
+		return errCarried(offering, web.Mark("days that were paid elsewhere would count only at the present plan's lower price"))
 	}
-	// Regions carry an amount as it stands, so between two tax bases the customer would pay its tax twice or not at all.
-	other := slices.DeleteFunc(carry.From, func(id string) bool { return slices.Contains(net, id) == slices.Contains(net, offering) })
+	return s.CheckCarriedTax(ctx, tx, &sub, carry.From, offering)
+}
+
+// CheckCarriedTax refuses to carry days of some offerings over to one with the other tax base. Regions carry an amount
+// as it stands, so the customer would pay its tax twice or not at all.
+func (s *Service) CheckCarriedTax(
+	ctx context.Context, tx store.Tx, sub *accounts.Subscription, from []string, offering string,
+) error {
+	net, err := NetOfferings(ctx, tx)
+	other := slices.DeleteFunc(from, func(id string) bool { return slices.Contains(net, id) == slices.Contains(net, offering) })
 	if len(other) == 0 {
-		return nil
+		return err
 	}
-	rate, err := s.addedRate(ctx, tx, &sub, append(other, offering)...)
+	rate, err := s.addedRate(ctx, tx, sub, append(other, offering)...)
 	if rate == 0 {
 		return err
 	}
-	return refuse(web.Mark("unused days cannot be carried over between a net price and a price with tax"))
+	return errCarried(offering, web.Mark("unused days cannot be carried over between a net price and a price with tax"))
+}
+
+func errCarried(offering, why string) error {
+	return fault.New(fault.Conflict, "offering", offering, why, web.Mark("change the plan when the paid days have run out"))
 }
 
 // addedRate returns the highest rate that a service's invoices would add to a fee of one of some offerings.

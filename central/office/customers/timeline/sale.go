@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"meridian/central/base/store"
 	"meridian/central/office/kit/change"
@@ -49,7 +50,11 @@ func (c *Catalog) ChargesOfSale(
 		x.Events = append(x.Events, contract.Event{At: o.At, Kind: contract.Ends})
 	}
 	_, steps, err := x.Walk(until)
-	return linesOf("", c, x.State, billsOf(steps)), waits, err
+	lines = linesOf("", c, x.State, billsOf(steps))
+	for _, o := range orders {
+		lines = append(lines, change.Line{Kind: change.End, Plan: x.Plan.Offering, Due: time.Unix(o.At, 0).UTC()})
+	}
+	return lines, waits, err
 }
 
 // DueBeforeAddOn returns what an account must pay before a new add-on can start: the fees of the unpaid plan that it

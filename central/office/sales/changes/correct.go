@@ -190,6 +190,9 @@ func (s *service) rightPlan(ctx context.Context, tx store.Tx, c *correction, at 
 	if err := s.check(ctx, tx, sale); err != nil {
 		return "", "", err
 	}
+	if err := s.Billing.CheckDiscountLimit(ctx, tx, &c.sub, plan, at); err != nil {
+		return "", "", err
+	}
 	offer, err := s.offerOf(ctx, tx, c)
 	if err != nil {
 		return "", "", err
@@ -256,12 +259,11 @@ func (s *service) rightChange(ctx context.Context, tx store.Tx, c *correction, t
 	}
 	paidUntil := time.Unix(x.State.PaidUntil(x.Plan), 0).UTC()
 	event := contract.Event{At: at.Unix(), Kind: contract.Changes, To: to, Sold: promotion}
-	changed, _, err := x.Execute(event)
+	waits, err := s.waitsForPeriodEnd(ctx, tx, c, x, event)
 	if err != nil {
 		return err
 	}
-	runsOn := changed.State.Waits(at.Unix() + contract.EndMargin)
-	if c.Correction.Date == "" && runsOn && !contract.Dearer(x.Plan.Offering, to.Offering) { // as in defaultInstant
+	if waits {
 		at, event.At = paidUntil, paidUntil.Unix()
 	}
 	if at.After(c.now) {
@@ -279,6 +281,29 @@ func (s *service) rightChange(ctx context.Context, tx store.Tx, c *correction, t
 		main.termFrom = at
 	}
 	return nil
+}
+
+// waitsForPeriodEnd applies the rules for the date of a plan change to a contract of the past.
+func (s *service) waitsForPeriodEnd(
+	ctx context.Context, tx store.Tx, c *correction, x contract.Position, event contract.Event,
+) (bool, error) {
+	changed, closing, err := x.Execute(event)
+	if err != nil {
+		return false, err
+	}
+	undated := c.Correction.Date == ""
+	carried := func(step contract.Step) bool { return step.Kind == contract.Carried && step.Amount > 0 }
+	if x.State.Carry > 0 || slices.ContainsFunc(closing, carried) {
+		err := s.Billing.CheckCarriedTax(ctx, tx, &c.sub, []string{x.Plan.ID}, event.To.ID)
+		if undated && x.State.Carry == 0 && fault.Is(err, fault.Conflict) {
+			return true, nil
+		}
+		if err != nil {
+			return false, err
+		}
+	}
+	runsOn := changed.State.Waits(event.At + contract.EndMargin)
+	return undated && runsOn && !contract.Dearer(x.Plan.Offering, event.To.Offering), nil
 }
 
 func (s *service) correctEnd(ctx context.Context, tx store.Tx, c *correction) (err error) {
