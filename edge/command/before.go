@@ -29,6 +29,7 @@ func Before(level uint64) rating.Before {
 
 		PromotionsByLastAnchor: level < LevelSold,
 		RefundsPauseAhead:      level < LevelPaidPause,
+		ImportedAtNewestPrice:  level < LevelSold,
 		DaysByHour:             level < LevelPaidPause,
 	}
 }

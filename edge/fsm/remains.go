@@ -22,11 +22,12 @@ const remainsRecord = "remains/"
 const secondsPerDay = 24 * 60 * 60
 
 type remains struct {
-	Ended   int64          `json:"ended"`
-	Volume  []heldVolume   `json:"volume,omitempty"`
-	Counted []feed.Counted `json:"counted,omitempty"`
-	Paused  int64          `json:"paused,omitempty"` // days on which no minimum was due
-	Had     []string       `json:"had,omitempty"`    // allowances that are given once
+	Ended    int64          `json:"ended"`
+	Offering string         `json:"offering"`
+	Volume   []heldVolume   `json:"volume,omitempty"`
+	Counted  []feed.Counted `json:"counted,omitempty"`
+	Paused   int64          `json:"paused,omitempty"` // days on which no minimum was due
+	Had      []string       `json:"had,omitempty"`    // allowances that are given once
 }
 
 // heldVolume is a running allowance, with the version that has its terms.
@@ -42,7 +43,7 @@ type heldVolume struct {
 // remainsOf describes what a running subscription has of its present periods.
 func (s *State) remainsOf(sub *Subscription) remains {
 	now := s.seconds()
-	r := remains{Ended: now, Had: slices.Clone(sub.seldom().had)}
+	r := remains{Ended: now, Offering: sub.Offering, Had: slices.Clone(sub.seldom().had)}
 	o := s.inForce(sub, now)
 	if o == nil {
 		return r
@@ -136,7 +137,7 @@ func (s *State) giveFirstAllowances(sub *Subscription) {
 			s.inheritPeriod(sub, b, min(left, charging.MaxValue), used[k])
 		}
 	}
-	s.inheritCounts(sub, o, &r)
+	s.inheritCounts(sub, o, &r, continued)
 }
 
 // inheritPack gives what was left of an allowance that no period renews, until its old end.
@@ -172,9 +173,9 @@ func (s *State) inheritPeriod(sub *Subscription, b *balance.Bucket, left, used i
 	b.Made.Given = min(used+left, charging.MaxValue)
 }
 
-// inheritCounts lets caps, tiers and minimums go on. No minimum is due for days without service, nor for those whose
-// usage the earlier subscription did not count.
-func (s *State) inheritCounts(sub *Subscription, o *version, r *remains) {
+// inheritCounts lets caps, tiers and minimums go on. No minimum is due for the days before the service had its plan, for
+// those without service, nor for those whose usage a wrong plan did not count.
+func (s *State) inheritCounts(sub *Subscription, o *version, r *remains, continued *contract.Continued) {
 	now := s.seconds()
 	s.countOn(sub, r.Counted, now)
 	s.continueCounts(sub, o)
@@ -182,13 +183,24 @@ func (s *State) inheritCounts(sub *Subscription, o *version, r *remains) {
 	s.minimums(sub, o, now)
 	for k := range sub.seldom().counted {
 		c := &sub.rare.counted[k]
+		if o.Minimum(c.component, 1, 1) == 0 {
+			continue
+		}
 		from := max(c.from, sub.Contract.Activated)
+		joined := max(from, continued.Joined+contract.EndMargin)
+		countedLast := slices.ContainsFunc(r.Counted, func(x feed.Counted) bool {
+			return x.Offering == r.Offering && x.Component == c.component
+		})
+		var uncounted int64 // from when
 		switch {
-		case o.Minimum(c.component, 1, 1) == 0:
+		case k < inherited && countedLast:
+			uncounted = r.Ended + secondsPerDay
 		case k < inherited:
-			c.paused = r.Paused + o.plan.DaysOff(r.Ended+secondsPerDay, now, from, c.until)
-		default:
-			c.paused = o.plan.DaysOff(from, now, from, c.until)
+			uncounted = continued.Changed
+		}
+		c.paused = o.plan.DaysOff(from, joined, from, c.until) + o.plan.DaysOff(uncounted, now, joined, c.until)
+		if k < inherited {
+			c.paused += r.Paused
 		}
 	}
 }

@@ -184,6 +184,11 @@ func (s *State) facts(sub *Subscription, p *contract.Plan) *contract.Facts {
 	f := &contract.Facts{BirthMonth: int(sub.birthday / 100), BirthDay: int(sub.birthday % 100), Left: s.leftOf(p.Offering)}
 	f.Discounts = s.discountsOf(sub)
 	f.Volume = s.volumeOf(sub, p)
+	if sub.cutOver != 0 && sub.Contract.Rest > s.seconds() && p.ID == sub.Offering {
+		if then := s.inForce(sub, int64(sub.cutOver)); then != nil {
+			f.Imported = then.Offering
+		}
+	}
 	if f.Left == nil && p.Since != 0 { // the version before may still charge, with its own promotions
 		if before := s.offeringVersion(p.ID, sub.Contract.Version); before != nil {
 			f.Left = s.leftOf(before.Offering)

@@ -20,6 +20,7 @@ func Change(from, to *Plan, s *State, f *Facts, at int64) ([]Charge, error) {
 	}
 	now := at
 	at = from.nearPeriodEnd(s, now)
+	from.listImported(s, f, at)
 	start, suspended := from.runsOnUntil(s, Yearly(to.Offering), at), s.suspended()
 	imported, err := from.carryImported(s, f, start, at)
 	if err != nil {
@@ -131,7 +132,7 @@ func (p *Plan) carryImported(s *State, f *Facts, start, at int64) (charges []Cha
 			continue
 		}
 		w := p.span(l.fee, &Part{Anchor: l.Anchor, Next: at})
-		value, err := p.ImportedValue(f, l.fee, p.clock(l.fee, l.Anchor).count(at, l.Next), w.next-w.begin)
+		value, err := p.ImportedValue(f, l.charged(), p.clock(l.fee, l.Anchor).count(at, l.Next), w.next-w.begin)
 		if err != nil {
 			return nil, err
 		}

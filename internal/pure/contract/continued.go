@@ -19,6 +19,7 @@ type Continued struct {
 	Encoded  []byte `json:"state"`
 	Replaces string `json:"replaces"`          // the earlier subscription
 	Changed  int64  `json:"changed,omitempty"` // when that one got a wrong plan by a change, in Unix seconds
+	Joined   int64  `json:"joined,omitempty"`  // when it got the right plan by a change, or should have
 }
 
 // CorrectableDays is for how many days a mistake can be corrected.
@@ -40,11 +41,14 @@ func (p *Plan) LeftAfterCorrection(c *Continued, a *tariff.Allowance, old *Remai
 	}
 	since := max(c.Changed, from)
 	left := old.Left + p.shareOf(a, from, until, since, until) - p.shareOf(old.Allowance, from, until, since, until)
-	most := a.Amount
+	most := a.Amount - used
 	if a.Rollover != nil {
 		most += a.Rollover.Max
 	}
-	return max(min(left, max(most-used, old.Left)), 0)
+	if a.Rollover != nil || old.Allowance.Rollover == nil { // otherwise only the wrong plan has rolled it over
+		most = max(most, old.Left)
+	}
+	return max(min(left, most), 0)
 }
 
 // State decodes the contract. It is nil if there is none, or if it cannot be read.

@@ -144,6 +144,8 @@ type Facts struct {
 	Discounts []Discount
 	// Volume is what is left of the plan's allowances that follow a fee. It can cut a refund.
 	Volume []Volume
+	// Imported is the plan's version at the cut-over, at whose prices another billing system has charged; nil = none has.
+	Imported *tariff.Offering
 
 	next *nextPlan // that the contract is changing to
 	took []rating.Reduction

@@ -33,3 +33,16 @@ func (p *Plan) ImportedValue(f *Facts, fee *tariff.Recurring, days, of int64) (m
 	}
 	return price, nil
 }
+
+// listImported gives the days that another billing system has charged their price of then, in place of a later version's.
+func (p *Plan) listImported(s *State, f *Facts, at int64) {
+	if f == nil || f.Imported == nil || p.Before.ImportedAtNewestPrice {
+		return
+	}
+	for _, l := range p.terms(s) {
+		was := (&Plan{Offering: f.Imported}).recurring(l.Component)
+		if s.imported(l, at) && was != nil && sameTerms(was, l.fee) {
+			l.Listed = was.Price
+		}
+	}
+}

@@ -54,4 +54,6 @@ type Before struct {
 	RefundsPauseAhead bool
 	// DaysByHour begins the days of a fee by anniversary at the hour of its sale.
 	DaysByHour bool
+	// ImportedAtNewestPrice values the days that another billing system has charged by the version in force.
+	ImportedAtNewestPrice bool
 }

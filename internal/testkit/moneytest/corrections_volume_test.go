@@ -56,6 +56,7 @@ func TestACorrectedServiceKeepsItsVolumeAndItsCard(t *testing.T) {
 		{"cap", "capped", false, 100, 100, leave, undo(end), 3, "52.00"},          // 27.00, and one cap
 		{"minimum", "least", false, 40, 0, leave, undo(end), 3, "40.50"},          // 27 days of the fee and of the minimum
 		{"uncounted", "bare", false, 40, 0, nil, plan(sale, "least"), 0, "47.50"}, // 29.00, 8.00, and 21 days of the minimum
+		{"joined", "bare", false, 0, 0, upgrade, undo(change), 3, "38.00"},        // 18 days of the minimum of its second plan
 	}
 	lines := make([]*slipLine, len(cases))
 	each := func(do func(i int, l *slipLine)) {
@@ -78,6 +79,9 @@ func TestACorrectedServiceKeepsItsVolumeAndItsCard(t *testing.T) {
 		if node := w.node(mainRegion); cases[i].pack {
 			node.post("/v1/events", object{"id": l.id, "subscription": l.service, "at": w.now, "usage": "pack"}, nil)
 			w.must(node.err)
+		}
+		if l.id == "joined" {
+			changesTo("least", "now")(l)
 		}
 		w.session(l.id, w.now, cases[i].before*megabyte)
 	})

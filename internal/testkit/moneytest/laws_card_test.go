@@ -66,7 +66,8 @@ func (l *storyLine) checkNextBill() {
 		day, _ := time.ParseInLocation(time.DateOnly, bill.Date, storyZone())
 		var sum amount
 		for _, x := range l.statement {
-			fee := slices.Contains([]string{"recurring", "one_time", "credit", "exit_fee"}, x.Kind) && !isMinimum(x)
+			kinds := []string{"recurring", "one_time", "credit", "refund_reduced", "exit_fee"}
+			fee := slices.Contains(kinds, x.Kind) && !isMinimum(x)
 			if fee && localDay(x.At) == localDay(day) && x.At.After(l.lastStep.Add(stepLasts)) {
 				sum -= x.Amount
 			}

@@ -191,6 +191,7 @@ func (l *storyLine) grossFees() (sum amount) {
 // compareCorrectedFees wants the fees of both to be the same, within the cents that a split period is rounded by.
 //
 // Exception: days without service are not charged. TestACorrectedCustomerEndsUpAsTheTwin has their exact price.
+// Exception: a period that fell due on a day without service is never begun if the service ends before it resumes.
 // Exception: volume that a login has reserved at a plan change is not used, which can save a day.
 // Exception: no minimum spend is due for days under a wrong plan that does not count the same usage.
 // Exception: a credit note for half of the last invoice finds another invoice after a correction.
@@ -204,6 +205,9 @@ func (s *story) compareCorrectedFees() {
 	saved, most := twins-own, amount(s.lostDays())*dearestDay
 	if len(s.line.downloads) > 0 && s.anyPlan(func(p storyPlan) bool { return p.data.allowance != "" }) {
 		most += dearestDay
+	}
+	if s.lostDays() > 0 && (s.does("end") || s.does("later end") || x.mistake == "termination" && x.later > 0) {
+		most += 3 * 31 * whole * 119 / 100
 	}
 	if s.anyPlan(hasMinimum) {
 		most += 1845 * whole / 100 // 15.50 with tax

@@ -52,7 +52,7 @@ func (t *pairTable) compareWithTimelines() {
 			l.wantWithoutTax("deferred revenue", deferred[l.holder().customer].Deferred, unearned, 3)
 		}
 		// After a move, the report keeps the old price until the new plan's first fee.
-		movedUnbilled := p.has("move") && p.offer == "grandfathered" && p.kind.name == "arrears"
+		movedUnbilled := p.has("move") && p.offer == "grandfathered" && (p.kind.name == "arrears" || p.has("version"))
 		if l.waiting == nil && !movedUnbilled { // the report rounds the tax of a daily fee, and then multiplies it
 			row := recurring[l.holder().customer]
 			l.wantWithoutTax("recurring revenue", row.Closing+row.Discounts, shown.monthlyPrice(p.kind.name), 16)

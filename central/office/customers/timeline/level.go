@@ -18,7 +18,9 @@ func (l *loader) readLevels(ctx context.Context) (err error) {
 			}
 		}
 		if held[s.Home] {
-			s.before = rating.Before{PromotionsByLastAnchor: true, RefundsPauseAhead: true, DaysByHour: true}
+			s.before = rating.Before{
+				PromotionsByLastAnchor: true, RefundsPauseAhead: true, DaysByHour: true, ImportedAtNewestPrice: true,
+			}
 			contract.BindToPlans(s.Discounts)
 		}
 	}

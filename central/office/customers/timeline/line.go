@@ -91,6 +91,9 @@ func (l *Line) facts(services []addon.Service) func(*contract.Plan) *contract.Fa
 	return func(p *contract.Plan) *contract.Facts {
 		f := &contract.Facts{BirthMonth: month, BirthDay: day, Discounts: l.Discounts, Holds: []string{p.ID, p.PriceOf}}
 		f.Volume = l.volumeOf(p)
+		if l.CutOver != 0 && p.ID == l.Offering {
+			f.Imported = tariff.Held(l.Catalog.versions[p.ID], l.bought, l.CutOver)
+		}
 		f.Others = usedBy(l.account, p.Offering, l.ID)
 		if services == nil && crossSells(p.Offering) {
 			services = l.moments()[0].services

@@ -23,7 +23,7 @@ import (
 // Load reads services by id, in a number of statements that does not depend on how many there are. It leaves out
 // terminated ones.
 func Load(ctx context.Context, tx store.Tx, env *feature.Env, subs []accounts.Subscription) (map[string]*Line, error) {
-	l := newLoader(env, tx)
+	l := newLoader(ctx, env, tx)
 	l.catalog = batchCatalog(ctx, tx)
 	if err := l.readSchedules(ctx, subs, func(*tariff.Offering) bool { return true }); err != nil {
 		return nil, err
@@ -45,7 +45,7 @@ func LoadOne(ctx context.Context, tx store.Tx, env *feature.Env, sub *accounts.S
 
 // Schedules is Load without the fees, for callers that only ask which plan and version apply.
 func Schedules(ctx context.Context, tx store.Tx, env *feature.Env, subs []accounts.Subscription) ([]*Schedule, error) {
-	l := newLoader(env, tx)
+	l := newLoader(ctx, env, tx)
 	err := l.readSchedules(ctx, subs, func(o *tariff.Offering) bool { return o.Grandfathered })
 	return l.wanted, err
 }
@@ -61,8 +61,19 @@ type loader struct {
 	entries map[string][]journal.Entry
 }
 
-func newLoader(env *feature.Env, tx store.Tx) *loader {
-	return &loader{env: env, tx: tx, now: env.Now().Unix(), catalog: &Catalog{}, all: map[string]*Schedule{},
+type presentKey struct{}
+
+// AsOf makes all services that are read with a context have the same present, so that their lines can be compared.
+func AsOf(ctx context.Context, now time.Time) context.Context {
+	return context.WithValue(ctx, presentKey{}, now)
+}
+
+func newLoader(ctx context.Context, env *feature.Env, tx store.Tx) *loader {
+	now, fixed := ctx.Value(presentKey{}).(time.Time)
+	if !fixed {
+		now = env.Now()
+	}
+	return &loader{env: env, tx: tx, now: now.Unix(), catalog: &Catalog{}, all: map[string]*Schedule{},
 		entries: map[string][]journal.Entry{}}
 }
 

@@ -51,7 +51,7 @@ func UsedByAccount(
 	if err != nil {
 		return nil, fmt.Errorf("read the subscriptions of account %s: %w", account, err)
 	}
-	l := newLoader(env, tx)
+	l := newLoader(ctx, env, tx)
 	err = l.readSchedules(ctx, subs, limitsAccount)
 	return usedBy(l.wanted, o, ""), err
 }

@@ -32,7 +32,7 @@ func Rewind(
 	if e.Unsold {
 		sub.FirstDay, sub.CreatedAt = 0, e.At.UnixMicro()
 	}
-	l := newLoader(env, tx)
+	l := newLoader(ctx, env, tx)
 	l.now = e.At.Unix()
 	if err := l.readSchedules(ctx, []accounts.Subscription{sub}, func(*tariff.Offering) bool { return true }); err != nil {
 		return x, err

@@ -26,7 +26,8 @@ func (f *Flows) Card(ctx context.Context, tx store.Tx, plan *change.Plan) (*chan
 func (s *service) card(
 	ctx context.Context, tx store.Tx, plan *change.Plan, adjust func(*pricing),
 ) (*change.CostCard, error) {
-	p, card := s.newPricing(new(*plan)), &change.CostCard{}
+	ctx, p := s.newPricing(ctx, new(*plan))
+	card := &change.CostCard{}
 	if p.Subscription != "" && p.Correction == nil {
 		if err := s.price(ctx, tx, p); err != nil {
 			return nil, err

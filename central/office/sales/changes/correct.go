@@ -67,6 +67,7 @@ type corrected struct {
 
 	successor string             // set once it exists
 	next      *contract.Position // of the subscription that takes its place; nil if none does
+	joined    int64              // see contract.Continued
 	plain     bool               // that one is an ordinary sale, which begins when it is paid
 	sold      bool               // its plan's promotion is sold now
 	termFrom  time.Time          // when its plan's minimum term begins; zero if none does

@@ -39,6 +39,7 @@ func (s *service) correct(ctx context.Context, tx store.Tx, r *change.Request) (
 		return out, err
 	}
 	row := correctionRow{ID: s.NewID(), Account: c.sub.Account, Subscription: c.sub.ID, Mistake: c.mistake}
+	row.CreatedAt = s.Now() // before all that it causes, whose messages its own replaces
 	if err := s.giveCorrection(ctx, tx, c, row.ID); err != nil {
 		return out, err
 	}
@@ -173,7 +174,7 @@ func (s *service) replace(ctx context.Context, tx store.Tx, c *correction, x *co
 	if !x.plain {
 		next.FirstDay = x.next.Now
 		continued := contract.Continue(*x.next, old.ID)
-		if c.mistake == change.WrongChange {
+		if continued.Joined = x.joined; c.mistake == change.WrongChange {
 			continued.Changed = c.at.Unix()
 		}
 		if err := regionsettings.Put(ctx, s.Env, tx, timeline.ContinuedRef(next.ID), continued); err != nil {

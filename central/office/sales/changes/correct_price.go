@@ -78,7 +78,7 @@ func (c *correction) feesOfNext(ctx context.Context, tx store.Tx, x *corrected, 
 
 // planOf returns a correction with its lines, as Card takes it.
 func (s *service) planOf(ctx context.Context, tx store.Tx, c *correction) (*change.Plan, error) {
-	p := s.newPricing(&change.Plan{Account: c.sub.Account, Lines: c.lines, InvoicesNow: c.invoicesNow})
+	ctx, p := s.newPricing(ctx, &change.Plan{Account: c.sub.Account, Lines: c.lines, InvoicesNow: c.invoicesNow})
 	if c.mistake == change.WrongPause {
 		return p.Plan, s.addRightPause(ctx, tx, c, p)
 	}

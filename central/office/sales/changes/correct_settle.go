@@ -67,7 +67,7 @@ func (s *service) keepCorrection(ctx context.Context, tx store.Tx, row *correcti
 		err := db.Insert(ctx, tx, "store a correction", `INSERT INTO service_corrections
 			(account, subscription, id, mistake, successor, termination, settlement, created_at, created_by)
 			VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)`, row.Account, x.old.ID, row.ID, string(mistake),
-			x.successor, row.Termination, string(text), s.Now(), access.AuthorsOf(ctx).Author)
+			x.successor, row.Termination, string(text), row.CreatedAt, access.AuthorsOf(ctx).Author)
 		if err != nil {
 			return err
 		}

@@ -107,7 +107,10 @@ func (s *service) settleAsTwin(ctx context.Context, tx store.Tx, c *correction, 
 	if t.ahead != nil {
 		next.Events = []contract.Event{*t.ahead}
 	}
-	to.next = &next
+	to.next, to.joined = &next, time.UnixMicro(t.from.Changed).Unix()
+	if t.event != nil {
+		to.joined = t.event.At
+	}
 	return err
 }
 

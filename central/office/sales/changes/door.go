@@ -89,7 +89,8 @@ func (s *service) plan(ctx context.Context, tx store.Tx, p *change.Plan) error {
 	if !p.Priced {
 		return nil
 	}
-	return s.price(ctx, tx, s.newPricing(p))
+	ctx, priced := s.newPricing(ctx, p)
+	return s.price(ctx, tx, priced)
 }
 
 // commandOf describes a single command to the rules.

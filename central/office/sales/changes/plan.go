@@ -27,8 +27,10 @@ type pricing struct {
 	free  []int64        // the instants of its account's orders that cost no exit fee
 }
 
-func (s *service) newPricing(plan *change.Plan) *pricing {
-	return &pricing{Plan: plan, at: cmp.Or(plan.At, time.Unix(s.Now().Unix()+1, 0).UTC())}
+// newPricing also returns the context with which the pricing must read its services.
+func (s *service) newPricing(ctx context.Context, plan *change.Plan) (context.Context, *pricing) {
+	now := s.Now()
+	return timeline.AsOf(ctx, now), &pricing{Plan: plan, at: cmp.Or(plan.At, time.Unix(now.Unix()+1, 0).UTC())}
 }
 
 // price gives a plan its lines and losses. The timeline has the fees.
