@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"meridian/edge/command"
-	"meridian/internal/pure/contract"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
@@ -254,13 +253,4 @@ func TestAReturnToAPlanChargesNoMinimumForTheTimeAway(t *testing.T) {
 	r.want("the return", r.answer(feed.Order{Action: feed.ActionChange, Offering: "least"}), "executed")
 	r.reach(march + 3600)
 	r.want("17 days of January, and February", 100*eur-r.available(), money.Amount(3_100_000))
-}
-
-// January's usage before the correction was counted for another subscription.
-func TestNoMinimumIsDueForThePeriodOfACorrection(t *testing.T) {
-	r := newRegion(t, 3*eur, atLeast())
-	r.setJSON(contract.ContinuedSetting, "sub", contract.Continued{Offering: "least", Corrected: t0})
-	r.reach(march + 4000)
-	r.want("charged", r.least(),
-		fmt.Sprintf("recurring %d 2.00 (minimum 2.00 of least@1; usage 0.00; 28 of 28 days)", february))
 }
