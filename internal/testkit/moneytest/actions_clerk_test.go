@@ -105,7 +105,7 @@ func endInThePast(t *turn) string {
 		credits = t.overcharges(s, f, last)
 	}
 	for _, d := range t.debts {
-		parts, most := map[*charge]amount{}, d.creditable()
+		parts, most := map[*charge]amount{}, d.chargesLeft()
 		for _, c := range slices.Backward(d.lines) {
 			if credits[c] > 0 && min(c.left, most) > 0 {
 				parts[c] = min(t.share(c.billed, int64(credits[c]/t.coin), int64(c.exact/t.coin), false), c.left, most)

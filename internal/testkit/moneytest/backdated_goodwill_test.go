@@ -27,3 +27,20 @@ func TestABackdatedFeeSpendsNoLaterGoodwill(t *testing.T) {
 	timely.wantMoney("86.00", "76.00")
 	late.wantMoney("86.00", "76.00")
 }
+
+// May's invoice has its fee of 36.00, less goodwill of 10.00. The service turns out to have ended in April.
+func TestABackdatedEndLeavesTheGoodwillOfItsInvoice(t *testing.T) {
+	t.Parallel()
+	w := newOutageWorld(t)
+	c := &customer{client: w.client(), site: w.sandbox, t: t, id: "late"}
+	c.open("home")
+	c.bill()
+	c.pay((-c.balance(c.id)).String(), "")
+	c.adjust("manual_credit", "10.00")
+	w.moveTo(april(33, 12, 0))
+	c.try("/v1/accounts/late/invoices", object{}, nil)
+	c.want("May's invoice", c.newest("invoice").Total, "26.00")
+	c.changeService(object{"process": "termination", "reason": "moving", "date": "2028-04-30"})
+	c.want("the balance", c.balance(c.id), "10.00")
+	w.verify()
+}

@@ -147,6 +147,17 @@ func (a *account) refundable(c *charge) amount {
 	return min(sum, line.left)
 }
 
+// chargesLeft is creditable as if the invoice had no goodwill.
+func (d *debt) chargesLeft() amount {
+	var total, goodwill amount
+	for _, line := range d.lines {
+		if total += line.billed; line.kind == manual && line.plan == nil {
+			goodwill -= min(line.left, 0)
+		}
+	}
+	return d.creditable() + min(total, 0) + goodwill
+}
+
 // creditable is what a person can still credit of an invoice.
 func (d *debt) creditable() amount { return d.total - d.credited - d.writtenOff }
 

@@ -105,7 +105,8 @@ func (p *pair) comparePaidDays() {
 func (p *pair) costBeyondTwin() costRange {
 	first := p.actions[0]
 	switch {
-	case p.actions[1].name != "backdated-end" || p.kind.keptUntil == 0:
+	case p.actions[1].name != "backdated-end" || p.kind.keptUntil == 0 && (p.origin != "imported" || first.name != "outage"):
+	case first.name == "outage" && p.days[0]-1 <= p.timelyEnd(): // the twin gets that credit too
 	case first.name == "outage" || first.kind == "stopping" && p.refunds(first):
 		return costRange{least: -stopDays * soldPrice} // a backdated end never charges more, so those days stay free
 	case first.name == "credit-note" && p.origin == "backdated" && p.kind.importedUntil <= p.days[0]:

@@ -20,6 +20,7 @@ type Credit struct {
 	Reason string
 	Amount money.Amount // spread over the invoice's lines in proportion
 	Lines  []LineCredit
+	NotDue bool // the lines should not have been charged, so goodwill on the invoice does not limit their credit
 }
 
 // LineCredit credits one line of an invoice.
@@ -64,7 +65,11 @@ func (v *Invoice) creditNote(rest remainders, c Credit) (*Invoice, error) {
 		return nil, errNoDebt(v)
 	}
 	left := db.Column(rest, remainder.gross)
-	amounts, err := v.creditAmounts(left, rest.creditable(v), c)
+	most := rest.creditable(v)
+	if c.NotDue {
+		most = rest.chargesLeft(v)
+	}
+	amounts, err := v.creditAmounts(left, most, c)
 	if err != nil {
 		return nil, err
 	}

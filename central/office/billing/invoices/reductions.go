@@ -57,6 +57,33 @@ func LineLeft(ctx context.Context, tx store.Tx, v *Invoice, line int) (money.Amo
 	return max(min(left[line-1].gross(), left.creditable(v)), 0), nil
 }
 
+// goodwill is what is left of the manual credits on an invoice.
+func (left remainders) goodwill(v *Invoice) (sum money.Amount) {
+	for n := range left {
+		if v.Lines[n].Kind == LineManual {
+			sum -= min(left[n].gross(), 0)
+		}
+	}
+	return sum
+}
+
+// chargesLeft is creditable for charges that were not due. The customer keeps the goodwill on their invoice, as after
+// a region's refund.
+func (left remainders) chargesLeft(v *Invoice) money.Amount {
+	before := *v
+	before.Total += left.goodwill(v)
+	return min(before.Creditable(), max(sum(db.Column(left, remainder.gross))+left.goodwill(v), 0))
+}
+
+// ChargesLeft returns what a Credit with NotDue can credit of each line of an invoice, and in all.
+func ChargesLeft(ctx context.Context, tx store.Tx, v *Invoice) (lines []money.Amount, most money.Amount, _ error) {
+	left, err := linesLeft(ctx, tx, v)
+	if err != nil {
+		return nil, 0, err
+	}
+	return db.Column(left, remainder.gross), left.chargesLeft(v), nil
+}
+
 func linesLeft(ctx context.Context, tx store.Tx, v *Invoice) (remainders, error) {
 	docs := []*Invoice{v}
 	refunds, err := readRefunds(ctx, tx, accountsOf(docs), true)

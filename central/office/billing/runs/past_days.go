@@ -116,16 +116,15 @@ func (all lineCredits) withTax(v *invoices.Invoice, n int) money.Amount {
 // limit adds the tax to an invoice's credits, and leaves no more than is left of each line. refunds are those that
 // the region has yet to make.
 func (all lineCredits) limit(ctx context.Context, tx store.Tx, v *invoices.Invoice, refunds lineCredits) error {
-	most := v.Creditable()
+	left, most, err := invoices.ChargesLeft(ctx, tx, v)
+	if err != nil {
+		return err
+	}
 	for n := range refunds {
 		most -= refunds.withTax(v, n)
 	}
 	for _, n := range slices.Backward(slices.Sorted(maps.Keys(all))) {
-		left, err := invoices.LineLeft(ctx, tx, v, n)
-		if err != nil {
-			return err
-		}
-		amount := min(all.withTax(v, n), left-refunds.withTax(v, n), most)
+		amount := min(all.withTax(v, n), left[n-1]-refunds.withTax(v, n), most)
 		if amount <= 0 {
 			delete(all, n)
 			continue
