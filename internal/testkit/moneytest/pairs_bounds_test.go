@@ -53,6 +53,9 @@ func (l *pairLine) priceToday() {
 	if l.imported(today) {
 		plan.most = max(plan.most, soldPrice)
 	}
+	if l.inherited(today) { // the previous holder has paid it at an earlier plan's price
+		plan.most = max(plan.most, b.plan[today].most, b.plan[today-1].most)
+	}
 	addOns.most = max(addOns.most, b.addOns[today].most) // an add-on's last day is charged
 	b.plan[today], b.addOns[today] = plan, addOns
 }
