@@ -99,7 +99,7 @@ func (s *service) useQuote(ctx context.Context, p *pricing, card *change.CostCar
 // addChargedAgain adds the debit for unused days that a change or an end would return a second time.
 func (s *service) addChargedAgain(ctx context.Context, tx store.Tx, p *pricing) error {
 	if p.Action != feed.ActionChange && p.Action != feed.ActionTerminate {
-		return nil
+		return s.addScheduledDebit(ctx, tx, p, p.line)
 	}
 	var sum money.Amount
 	for _, id := range p.Services {

@@ -115,8 +115,29 @@ func (s *service) priceAccount(ctx context.Context, tx store.Tx, p *pricing) (as
 		if err := asIs.addService(ctx, tx, lines[subs[i].ID]); err != nil {
 			return nil, false, err
 		}
+		if err := s.addScheduledDebit(ctx, tx, asIs, lines[subs[i].ID]); err != nil {
+			return nil, false, err
+		}
 	}
 	return asIs, metered || slices.ContainsFunc(p.Lines, func(l change.Line) bool { return chargesUsage(l.Plan) }), nil
+}
+
+// addScheduledDebit adds the debit for unused days that a service's scheduled change or end will return a second time.
+func (s *service) addScheduledDebit(ctx context.Context, tx store.Tx, p *pricing, line *timeline.Line) error {
+	tenures := line.Tenures()
+	if tenures[0].Until == 0 {
+		return nil
+	}
+	at, target := time.Unix(tenures[0].Until, 0).UTC(), ""
+	if len(tenures) > 1 {
+		target = tenures[1].Offering
+	}
+	reuse, err := timeline.ReusedByOrder(ctx, tx, s.Env, line.ID, target, at)
+	if reuse.Amount > 0 {
+		again := change.Line{Subscription: line.ID, Kind: change.ChargedAgain, Plan: line.Held(), Due: at, Amount: reuse.Amount}
+		p.Lines = append(p.Lines, again)
+	}
+	return err
 }
 
 func chargesUsage(o *tariff.Offering) bool { return len(o.Usage) > 0 }
@@ -142,7 +163,7 @@ func nextDebit(ctx context.Context, p *pricing, lines []change.Line) *change.Nex
 		earlier := l.Due.Before(cmp.Or(p.Until, p.at))
 		return l.Kind == change.End || earlier || p.owns(&l) && slices.Contains(p.Lines, l)
 	})
-	first := slices.IndexFunc(lines, func(l change.Line) bool { return l.Amount > 0 })
+	first := slices.IndexFunc(lines, func(l change.Line) bool { return l.Amount > 0 && l.Kind != change.ChargedAgain })
 	if first < 0 {
 		return nil
 	}
