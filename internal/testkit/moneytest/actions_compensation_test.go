@@ -69,7 +69,7 @@ func (a *account) creditLostHours(c *charge) {
 			continue
 		}
 		worth := l.worth(a.currency, c, c.rate*rate(count(c.net())))
-		sum := max(min(worth, c.left, c.debt.creditable()), 0)
+		sum := max(min(worth, c.left, c.debt.chargesLeft()), 0)
 		if sum > 0 {
 			a.correct(c.debt, map[*charge]amount{c: sum}, l.from)
 		}

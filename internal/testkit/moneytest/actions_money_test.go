@@ -89,7 +89,7 @@ func payOut(t *turn) string {
 	if t.try("/v1/payouts", object{"account": t.id, "amount": most + t.coin, "reason": "asked for"}, nil) {
 		t.err = fmt.Errorf("%s was paid out, and only %s is payable", most+t.coin, most)
 	}
-	if most == 0 {
+	if most = t.account.leastPayable(); most == 0 {
 		return "ask for a payout in vain"
 	}
 	sum := t.upTo(most)
@@ -106,6 +106,9 @@ func transfer(t *turn) string {
 	}
 	sum := t.upTo(most)
 	cash := min(sum, t.account.payable())
+	if cash > t.account.leastPayable() {
+		return ""
+	}
 	t.world.open(t.client, t.other)
 	t.order(object{"action": "transfer", "to": t.other.id, "amount": sum})
 	t.account.send(sum, cash)
@@ -142,7 +145,7 @@ func dispute(t *turn) string {
 		return ""
 	}
 	var ticket struct{ ID string }
-	sum := t.upTo(min(d.lines[0].left, d.creditable()))
+	sum := t.upTo(min(d.lines[0].left, d.chargesLeft()))
 	t.post("/v1/tickets/disputes", object{"invoice": d.id, "line": 1, "amount": sum, "text": "too much"}, &ticket)
 	parts := map[*charge]amount{d.lines[0]: sum}
 	if !t.try("/v1/tickets/"+ticket.ID+"/dispute/credit", object{}, nil) {
@@ -174,7 +177,7 @@ func breachSLA(t *turn) string {
 		rest := sum
 		for _, d := range slices.Backward(t.debts) {
 			for _, line := range d.feeLinesFor(t.today) {
-				parts, most := map[*charge]amount{}, min(rest, d.creditable())
+				parts, most := map[*charge]amount{}, min(rest, d.chargesLeft())
 				for _, c := range line {
 					if part := min(most, c.left); part > 0 {
 						parts[c], most, rest = part, most-part, rest-part

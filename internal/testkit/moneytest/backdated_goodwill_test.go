@@ -41,6 +41,60 @@ func TestABackdatedEndLeavesTheGoodwillOfItsInvoice(t *testing.T) {
 	c.try("/v1/accounts/late/invoices", object{}, nil)
 	c.want("May's invoice", c.newest("invoice").Total, "26.00")
 	c.changeService(object{"process": "termination", "reason": "moving", "date": "2028-04-30"})
-	c.want("the balance", c.balance(c.id), "10.00")
+	c.wantMoney("10.00", "0.00")
+	w.verify()
+}
+
+// Each customer has 100.00 left of an earlier payment, is charged 24.00 from 11 April, and gets goodwill of 20.00 before
+// or after that. A refund of 18.00 or a credit note of 24.00 follows.
+func TestGoodwillThatPaidAChargeComesBackAsGoodwill(t *testing.T) {
+	t.Parallel()
+	w := newOutageWorld(t)
+	w.post("/v1/offerings", outagePlan("refundable", monthlyFee+", cancel: unused"))
+	cases := []struct {
+		id               string
+		before, note     bool
+		balance, payable string
+		*customer
+	}{
+		{id: "refund", before: true, balance: "114.00", payable: "100.00"},
+		{id: "note", before: true, note: true, balance: "120.00", payable: "100.00"},
+		{id: "later-refund", balance: "114.00", payable: "94.00"},
+		{id: "later-note", note: true, balance: "120.00", payable: "100.00"},
+	}
+	for i := range cases {
+		x := &cases[i]
+		x.customer = &customer{client: w.client(), site: w.sandbox, t: t, id: x.id}
+		x.post("/v1/customers", object{"id": x.id, "kind": "individual", "name": x.id}, nil)
+		x.post("/v1/accounts", object{"id": x.id, "customer": x.id, "currency": "EUR"}, nil)
+		x.post("/v1/accounts/"+x.id+"/credit-limit", object{"amount": "1000"}, nil)
+		x.pay("136.00", "")
+		x.adjust("manual_charge", "36.00")
+		if x.before {
+			x.adjust("manual_credit", "20.00")
+		}
+	}
+	w.moveTo(april(11, 12, 0))
+	services := map[string]string{}
+	for _, x := range cases {
+		var made struct{ Subscription string }
+		x.do("/v1/service-changes", object{"process": "new_connection", "customer": x.id, "account": x.id,
+			"region": mainRegion, "offering": "refundable", "login": x.id, "password": "secret"}, &made)
+		services[x.id] = made.Subscription
+	}
+	w.moveTo(april(15, 12, 0))
+	for _, x := range cases {
+		if !x.before {
+			x.adjust("manual_credit", "20.00")
+		}
+		if x.note {
+			x.bill()
+			invoice := x.newest("invoice").ID
+			x.post("/v1/invoices/"+invoice+"/credit-notes", object{"reason": "a slip", "lines": []object{{"line": 1}}}, nil)
+		} else {
+			x.do("/v1/service-changes", object{"process": "termination", "subscription": services[x.id], "reason": "moving"}, nil)
+		}
+		x.wantMoney(x.balance, x.payable)
+	}
 	w.verify()
 }

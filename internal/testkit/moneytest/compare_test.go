@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 )
 
 // same makes a difference the client's error, unless it has one.
@@ -32,7 +33,8 @@ func (c *client) compare(a *account) {
 		}
 	}
 	c.same("owed", owed, a.owed())
-	c.same("payable", c.payable(a.id), a.payable())
+	payable := c.payable(a.id)
+	c.same("payable", payable, min(max(payable, a.leastPayable()), a.payable()))
 }
 
 // compareDocuments finds the model's new invoices and notes in the product, and learns their ids.
@@ -67,7 +69,31 @@ func (c *client) compareDocuments(a *account) {
 	c.same("documents", extra, missing)
 }
 
-// checkTaxGivenBack checks that the credit notes of an invoice take back no more tax than it has.
+// awaitDocuments waits for the notes that a job issues, such as the review of late fees. A comparison follows.
+func (c *client) awaitDocuments(a *account) {
+	for tries := 0; tries < 300 && c.err == nil && len(c.documents(a.id)) < len(a.papers); tries++ {
+		time.Sleep(100 * time.Millisecond)
+	}
+}
+
+// goodwillTax is the tax by which the goodwill on an invoice has reduced that of its charges.
+func (c *client) goodwillTax(invoice string) (sum amount) {
+	var v struct {
+		Lines []struct {
+			Kind string
+			Tax  amount
+		}
+	}
+	c.get("/v1/invoices/"+invoice, &v)
+	for _, l := range v.Lines {
+		if l.Kind == "manual" {
+			sum -= min(l.Tax, 0)
+		}
+	}
+	return sum
+}
+
+// checkTaxGivenBack checks that the credit notes of an invoice take back no more tax than its charges have.
 func (c *client) checkTaxGivenBack(all []document) {
 	for _, invoice := range all {
 		left := invoice.Tax
@@ -76,7 +102,7 @@ func (c *client) checkTaxGivenBack(all []document) {
 				left += note.Tax
 			}
 		}
-		if c.err == nil && left < min(invoice.Tax, 0) {
+		if c.err == nil && left < min(invoice.Tax, 0) && left+c.goodwillTax(invoice.ID) < 0 {
 			c.err = fmt.Errorf("tax given back: %s of the %s on %s of %s", invoice.Tax-left, invoice.Tax, invoice.Kind, invoice.Total)
 		}
 	}

@@ -39,6 +39,7 @@ type account struct {
 	credit      amount             // of payments and notes, as far as it has settled nothing and is still there
 	cash        amount             // money that came in, less what went out
 	gifts       amount             // goodwill and vouchers that are not spent
+	giftsBack   amount             // the most that refunds have returned of spent ones, beside those
 	given       amount             // all gifts so far
 	givenUntil  map[instant]amount // the same at the end of each earlier instant
 	reversed    bool               // it has had a chargeback
@@ -104,8 +105,18 @@ func (a *account) payable() amount {
 	return a.floor(max(min(a.balance-max(a.taxToAdd(), 0)-a.gifts, a.cash), 0))
 }
 
+// leastPayable is payable if refunds have returned as many gifts as they can. The model does not keep what paid each
+// charge. TestGoodwillThatPaidAChargeComesBackAsGoodwill has exact amounts.
+func (a *account) leastPayable() amount {
+	return a.floor(max(min(a.balance-max(a.taxToAdd(), 0)-a.gifts-a.giftsBack, a.cash), 0))
+}
+
+// refunded notes that an amount of a charge is given back.
+func (a *account) refunded(sum amount) { a.giftsBack = max(min(a.giftsBack+sum, a.given-a.gifts), 0) }
+
 // spend debits a charge. Gifts are spent before money.
 func (a *account) spend(sum amount) {
+	a.giftsBack = max(a.giftsBack-max(sum-a.gifts, 0), 0)
 	a.balance, a.gifts = a.balance-sum, max(a.gifts-max(sum, 0), 0)
 }
 
@@ -116,6 +127,7 @@ func (a *account) limitGifts() {
 		held += a.deposit.total
 	}
 	a.gifts = max(min(a.gifts, held), 0)
+	a.giftsBack = max(min(a.giftsBack, held-a.gifts), 0)
 }
 
 // give credits goodwill.
@@ -227,6 +239,7 @@ func (a *account) chargeBack(sum amount, f *fund) {
 // cancel takes an amount off a debt: first off what is open, then off what was written off. The rest is credit.
 func (a *account) cancel(d *debt, sum amount) {
 	a.balance += sum
+	a.refunded(sum)
 	a.revive(d, sum-d.open)
 	open := min(d.open, sum)
 	d.credited, d.open = d.credited+sum, d.open-open
@@ -295,12 +308,12 @@ func (a *account) collect() {
 			c.after = new(a.givenBefore(c))
 		}
 		if !a.offline {
-			later := min(a.gifts, a.given-*c.after)
+			later, back := min(a.gifts, a.given-*c.after), min(a.giftsBack, a.given-*c.after)
 			c.booked, a.history = a.today, append(a.history, c)
 			a.leaveUncounted(c)
 			a.book(c)
 			a.limitUncounted()
-			a.gifts = max(a.gifts, later)
+			a.gifts, a.giftsBack = max(a.gifts, later), max(a.giftsBack, back)
 			a.limitGifts()
 		}
 	}

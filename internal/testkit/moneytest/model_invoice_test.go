@@ -99,6 +99,9 @@ func (a *account) book(c *charge) {
 		if c.kind == manual || c.kind == burst {
 			a.leaveCharge(c.exact)
 		}
+		if c.kind == refund {
+			a.refunded(-c.exact)
+		}
 		if a.spend(c.exact); c.kind == manual || c.kind == burst {
 			a.settle()
 		}

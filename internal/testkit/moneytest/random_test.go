@@ -148,6 +148,7 @@ func (s *sequence) check(w *world, last bool) {
 	if s.turn != nil && s.turn.then != nil {
 		s.turn.then()
 		s.turn.reviewLateFees()
+		s.client.awaitDocuments(s.turn.account)
 		s.turn.collect()
 	}
 	for _, a := range s.live(w) {

@@ -20,7 +20,6 @@ type Credit struct {
 	Reason string
 	Amount money.Amount // spread over the invoice's lines in proportion
 	Lines  []LineCredit
-	NotDue bool // the lines should not have been charged, so goodwill on the invoice does not limit their credit
 }
 
 // LineCredit credits one line of an invoice.
@@ -66,7 +65,7 @@ func (v *Invoice) creditNote(rest remainders, c Credit) (*Invoice, error) {
 	}
 	left := db.Column(rest, remainder.gross)
 	most := rest.creditable(v)
-	if c.NotDue {
+	if len(c.Lines) > 0 {
 		most = rest.chargesLeft(v)
 	}
 	amounts, err := v.creditAmounts(left, most, c)

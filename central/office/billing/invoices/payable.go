@@ -3,6 +3,7 @@ package invoices
 import (
 	"context"
 	"slices"
+	"sort"
 	"time"
 
 	"meridian/central/base/observe"
@@ -22,6 +23,7 @@ type flow struct {
 	Amount        money.Amount // negative for a debit
 	Gift          money.Amount // the part that is goodwill or a voucher, also from another account
 	Cash          money.Amount // the part that is money coming in or going out
+	Reduces       int64        // of a refund or credit note: the time of its charge
 }
 
 // cashFlows lists the flows of the accounts $1, apart from their charges. A transfer leaves the balance at its exact time,
@@ -43,15 +45,33 @@ const cashFlows = `SELECT account, 'payment' AS kind, at, amount, gift, amount -
 		FROM (SELECT m.account, m.kind, (extract(epoch FROM m.day::TIMESTAMP) * 1000000)::INT8 AS at, m.amount FROM daily_movements AS m
 			WHERE m.account = ANY($1::TEXT[]) AND m.currency = (SELECT a.currency FROM accounts AS a WHERE a.id = m.account)) AS m`
 
+// moneyFlows lists all flows of the accounts $1 by time. A credit note that names none of a region's charges reduces
+// what was debited with its document.
+const moneyFlows = `SELECT kind, at, amount, gift, cash, reduces FROM (
+		SELECT kind, at, amount, gift, cash, 0 AS reduces FROM (` + cashFlows + `) AS f WHERE kind <> 'credit_note'
+		UNION ALL SELECT m.kind, m.at_us, m.amount, 0, 0, coalesce((extract(epoch FROM coalesce(
+				(SELECT max(c.last_at) FROM invoice_lines AS l JOIN daily_charges AS c ON c.account = m.account
+					AND c.invoice = v.id AND c.subscription = l.subscription AND c.component = l.component AND c.amount > 0
+					WHERE l.invoice = note.id),
+				v.created_at)) * 1000000)::INT8, 0)
+			FROM centre_movements AS m LEFT JOIN invoices AS note ON note.id = split_part(m.key, '/', 2)
+				LEFT JOIN invoices AS v ON v.id = note.corrects
+			WHERE m.account = ANY($1::TEXT[]) AND m.kind = 'credit_note'
+		UNION ALL SELECT 'charge', (extract(epoch FROM c.last_at) * 1000000)::INT8, -c.amount, 0, 0,
+				CASE WHEN c.amount < 0 THEN (SELECT coalesce((extract(epoch FROM max(x.last_at)) * 1000000)::INT8, 0)
+					FROM daily_charges AS x WHERE x.account = c.account AND x.subscription = c.subscription
+					AND x.component = c.component AND x.amount > 0 AND x.first_at <= c.last_at
+					AND x.period_start <= c.period_start) ELSE 0 END
+			FROM daily_charges AS c WHERE c.account = ANY($1::TEXT[])
+				AND c.currency = (SELECT a.currency FROM accounts AS a WHERE a.id = c.account)
+	) AS u ORDER BY at, gift, amount`
+
 // Payable returns how much of an account's free balance can be paid out. That is at most the money that came in and has
 // not gone out, and leaves out unspent goodwill and vouchers, and the part of refunds that is about to be debited again.
 // It also keeps back the refunds of a pause that leaving would charge again.
 func (s *Service) Payable(ctx context.Context, tx store.Tx, account string, free money.Amount) (money.Amount, error) {
 	accounts := []string{account}
-	flows, err := db.Rows[flow](ctx, tx, "read an account's money", `SELECT kind, at, amount, gift, cash FROM (`+cashFlows+`
-		UNION ALL SELECT c.account, 'charge', (extract(epoch FROM c.last_at) * 1000000)::INT8, -c.amount, 0, 0 FROM daily_charges AS c
-			WHERE c.account = ANY($1::TEXT[]) AND c.currency = (SELECT a.currency FROM accounts AS a WHERE a.id = c.account)
-		) AS u ORDER BY at, gift, amount`, accounts)
+	flows, err := db.Rows[flow](ctx, tx, "read an account's money", moneyFlows, accounts)
 	if err != nil {
 		return 0, err
 	}
@@ -70,6 +90,37 @@ func (s *Service) Payable(ctx context.Context, tx store.Tx, account string, free
 
 // noCharges are the kinds of debits that buy nothing, so they spend no gift.
 var noCharges = []string{"deposit_held", "gift_out", string(payments.RefundReduced), string(payments.WriteOffReversed)}
+
+func (f *flow) isCharge() bool {
+	return f.Amount < 0 && f.Cash == 0 && f.Gift == 0 && !slices.Contains(noCharges, f.Kind)
+}
+
+// netRefunds takes each refund and credit note off its charge, so that a gift pays only what stays charged.
+func netRefunds(flows []flow) {
+	last := &flow{} // the latest refund
+	for i := range flows {
+		switch f := &flows[i]; {
+		case f.Kind == "charge" && f.Reduces != 0:
+			last = f
+		case f.Kind == string(payments.RefundReduced):
+			part := min(last.Amount, -f.Amount)
+			last.Amount, f.Amount = last.Amount-part, f.Amount+part
+		}
+	}
+	for i := range flows {
+		refund := &flows[i]
+		if refund.Reduces == 0 {
+			continue
+		}
+		k := sort.Search(len(flows), func(k int) bool { return flows[k].At > refund.Reduces })
+		for k--; k >= 0 && refund.Amount > 0; k-- {
+			if charge := &flows[k]; charge.isCharge() {
+				part := min(refund.Amount, -charge.Amount)
+				refund.Amount, charge.Amount = refund.Amount-part, charge.Amount+part
+			}
+		}
+	}
+}
 
 // regionClockLag is how far the time of a region's entry may lie before that of the credit which caused it.
 const regionClockLag = 10 * time.Second
@@ -97,13 +148,14 @@ func releasingGift(flows []flow, balance money.Amount) int {
 // unspent returns what is left of an account's gifts, and the money that came in less what went out. Gifts pay a debt and
 // later charges before money does.
 func unspent(flows []flow) (gifts, cash money.Amount) {
+	netRefunds(flows)
 	var balance money.Amount
 	for i := range flows {
 		k := i + releasingGift(flows[i:], balance)
 		flows[i], flows[k] = flows[k], flows[i]
 		f := flows[i]
 		balance, cash, gifts = balance+f.Amount, cash+f.Cash, gifts+f.Gift
-		if f.Amount < 0 && f.Cash == 0 && f.Gift == 0 && !slices.Contains(noCharges, f.Kind) {
+		if f.isCharge() {
 			gifts += f.Amount
 		}
 		if f.Kind == "deposit_held" || f.Kind == "deposit_released" { // it is still the customer's, and so are gifts in it

@@ -27,3 +27,29 @@ func TestAGiftPaysTheFeeThatItReleases(t *testing.T) {
 		}
 	}
 }
+
+func TestARefundReturnsTheGiftThatPaidItsCharge(t *testing.T) {
+	const day = 86_400_000_000
+	for name, c := range map[string]struct {
+		refund, reduced, want money.Amount
+		reduces               int64
+	}{
+		"money comes back first":           {refund: 26, reduces: 3 * day, want: 0},
+		"then the gift":                    {refund: 30, reduces: 3 * day, want: 4},
+		"a part is debited again":          {refund: 36, reduced: 3, reduces: 3 * day, want: 7},
+		"money had paid the older charge":  {refund: 36, reduces: day, want: 0},
+		"the refund's charge is not known": {refund: 36, want: 0},
+	} {
+		gifts, _ := unspent([]flow{
+			{Kind: "payment", Amount: 100, Cash: 100},
+			{Kind: "charge", At: day, Amount: -36},
+			{Kind: "manual_credit", At: 2 * day, Amount: 10, Gift: 10},
+			{Kind: "charge", At: 3 * day, Amount: -36},
+			{Kind: "charge", At: 4 * day, Amount: c.refund, Reduces: c.reduces},
+			{Kind: "refund_reduced", At: 5 * day, Amount: -c.reduced},
+		})
+		if gifts != c.want {
+			t.Errorf("%s: %d of the gift is left, want %d", name, gifts, c.want)
+		}
+	}
+}

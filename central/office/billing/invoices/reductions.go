@@ -43,7 +43,7 @@ func (v *Invoice) asIssued() remainders {
 	return db.Column(v.Lines, func(l Line) remainder { return remainder{net: l.Net, tax: l.Tax} })
 }
 
-// creditable is the most that a further credit note can credit.
+// creditable is the most that a credit note for the whole document can credit.
 func (left remainders) creditable(v *Invoice) money.Amount {
 	return min(v.Creditable(), max(sum(db.Column(left, remainder.gross)), 0))
 }
@@ -54,7 +54,7 @@ func LineLeft(ctx context.Context, tx store.Tx, v *Invoice, line int) (money.Amo
 	if err != nil {
 		return 0, err
 	}
-	return max(min(left[line-1].gross(), left.creditable(v)), 0), nil
+	return max(min(left[line-1].gross(), left.chargesLeft(v)), 0), nil
 }
 
 // goodwill is what is left of the manual credits on an invoice.
@@ -67,15 +67,15 @@ func (left remainders) goodwill(v *Invoice) (sum money.Amount) {
 	return sum
 }
 
-// chargesLeft is creditable for charges that were not due. The customer keeps the goodwill on their invoice, as after
-// a region's refund.
+// chargesLeft is the most that credits of single lines can add up to. The customer keeps the goodwill on the invoice,
+// as after a region's refund.
 func (left remainders) chargesLeft(v *Invoice) money.Amount {
 	before := *v
 	before.Total += left.goodwill(v)
 	return min(before.Creditable(), max(sum(db.Column(left, remainder.gross))+left.goodwill(v), 0))
 }
 
-// ChargesLeft returns what a Credit with NotDue can credit of each line of an invoice, and in all.
+// ChargesLeft returns what a Credit with Lines can credit of each line of an invoice, and in all.
 func ChargesLeft(ctx context.Context, tx store.Tx, v *Invoice) (lines []money.Amount, most money.Amount, _ error) {
 	left, err := linesLeft(ctx, tx, v)
 	if err != nil {

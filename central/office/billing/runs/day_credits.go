@@ -34,7 +34,7 @@ func (all lineCredits) add(line int, amount money.Amount, p *timeline.Period, da
 func (s *Service) issueForDays(
 	ctx context.Context, tx store.Tx, v *invoices.Invoice, credits lineCredits, reason string,
 ) error {
-	request := invoices.Credit{Reason: reason, NotDue: true}
+	request := invoices.Credit{Reason: reason}
 	var first, last time.Time
 	for line, c := range credits {
 		request.Lines = append(request.Lines, invoices.LineCredit{Line: line, Amount: c.amount})

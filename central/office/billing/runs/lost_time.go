@@ -60,11 +60,11 @@ func (f *lostFee) room(ctx context.Context, tx store.Tx, others []*lostFee) (mon
 	if f.document == nil {
 		return whole, nil
 	}
-	ofLine, err := invoices.LineLeft(ctx, tx, f.document, f.line.N)
+	lines, ofDocument, err := invoices.ChargesLeft(ctx, tx, f.document)
 	if err != nil {
 		return 0, err
 	}
-	ofDocument := f.document.Creditable()
+	ofLine := max(lines[f.line.N-1], 0)
 	for _, other := range others {
 		if other.document == f.document {
 			ofDocument -= other.credit
