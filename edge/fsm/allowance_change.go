@@ -64,11 +64,19 @@ func (s *State) continueIncluded(sub *Subscription, held included) {
 		}
 	}
 	continued := s.fees(to).Predecessors(held.remainders)
+	dropped := remains{Ended: now}
 	for k, b := range held.buckets {
-		if b.Made.Pool == "" && !slices.Contains(continued, k) && held.remainders[k].PaidUp(&sub.Contract, now) {
+		if b.Made.Pool != "" || slices.Contains(continued, k) {
+			continue
+		}
+		if v, a := s.sellerOf(sub, b); a != nil {
+			dropped.Volume = append(dropped.Volume, volumeIn(b, v, a))
+		}
+		if held.remainders[k].PaidUp(&sub.Contract, now) {
 			s.retire(b)
 		}
 	}
+	s.keepForCorrection(droppedRecord+sub.ID, dropped)
 	for i, k := range continued {
 		switch a := &to.Allowances[i]; {
 		case k >= 0:

@@ -129,6 +129,7 @@ func (s *State) closeSubscription(sub *Subscription) {
 	last := s.alone(sub)
 	ended := slices.Clone(s.own[sub.ID])
 	if last {
+		s.keepPools(sub.Account)
 		for _, b := range s.bucketsOf(sub.Account) {
 			if b.Made != nil && b.Made.Allowance != "" {
 				ended = append(ended, b)

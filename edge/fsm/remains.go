@@ -19,6 +19,13 @@ import (
 // remainsRecord, followed by a terminated subscription, is the key of its remains.
 const remainsRecord = "remains/"
 
+// droppedRecord, followed by a subscription, is the key of the volume that its last plan change did not continue.
+const droppedRecord = "dropped/"
+
+// poolsRecord, followed by an account, is the key of what its pools had when its last subscription was closed. Each is
+// listed by the pool's name.
+const poolsRecord = "shared/"
+
 const secondsPerDay = 24 * 60 * 60
 
 type remains struct {
@@ -38,6 +45,12 @@ type heldVolume struct {
 	Used      int64  `json:"used,omitempty"`
 	Left      int64  `json:"left,omitempty"` // negative if more was used than a plan change has left
 	Until     int64  `json:"until,omitempty"`
+}
+
+func volumeIn(b *balance.Bucket, v *version, a *tariff.Allowance) heldVolume {
+	left := b.Available() + b.H
+	return heldVolume{Offering: v.ID, Version: v.Version, Allowance: a.Name,
+		Used: max(b.Made.Given-left, 0), Left: left - b.Made.Overdrawn - b.Debt(), Until: b.Expires}
 }
 
 // remainsOf describes what a running subscription has of its present periods.
@@ -60,9 +73,7 @@ func (s *State) remainsOf(sub *Subscription) remains {
 			r.Had = append(r.Had, a.Name)
 		}
 		if !b.Over(now) {
-			left := b.Available() + b.H
-			r.Volume = append(r.Volume, heldVolume{Offering: v.ID, Version: v.Version, Allowance: a.Name,
-				Used: max(b.Made.Given-left, 0), Left: left - b.Made.Overdrawn - b.Debt(), Until: b.Expires})
+			r.Volume = append(r.Volume, volumeIn(b, v, a))
 		}
 	}
 	for _, c := range sub.seldom().counted {
@@ -77,25 +88,43 @@ func (s *State) remainsOf(sub *Subscription) remains {
 
 // keepRemains is called just before a subscription is terminated.
 func (s *State) keepRemains(sub *Subscription) {
-	if s.Level < command.LevelContinued {
-		return
+	if s.Level >= command.LevelContinued {
+		s.keepForCorrection(remainsRecord+sub.ID, s.remainsOf(sub))
 	}
-	r := s.remainsOf(sub)
+}
+
+func (s *State) keepForCorrection(key string, r remains) {
 	if len(r.Volume)+len(r.Counted)+len(r.Had) == 0 {
 		return
 	}
 	value, _ := json.Marshal(r) // strings and integers always encode
-	s.putRecord(remainsRecord+sub.ID, string(value))
-	s.wakeRecord(remainsRecord+sub.ID, r.Ended+(contract.CorrectableDays+1)*secondsPerDay)
+	s.putRecord(key, string(value))
+	s.wakeRecord(key, r.Ended+(contract.CorrectableDays+1)*secondsPerDay)
+}
+
+func (s *State) keptForCorrection(key string) (r remains) {
+	if value, ok := s.records[key]; ok {
+		_ = json.Unmarshal([]byte(value), &r) // keepForCorrection wrote it
+	}
+	return r
 }
 
 // inheritance returns what a subscription has left to the one that replaces it. That is nothing after a new epoch.
-func (s *State) inheritance(id string) (r remains) {
-	if old := s.subscriptions.get(id); old != nil && !old.Terminated {
-		return s.remainsOf(old)
+// What a wrong plan change has dropped comes first.
+func (s *State) inheritance(c *contract.Continued) remains {
+	r := s.keptForCorrection(remainsRecord + c.Replaces)
+	if old := s.subscriptions.get(c.Replaces); old != nil && !old.Terminated {
+		r = s.remainsOf(old)
 	}
-	if value, ok := s.records[remainsRecord+id]; ok {
-		_ = json.Unmarshal([]byte(value), &r) // keepRemains wrote it
+	dropped := s.keptForCorrection(droppedRecord + c.Replaces)
+	if c.Changed == 0 || dropped.Ended < c.Changed-contract.EndMargin {
+		return r
+	}
+	for _, x := range slices.Backward(dropped.Volume) {
+		same := func(y heldVolume) bool { return y.Offering == x.Offering && y.Allowance == x.Allowance }
+		if !slices.ContainsFunc(r.Volume, same) { // a paid period that runs on still has it
+			r.Volume = slices.Insert(r.Volume, 0, x)
+		}
 	}
 	return r
 }
@@ -109,7 +138,7 @@ func (s *State) giveFirstAllowances(sub *Subscription) {
 		s.giveAllowances(sub, true)
 		return
 	}
-	r := s.inheritance(continued.Replaces)
+	r := s.inheritance(continued)
 	s.beforeSubscription(sub)
 	if len(r.Had) > 0 {
 		sub.keeps().had = r.Had
@@ -137,7 +166,43 @@ func (s *State) giveFirstAllowances(sub *Subscription) {
 			s.inheritPeriod(sub, b, min(left, charging.MaxValue), used[k])
 		}
 	}
+	s.inheritPools(sub, o)
 	s.inheritCounts(sub, o, &r, continued)
+}
+
+// keepPools is called just before an account's pools end with its last subscription.
+func (s *State) keepPools(account string) {
+	r := remains{Ended: s.seconds()}
+	for _, b := range s.bucketsOf(account) {
+		if b.Made != nil && b.Made.Pool != "" && !b.Over(r.Ended) && b.Available() > 0 {
+			used := max(b.Made.Given-b.Available(), 0)
+			r.Volume = append(r.Volume, heldVolume{Allowance: b.Made.Pool, Used: used, Left: b.Available(), Until: b.Expires})
+		}
+	}
+	if s.Level >= command.LevelContinued {
+		s.keepForCorrection(poolsRecord+account, r)
+	}
+}
+
+// inheritPools gives back what keepPools has kept of a subscription's pools, once.
+func (s *State) inheritPools(sub *Subscription, o *version) {
+	r := s.keptForCorrection(poolsRecord + sub.Account)
+	kept := len(r.Volume)
+	for i := range o.Allowances {
+		a := &o.Allowances[i]
+		b := s.allowanceBucket(sub, a)
+		k := slices.IndexFunc(r.Volume, func(x heldVolume) bool {
+			return b != nil && x.Allowance == b.Made.Pool && x.Until == b.Expires
+		})
+		if k >= 0 {
+			s.inheritPeriod(sub, b, r.Volume[k].Left, r.Volume[k].Used)
+			r.Volume = slices.Delete(r.Volume, k, k+1)
+		}
+	}
+	if len(r.Volume) < kept {
+		s.dropRecord(poolsRecord + sub.Account)
+		s.keepForCorrection(poolsRecord+sub.Account, r)
+	}
 }
 
 // inheritPack gives what was left of an allowance that no period renews, until its old end.
