@@ -25,17 +25,23 @@ const (
 
 // follow advances the terminations that are due. They are no jobs, because they may wait for weeks without failing.
 func (s *Service) follow(ctx context.Context) error {
-	due, err := store.Read(ctx, s.env.DB, "termination.due", func(ctx context.Context, tx store.Tx) ([]Termination, error) {
-		return read(ctx, tx, `next_at IS NOT NULL AND next_at <= $1 ORDER BY next_at LIMIT $2`, s.env.Now(), pollBatch)
-	})
-	for i := range due {
-		// Each failure is logged here, because the termination's page sends staff to the log for the cause.
-		err := s.attempt(ctx, &due[i])
-		if err != nil && ctx.Err() == nil && !errors.Is(err, store.ErrUnavailable) { // the database has its own alarms
-			s.env.Log.Warn("a termination cannot advance, and will be tried again", slog.Any("error", err))
+	for now := s.env.Now(); ; {
+		due, err := store.Read(ctx, s.env.DB, "termination.due", func(ctx context.Context, tx store.Tx) ([]Termination, error) {
+			return read(ctx, tx, `next_at IS NOT NULL AND next_at <= $1 ORDER BY next_at LIMIT $2`, now, pollBatch)
+		})
+		advanced := false
+		for i := range due {
+			// Each failure is logged here, because the termination's page sends staff to the log for the cause.
+			err := s.attempt(ctx, &due[i])
+			if err != nil && ctx.Err() == nil && !errors.Is(err, store.ErrUnavailable) { // the database has its own alarms
+				s.env.Log.Warn("a termination cannot advance, and will be tried again", slog.Any("error", err))
+			}
+			advanced = advanced || err == nil
+		}
+		if len(due) < pollBatch || !advanced {
+			return err
 		}
 	}
-	return err
 }
 
 // attempt first sets the time of the next attempt. So other servers skip this one, and a crash only delays it.
