@@ -87,6 +87,21 @@ func TestTheCardShowsTheWholeResult(t *testing.T) {
 	s.verify()
 }
 
+func TestTheCardOfAnAddOnHasItsExitFeeIfItsPlanWillEnd(t *testing.T) {
+	t.Parallel()
+	s, _ := cardSandbox(t)
+	c := &customer{client: s.client(), site: s, t: t, id: "eve"}
+	c.open("home")
+	c.bill()
+	c.changeService(object{"process": "termination", "reason": "moving", "date": "2028-01-31"})
+	var shown shownCard
+	c.post("/v1/service-changes/preview", c.connectionOn("tv", ""), &shown)
+	c.want("22 days of the add-on, and its exit fee", shown.Card.NextBill.Total, "64.40")
+	c.do("/v1/service-changes", c.connectionOn("tv", ""), nil)
+	s.advance(object{"to": "2028-02-01T11:00:00Z"})
+	c.want("the invoice", c.newest("invoice").Total, "64.40")
+}
+
 // sentBills lists the next bills that the outbox's messages state.
 func (c *customer) sentBills() (bills []string) {
 	var sent struct{ Items []struct{ ID string } }

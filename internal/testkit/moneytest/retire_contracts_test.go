@@ -108,12 +108,8 @@ func TestARetirementKeepsToEachContract(t *testing.T) {
 	discount := object{"percent": "50", "until": "2028-01-31", "reason": "the forecast does not know it"}
 	s.post("/v1/subscriptions/before/discounts", discount)
 	c.want("the wave", c.wave(f.ID, 0).Rows, "map[scheduled:16 skipped:1]")
-	var given struct {
-		Worth   string
-		Cancels string `json:"cancels_move_at"`
-	}
-	c.post("/v1/subscriptions/after/discounts", discount, &given)
-	c.want("the discount's worth, and whether it cancels the move", []any{given.Worth, given.Cancels != ""}, "[15.50 false]")
+	c.want("a discount whose net limit would pass to the scheduled plan",
+		c.try("/v1/subscriptions/after/discounts", discount, nil), "false")
 	s.post("/v1/orders", object{"subscription": "stuck-tv", "action": "change_offering", "offering": "tv",
 		"not_before": "2027-12-31T23:50:00+01:00", "if_version": 999}) // the region refuses it after the plan's move is due
 	people["buys"].addTV("box")
@@ -144,7 +140,7 @@ func TestARetirementKeepsToEachContract(t *testing.T) {
 		"viewer": "-152.40", // 5.95 + 36.89 + 37.20, and 5.40 + 2 * 33.48
 		"late":   "-80.04",
 		"half":   "-79.74", // 5.95 + 18.45 + 55.34, as announced
-		"after":  "-64.54", // 5.95 + 21.39 with its taper of 0.31, + 37.20
+		"after":  "-80.04", // 5.95 + 36.89 with its taper of 0.31, + 37.20
 		"paused": "0.00",   // the first day of a pause is free
 	} {
 		c.want("the balance of "+id, c.balance(id), want)

@@ -114,7 +114,7 @@ func (s *service) sale(
 	if out.preview.Plan.Parts, err = bundles.Parts(ctx, tx, s.Env, out.offering); err != nil || !how.card {
 		return out, err
 	}
-	card, err := s.cardOfSale(ctx, tx, in.Account, catalog, x, &q, past, how)
+	card, err := s.cardOfSale(ctx, tx, in.Account, catalog, x, sold, &q, past, how)
 	if err == nil {
 		out.preview.setCard(card)
 	}

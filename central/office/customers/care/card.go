@@ -17,10 +17,13 @@ import (
 // cardOfSale draws a new service. x is its contract, and q has the charges of its start.
 func (s *service) cardOfSale(
 	ctx context.Context, tx store.Tx, account string, plans *timeline.Catalog, x contract.Position,
-	q *contract.Quote, past earlierDays, how opening,
+	promotion string, q *contract.Quote, past earlierDays, how opening,
 ) (*change.CostCard, error) {
 	start, offering := unix(x.Now), x.Plan.Offering
 	plan := &change.Plan{Account: account, At: unix(how.at)}
+	if !how.continues {
+		plan.Term = offering.TermWith(promotion)
+	}
 	for _, l := range past.lines {
 		amount, _ := money.Parse(l.Amount) // pastLines has written it
 		plan.Lines = append(plan.Lines, change.Line{

@@ -160,6 +160,9 @@ func (s *service) draftDiscount(
 	if x.bound {
 		contract.BindToPlans(all)
 	}
+	if err := s.Door.CheckDiscount(ctx, tx, &x.sub, all[len(x.list)]); err != nil {
+		return x, err
+	}
 	line.Discounts = all[:len(x.list)]
 	saving, err := line.EstimateDiscount(all[len(x.list)])
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"meridian/central/base/store"
 	"meridian/central/core/access"
+	"meridian/central/core/accounts"
 	"meridian/central/core/orders"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/feed"
@@ -23,6 +24,8 @@ type Service interface {
 	// Card draws the whole result of a plan that is not refused, and may ask the service's region. A plan that has only
 	// an Account gives that account's next bill.
 	Card(ctx context.Context, tx store.Tx, plan *Plan) (*CostCard, error)
+	// CheckDiscount refuses a new personal discount that cannot follow its service through a scheduled plan change.
+	CheckDiscount(ctx context.Context, tx store.Tx, sub *accounts.Subscription, d contract.Discount) error
 	// Withdraw cancels a sales order that Submit has scheduled.
 	Withdraw(ctx context.Context, tx store.Tx, salesOrder string) error
 }

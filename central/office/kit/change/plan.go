@@ -27,7 +27,8 @@ type Plan struct {
 	Lines   []Line    // from now until each fee has renewed after the change, if all are paid on time
 	Ends    []Loss
 
-	Services []string // whose charges Lines replace
+	Services []string    // whose charges Lines replace
+	Term     tariff.Term // that a sale begins
 
 	InvoicesNow bool // the account gets an invoice at once, with its unbilled charges and the change's own lines
 }

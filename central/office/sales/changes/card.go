@@ -39,6 +39,9 @@ func (s *service) card(
 			return nil, err
 		}
 	}
+	if err := p.addExitFeeOfSale(); err != nil {
+		return nil, err
+	}
 	if adjust != nil {
 		adjust(p)
 	}

@@ -14,6 +14,7 @@ import (
 	"meridian/central/office/customers/care"
 	"meridian/central/office/kit/change"
 	"meridian/central/office/kit/regionlevel"
+	"meridian/internal/pure/contract"
 	"meridian/internal/pure/feed"
 	"meridian/internal/web"
 )
@@ -214,6 +215,11 @@ func (s *service) checkDiscountLimit(ctx context.Context, tx store.Tx, c *candid
 		return nil
 	}
 	return s.Billing.CheckDiscountLimit(ctx, tx, &c.service, c.Offering, c.at)
+}
+
+// CheckDiscount implements change.Service.
+func (f *Flows) CheckDiscount(ctx context.Context, tx store.Tx, sub *accounts.Subscription, d contract.Discount) error {
+	return f.s.Billing.CheckNewDiscount(ctx, tx, sub, d)
 }
 
 // checkCreditedFee refuses to let a fee that was credited pay for another plan.

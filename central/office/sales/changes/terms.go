@@ -3,6 +3,7 @@ package changes
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"meridian/central/base/observe"
@@ -11,10 +12,11 @@ import (
 	"meridian/central/office/customers/addons/bundles"
 	"meridian/central/office/customers/offerings/minterm"
 	"meridian/central/office/kit/calendar"
+	"meridian/central/office/kit/change"
 	"meridian/central/office/sales/contracts"
 	"meridian/central/office/sales/termination"
 	"meridian/internal/pure/money"
-	"meridian/internal/pure/zones"
+	"meridian/internal/pure/tariff"
 )
 
 // Term is a service's running minimum term. A later contract can lengthen it and raise its fee, but not the reverse.
@@ -50,18 +52,26 @@ func (s *service) startTerm(ctx context.Context, tx store.Tx, o *record) error {
 	if err != nil {
 		return err
 	}
-	zone, err := zones.Load(zones.Latest, plan.Zone)
+	bound, err := termination.NewExitFee(&plan, tariff.Term{Months: o.TermMonths, ExitFee: fee, Declining: o.Declining}, from, end)
 	if err != nil {
 		return err
 	}
-	year, month, day := end.In(zone).Date()
-	lastDay := time.Date(year, month, day-1, 0, 0, 0, 0, zone) // a begun day counts as used, so leaving on it is not early
-	bound := termination.ExitFee{Subscription: o.Subscription, Order: o.ID, Amount: fee, Language: o.Language,
-		FreeFrom: lastDay, SignedAt: from, Unit: plan.Currency.MinorUnit()}
-	if o.Declining {
-		bound.Steps = o.TermMonths
-	}
+	bound.Subscription, bound.Order, bound.Language = o.Subscription, o.ID, o.Language
 	return termination.Bind(ctx, tx, bound)
+}
+
+// addExitFeeOfSale adds the exit fee of a new add-on whose plan is scheduled to end within the add-on's term.
+func (p *pricing) addExitFeeOfSale() error {
+	i := slices.IndexFunc(p.Lines, func(l change.Line) bool { return l.Kind == change.End && l.Subscription == "" })
+	if i < 0 || p.Term.ExitFee == 0 {
+		return nil
+	}
+	line := p.Lines[i]
+	fee, err := termination.NewExitFee(line.Plan, p.Term, p.at, calendar.AddMonths(p.at.UTC(), p.Term.Months))
+	if line.Kind, line.Amount = change.ExitFee, fee.At(line.Due); line.Amount > 0 {
+		p.Lines = append(p.Lines, line)
+	}
+	return err
 }
 
 // offerTerm gives an order the promotion that it was sold, and the term of that offer if its cause begins one.

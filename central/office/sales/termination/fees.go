@@ -16,6 +16,8 @@ import (
 	"meridian/central/office/kit/calendar"
 	"meridian/central/office/platform/giveaway"
 	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
+	"meridian/internal/pure/zones"
 	"meridian/internal/web"
 )
 
@@ -29,6 +31,29 @@ type ExitFee struct {
 	WaivedUntil         time.Time    // after a price rise; Amount is then 0
 	Steps               int          // the months in which Amount falls to zero; 0 for a fixed fee
 	Unit                money.Amount // to which a falling fee is rounded down
+}
+
+// NewExitFee returns the fee of a term of a plan that runs from one instant until another.
+func NewExitFee(plan *tariff.Offering, term tariff.Term, from, until time.Time) (ExitFee, error) {
+	zone, err := zones.Load(zones.Latest, plan.Zone)
+	if err != nil {
+		return ExitFee{}, err
+	}
+	year, month, day := until.In(zone).Date()
+	lastDay := time.Date(year, month, day-1, 0, 0, 0, 0, zone) // a begun day counts as used, so leaving on it is not early
+	fee := ExitFee{Amount: term.ExitFee, FreeFrom: lastDay, SignedAt: from, Unit: plan.Currency.MinorUnit()}
+	if term.Declining {
+		fee.Steps = term.Months
+	}
+	return fee, nil
+}
+
+// At returns what leaving costs at an instant, unless it is waived.
+func (f *ExitFee) At(at time.Time) money.Amount {
+	if !f.FreeFrom.After(at) {
+		return 0
+	}
+	return f.declined(at)
 }
 
 // declined returns the fee for the months that are not completed at an instant. As for the whole term, a month is
