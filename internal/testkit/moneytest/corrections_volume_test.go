@@ -24,6 +24,8 @@ func volumePlans() string {
 		plan("capped", 1, "counted: period, max_period: 25.00, ", ""),
 		plan("least", 1, "counted: period, min_period: 15.50, ", ""),
 		plan("bare", 1, "", ""),
+		plan("plain", 2, "", ""),
+		plan("family", 1, "", "{name: group, unit: bytes, amount: 310MB, every: month, anchor: calendar, shared: {pool: all}}, "),
 	}, "---\n")
 }
 
@@ -48,6 +50,9 @@ func TestACorrectedServiceKeepsItsVolumeAndItsCard(t *testing.T) {
 		{"ended", "small", false, 200, 200, leave, undo(end), 0, "47.00"},    // 29.00, and 90 MB
 		{"closed", "small", false, 200, 200, leave, undo(end), 3, "45.00"},   // two days are lost
 		{"ended-pack", "small", true, 350, 50, leave, undo(end), 3, "34.00"}, // 27.00, the pack, and 10 MB
+		{"pool-ended", "family", false, 200, 200, leave, undo(end), 0, "47.00"},
+		{"pool-closed", "family", false, 200, 200, leave, undo(end), 3, "45.00"},
+		{"dropped", "small", false, 200, 200, changesTo("plain", ""), undo(change), 3, "47.00"},
 		{"changed", "small", false, 200, 200, upgrade, undo(change), 3, "47.00"},
 		{"changed-pack", "small", true, 350, 50, upgrade, undo(change), 0, "36.00"},
 		{"lowered", "large", false, 200, 750, changesTo("small", "now"), undo(change), 3, "91.00"}, // 87.00, and 20 MB
@@ -93,6 +98,12 @@ func TestACorrectedServiceKeepsItsVolumeAndItsCard(t *testing.T) {
 	})
 	if lines[0].hasCard() {
 		t.Error("a customer without services still has a saved card")
+	}
+	var kept struct {
+		Card *struct{} `json:"ended_card"`
+	}
+	if lines[0].get("/v1/accounts/ended/card-payments", &kept); kept.Card == nil {
+		t.Error("the account does not show the token that is kept")
 	}
 	for _, later := range []day{0, 3} {
 		w.moveTo((mistakeDay + later).at(15, 0))

@@ -30,6 +30,7 @@ const (
 type SavedCard struct {
 	Gateway string    `json:"gateway"`
 	SavedAt time.Time `json:"saved_at"`
+	EndedAt time.Time `db:"-" doc:"Since then it is not used, because the last service was terminated." json:"ended_at,omitzero"`
 
 	TopUp      string `doc:"Charged when a prepaid balance is less than top_up_below." json:"top_up,omitempty" needs:"money:read"`
 	TopUpBelow string `json:"top_up_below,omitempty" needs:"money:read"`
@@ -51,11 +52,11 @@ func (c card) public() SavedCard {
 }
 
 const selectCards = `SELECT account, gateway, sealed, saved_at, top_up_below AS threshold, top_up_amount AS refill
-	FROM card_tokens WHERE ended_at IS NULL `
+	FROM card_tokens `
 
 // readCard returns the zero card if the account has none.
 func readCard(ctx context.Context, tx store.Tx, account string) (card, error) {
-	c, err := db.Row[card](ctx, tx, "read a saved card", selectCards+`AND account = $1`, account)
+	c, err := db.Row[card](ctx, tx, "read a saved card", selectCards+`WHERE account = $1`, account)
 	if errors.Is(err, store.ErrNotFound) {
 		return card{}, nil
 	}
@@ -70,10 +71,13 @@ func (s *service) saveCard(ctx context.Context, tx store.Tx, l link, token strin
 	if err := s.recordCardEnd(ctx, tx, l.Account); err != nil {
 		return err
 	}
+	if err := s.dropEndedCard(ctx, tx, l.Account); err != nil {
+		return err
+	}
 	if _, err := db.Exec(ctx, tx, "save a card", `INSERT INTO card_tokens (account, gateway, sealed, saved_at,
 		top_up_below, top_up_amount) VALUES ($1, $2, $3, $4, $5, $6)
 		ON CONFLICT (account) DO UPDATE SET gateway = excluded.gateway, sealed = excluded.sealed, saved_at = excluded.saved_at,
-			top_up_below = excluded.top_up_below, top_up_amount = excluded.top_up_amount, ended_at = NULL`,
+			top_up_below = excluded.top_up_below, top_up_amount = excluded.top_up_amount`,
 		l.Account, l.Gateway, sealed, s.Now(), int64(l.TopUpBelow), int64(l.Amount)); err != nil {
 		return err
 	}
@@ -88,8 +92,10 @@ func (s *service) removeCard(ctx context.Context, tx store.Tx, account string) e
 	if err := s.endCard(ctx, tx, account); err != nil {
 		return err
 	}
-	_, err := db.Exec(ctx, tx, "remove a saved card", `DELETE FROM card_tokens WHERE account = $1`, account)
-	return err
+	if _, err := db.Exec(ctx, tx, "remove a saved card", `DELETE FROM card_tokens WHERE account = $1`, account); err != nil {
+		return err
+	}
+	return s.dropEndedCard(ctx, tx, account)
 }
 
 // endCard announces the end of an account's card. It also withdraws the offers of earlier links, whose payment would
@@ -121,13 +127,19 @@ func (s *service) removeCardRoute(ctx context.Context, tx store.Tx, c *api.Call,
 const ofCustomer = `account IN (SELECT id FROM published.accounts WHERE customer = $1)`
 
 func exportCustomer(ctx context.Context, tx store.Tx, customer string) (any, error) {
-	cards, err := db.Rows[card](ctx, tx, "export saved cards", selectCards+`AND `+ofCustomer+` ORDER BY account`, customer)
-	return db.Column(cards, card.public), err
+	cards, err := db.Rows[card](ctx, tx, "export saved cards", selectCards+`WHERE `+ofCustomer+` ORDER BY account`, customer)
+	if err != nil {
+		return nil, err
+	}
+	ended, err := endedCards(ctx, tx, ofCustomer, customer)
+	return append(db.Column(cards, card.public), ended...), err
 }
 
 func eraseCustomer(ctx context.Context, tx store.Tx, customer string) error {
-	if _, err := db.Exec(ctx, tx, "erase saved cards", `DELETE FROM card_tokens WHERE `+ofCustomer, customer); err != nil {
-		return err
+	for _, table := range []string{"card_tokens", "ended_card_tokens"} {
+		if _, err := db.Exec(ctx, tx, "erase saved cards", `DELETE FROM `+table+` WHERE `+ofCustomer, customer); err != nil {
+			return err
+		}
 	}
 	_, err := db.Exec(ctx, tx, "close payment links", `UPDATE card_links SET save_card = false, checkout_url = '',
 		state = CASE WHEN state = 'open' THEN 'cancelled' ELSE state END WHERE `+ofCustomer, customer)
@@ -155,7 +167,7 @@ func (s *service) startRun(ctx context.Context, tx store.Tx, _ *api.Call, _ stru
 }
 
 func (s *service) run(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) error {
-	cards, err := db.Rows[card](ctx, tx, "list saved cards", selectCards+`AND account > $1 ORDER BY account LIMIT $2`, p.Checkpoint, cardsInStep)
+	cards, err := db.Rows[card](ctx, tx, "list saved cards", selectCards+`WHERE account > $1 ORDER BY account LIMIT $2`, p.Checkpoint, cardsInStep)
 	if err != nil {
 		return err
 	}

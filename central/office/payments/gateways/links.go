@@ -264,6 +264,7 @@ type CardChoice struct {
 // CardPayments is what an account has to do with cards.
 type CardPayments struct {
 	SavedCard *SavedCard    `json:"saved_card,omitempty"`
+	EndedCard *SavedCard    `doc:"A token that is kept unused, in case a termination is undone." json:"ended_card,omitempty"`
 	Links     []PaymentLink `doc:"The newest 50." json:"links,omitempty"`
 	Gateways  []CardChoice  `json:"gateways,omitempty"`
 	Invoices  []CardChoice  `json:"invoices,omitempty"`
@@ -296,6 +297,13 @@ func (s *service) overview(ctx context.Context, tx store.Tx, _ *api.Call, in byA
 		return choice
 	})
 	out.Invoices = db.Column(open, func(v invoices.Invoice) CardChoice { return CardChoice{ID: v.Number, Open: v.Open.String()} })
+	ended, err := endedCards(ctx, tx, `account = $1`, account.ID)
+	if err != nil {
+		return out, err
+	}
+	if len(ended) > 0 {
+		out.EndedCard = &ended[0]
+	}
 	saved, err := readCard(ctx, tx, account.ID)
 	if saved.Gateway != "" {
 		out.SavedCard = new(saved.public())

@@ -71,8 +71,7 @@ func (s *service) listers(ctx context.Context, tx store.Tx) ([]gateway, error) {
 	if err != nil {
 		return nil, err
 	}
-	withCards, err := db.Values[string](ctx, tx, "list gateways with saved cards",
-		`SELECT DISTINCT gateway FROM card_tokens WHERE ended_at IS NULL`)
+	withCards, err := db.Values[string](ctx, tx, "list gateways with saved cards", `SELECT DISTINCT gateway FROM card_tokens`)
 	return slices.DeleteFunc(all, func(g gateway) bool {
 		_, lists := s.provider(g).(provider.Lister)
 		return !lists || !s.admitted(g) || g.Disabled && !slices.Contains(withCards, g.ID)

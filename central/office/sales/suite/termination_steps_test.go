@@ -247,7 +247,7 @@ func (w *stepsWorld) endsAutomaticPayment(southerner testkit.User) {
 	})
 	w.Post("/v1/terminations/"+d.ID+"/close", nil, &d)
 	w.Equal("links that would save a card", change(`DELETE FROM card_links WHERE account = $1 AND save_card`), "0")
-	w.Want("closed 10.00 emigrates 0", d.State, d.Refund, d.Note, change(`DELETE FROM card_tokens WHERE account = $1 AND ended_at IS NULL`))
+	w.Want("closed 10.00 emigrates 0", d.State, d.Refund, d.Note, change(`DELETE FROM card_tokens WHERE account = $1`))
 }
 
 //meridian:deep

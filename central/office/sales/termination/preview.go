@@ -253,7 +253,7 @@ func (s *Service) withAccount(
 		Customer     string
 		Card, Served bool
 	}](ctx, tx, "read an ending account", `SELECT a.customer,
-			EXISTS (SELECT 1 FROM card_tokens AS k WHERE k.account = a.id AND k.ended_at IS NULL) AS card,
+			EXISTS (SELECT 1 FROM card_tokens AS k WHERE k.account = a.id) AS card,
 			EXISTS (SELECT 1 FROM published.subscriptions AS s WHERE s.account = a.id AND NOT s.terminated AND s.id <> ALL($2::TEXT[])) AS served
 		FROM published.accounts AS a WHERE a.id = $1`, account, ids)
 	if !row.Served {

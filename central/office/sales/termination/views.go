@@ -79,7 +79,7 @@ func View(r *console.Request, p *Preview, card *change.CostCard) templ.Component
 		facts = append(facts, web.Fact{Label: web.T(r, "Fee for leaving early"), Value: free, Hide: x.ExitFee == ""})
 	}
 	facts = append(append(facts, p.outcome(r)...), p.fact(r, web.T(r, "Credit limit withdrawn"), p.Credit),
-		web.Fact{Label: web.T(r, "Automatic payment"), Value: web.Text(web.T(r, "The saved card is removed.")), Hide: !p.Card})
+		web.Fact{Label: web.T(r, "Automatic payment"), Value: web.Text(web.T(r, "The saved card is no longer used.")), Hide: !p.Card})
 	notice := notFinal(r)
 	if p.Final {
 		notice = web.Notice(web.Info, "",

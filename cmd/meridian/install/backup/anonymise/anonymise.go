@@ -142,7 +142,7 @@ func statements() []string {
 		`DELETE FROM mass_keys`, `DELETE FROM mass_rows`, `DELETE FROM mass_changes`,
 		`DELETE FROM plan_forecast_rows`, `DELETE FROM plan_forecasts`,
 		`UPDATE agent_differences SET payer = NULL, note = ''`,
-		`UPDATE card_links SET checkout_url = ''`,
+		`UPDATE card_links SET checkout_url = ''`, `DELETE FROM ended_card_tokens`,
 		`UPDATE notification_recipients SET chat = NULL, link = ''`,
 		`UPDATE tickets SET subject = NULL, sender = NULL`,
 		`UPDATE ticket_messages SET sealed = NULL`,
