@@ -36,7 +36,7 @@ func listedRefusals() []listedRefusal {
 		{"late-payment", "already has a pause", after("late-payment")},
 		{"discount", "already has a discount", after("discount")},
 		{"outage", "is left to credit", nothingLost},
-		{"outage", "has already been credited", func(l *pairLine) bool { return after("outage")(l) && nothingLost(l) }},
+		{"outage", "has already been credited", func(l *pairLine) bool { return after("outage", "backdated-end")(l) && nothingLost(l) }},
 		{"payout", "only 0.00 can be paid out", func(l *pairLine) bool { return l.stoppedBy("no money") }},
 		{"handover", "paused within a period that is not refundable", func(l *pairLine) bool { return l.stoppedBy("pause") }},
 		{"handover", "unused days of an earlier plan", after("upgrade", "scheduled")},
