@@ -7,7 +7,7 @@ type costRange struct{ least, most amount }
 
 type costBounds struct {
 	plan, addOns map[day]costRange
-	credited     amount // by credit notes
+	credited     amount // by credit notes, less an exit fee
 	discounted   bool   // a day may cost a fifth less
 	rise         amount // that a version may add to a day
 	top          amount // the highest price of a day so far
@@ -98,7 +98,7 @@ func (l *pairLine) checkBounds(cost amount) {
 		most += plan.most + b.addOns[d].most
 	}
 	if l.pair.has("pause", "late-payment") { // paused days are refunded at the price that a credit note has left of them
-		most += b.credited * stopDays / amount(enteredOn-soldOn)
+		most += max(b.credited, 0) * stopDays / amount(enteredOn-soldOn)
 	}
 	if cost < least || cost > most {
 		l.failf("the line has cost %s, and its days are worth %s to %s", cost, least, most)

@@ -49,12 +49,12 @@ func (s *importedStatus) take(l *pairLine) {
 	s.sold(l)
 }
 
-// hasTwin is false where a timely end would come before the status. It is also false for a new price or a chargeback
-// during a pause: the twin has paid for August before its pause, and that period keeps its price and is served.
+// hasTwin is false where a timely end would come before the status. It is also false where it matters that the twin was
+// charged for August before its pause: that period keeps its price, is served after a chargeback, and runs during a bar.
 func (s *importedStatus) hasTwin(second *lineAction) bool {
-	repriced := s.on == august && (second.name == "version" || second.name == "discount")
+	charged := s.on == august && slices.Contains([]string{"version", "discount", "bar"}, second.name)
 	unpaid := s.name == "pause" && second.name == "late-payment"
-	return s.sold != nil && second.name != "backdated-end" && !repriced && !unpaid
+	return s.sold != nil && second.name != "backdated-end" && !charged && !unpaid
 }
 
 // importedPairs pairs each status with a second action. Such a line has no invoice to credit.
