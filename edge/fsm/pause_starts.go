@@ -7,8 +7,8 @@ import (
 	"meridian/internal/pure/feed"
 )
 
-// A pause that begins at an instant comes before that instant's plan change, and before the end of another pause.
-// Otherwise the service would run, and be charged, for no time at all.
+// A pause that begins at an instant comes before that instant's renewal and plan change, and before the end of another
+// pause. Otherwise the service would run, and be charged, for no time at all.
 
 type pauseStart struct {
 	subscription string
@@ -34,6 +34,11 @@ func (s *State) indexPauseStart(o *order, waits bool) {
 		s.pauseStarts = map[pauseStart][]string{}
 	}
 	s.pauseStarts[key] = ids
+}
+
+// pausesAt reports whether an order waits to pause a subscription at an instant.
+func (s *State) pausesAt(sub *Subscription, at int64) bool {
+	return s.Level >= command.LevelPaidPause && len(s.pauseStarts[pauseStart{sub.ID, at}]) > 0
 }
 
 // beginDuePauses carries out the waiting orders that pause a subscription at an instant.

@@ -236,3 +236,18 @@ func TestNothingIsChargedBetweenTwoPausesThatMeet(t *testing.T) {
 	r.passTo(t0 + 41*day)
 	r.want("the rest of the period", r.sum(journal.KindRecurring), 20*eur)
 }
+
+// Without a spread, the renewals are due in the second in which the pause begins.
+func TestAPauseComesBeforeTheRenewalsOfItsInstant(t *testing.T) {
+	for _, late := range []int64{0, 3 * 3600} {
+		r := withAddOn(t, 1000*eur, nil)
+		from := instant(t, "UTC", "2027-08-01")
+		r.pause("trip", from, instant(t, "UTC", "2027-08-06"))
+		r.passTo(from - 1)
+		r.entries = nil
+		r.tick(1 + late)
+		r.tick(5)
+		r.want("the service", r.blocked(), feed.BlockedPaused)
+		r.want("the fees of August", r.sum(journal.KindRecurring), money.Amount(0))
+	}
+}

@@ -26,6 +26,10 @@ func (s *State) postponed(sub *Subscription, p *contract.Plan, now int64) bool {
 	if !ok || due > now || due == sub.Contract.Bought {
 		return false
 	}
+	if s.pausesAt(sub, due) {
+		s.wakeRenewal(sub, now+1)
+		return true
+	}
 	if window := s.Policy.RenewalSpread; window > 0 {
 		if at := due + int64(spread(sub.ID))%window; at > now {
 			s.wakeRenewal(sub, at)
