@@ -256,6 +256,10 @@ func (s *State) hadBefore(sub *Subscription, a *tariff.Allowance) bool {
 	if a.Shared == nil {
 		return slices.Contains(sub.seldom().had, a.Name)
 	}
+	closed := func(b *balance.Bucket) bool { return b.Made != nil && b.Made.Pool == closedPool+a.Shared.Pool }
+	if slices.ContainsFunc(s.bucketsOf(sub.Account), closed) {
+		return true
+	}
 	return slices.ContainsFunc(s.subscriptionsOf(sub.Account), func(x *Subscription) bool { return slices.Contains(x.seldom().had, a.Name) })
 }
 

@@ -3,6 +3,7 @@ package fsm
 import (
 	"math"
 	"slices"
+	"strings"
 
 	"meridian/edge/balance"
 	"meridian/edge/command"
@@ -141,6 +142,7 @@ func (s *State) closeSubscription(sub *Subscription) {
 		if n := b.Available(); n > 0 {
 			s.lapse(b, sub.ID, n)
 		}
+		s.closePool(b)
 	}
 	s.emit(journal.Entry{Kind: journal.KindClosed, Account: sub.Account, Subscription: sub.ID})
 	s.forgetSubscription(sub)
@@ -154,6 +156,25 @@ func (s *State) closeSubscription(sub *Subscription) {
 			s.settle(b)
 		}
 	}
+}
+
+// closedPool, followed by a pool's name, is the pool of a bucket that has ended with its account's last subscription.
+// The tab keeps it apart from the names that plans use.
+const closedPool = "\tclosed/"
+
+func isClosedPool(b *balance.Bucket) bool { return strings.HasPrefix(b.Made.Pool, closedPool) }
+
+// closePool keeps a later subscription from using a pool's bucket. The centre takes back whatever it would be given.
+func (s *State) closePool(b *balance.Bucket) {
+	if s.Level < command.LevelContinued || b.Made.Pool == "" || isClosedPool(b) {
+		return
+	}
+	s.beforeBucket(b)
+	b.Made.Pool, b.Allowance = closedPool+b.Made.Pool, 0
+	if !b.Over(s.seconds()) {
+		b.Expires = s.seconds()
+	}
+	s.sortBuckets(b)
 }
 
 // applyGone leaves out what the feed once told of a subscription that this region does

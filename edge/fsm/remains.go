@@ -190,14 +190,19 @@ func (s *State) inheritPools(sub *Subscription, o *version) {
 	kept := len(r.Volume)
 	for i := range o.Allowances {
 		a := &o.Allowances[i]
-		b := s.allowanceBucket(sub, a)
 		k := slices.IndexFunc(r.Volume, func(x heldVolume) bool {
-			return b != nil && x.Allowance == b.Made.Pool && x.Until == b.Expires
+			return a.Shared != nil && x.Allowance == a.Shared.Pool && (x.Until == 0 || x.Until > s.seconds())
 		})
-		if k >= 0 {
-			s.inheritPeriod(sub, b, r.Volume[k].Left, r.Volume[k].Used)
-			r.Volume = slices.Delete(r.Volume, k, k+1)
+		if k < 0 {
+			continue
 		}
+		switch x, b := r.Volume[k], s.allowanceBucket(sub, a); {
+		case b == nil && a.Every == nil:
+			s.inheritPack(sub, o, o, a, x)
+		case b != nil && b.Expires == x.Until:
+			s.inheritPeriod(sub, b, x.Left, x.Used)
+		}
+		r.Volume = slices.Delete(r.Volume, k, k+1)
 	}
 	if len(r.Volume) < kept {
 		s.dropRecord(poolsRecord + sub.Account)

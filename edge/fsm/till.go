@@ -112,6 +112,9 @@ func (s *State) purse(x *charging.Bucket, b *balance.Bucket, sub *Subscription, 
 	if b.Made == nil || b.Made.Allowance == "" {
 		return b.Unit == journal.Unit(o.Currency)
 	}
+	if isClosedPool(b) {
+		return false
+	}
 	for i := range o.Allowances {
 		a := &o.Allowances[i]
 		if a.Name != b.Made.Allowance && (a.Shared == nil || a.Shared.Pool != b.Made.Pool) || (a.Shared != nil) != (b.Made.Pool != "") || b.Unit != unitOf(o, a) {

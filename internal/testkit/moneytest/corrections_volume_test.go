@@ -129,6 +129,32 @@ func TestACorrectedServiceKeepsItsVolumeAndItsCard(t *testing.T) {
 	w.verify()
 }
 
+// The plan is free, and has a pool of 10.00 a month.
+func TestACustomerWhoComesBackHasThePoolAgain(t *testing.T) {
+	t.Parallel()
+	w := newFeeWorld(t, correctedSale.at(10, 0))
+	w.post("/v1/offerings", speedPlan("family", 10, "0.00, "+calendarMonth,
+		"usage: [{name: extra, tax: STD, unit: events, rates: [{price: 0.50}]}]\n"+
+			"allowances: [{name: group, unit: money, amount: 10, every: month, anchor: calendar, shared: {pool: all}}]\n"))
+	l := &slipLine{client: w.client(), id: "back"}
+	l.join(false)
+	w.moveTo(correctedSale.at(11, 0))
+	before := l.balance(l.id)
+	l.sell("family", "")
+	w.moveTo(mistakeDay.at(12, 0))
+	ends("")(l)
+	w.moveTo((mistakeDay + 3).at(12, 0))
+	l.connect("family", "again", "")
+	for _, on := range []day{mistakeDay + 8, august + 5} {
+		w.moveTo(on.at(12, 0))
+		if pool := l.balance(l.id) - before; pool.String() != "10.00" {
+			t.Errorf("on %s the pool has %s, want 10.00", on, pool)
+		}
+	}
+	w.must(l.err)
+	w.verify()
+}
+
 func (l *slipLine) hasCard() bool {
 	var cards struct {
 		Saved *struct{} `json:"saved_card"`

@@ -129,7 +129,9 @@ func (l *storyLine) correctMistake(storyStep) string {
 	if made.Successor != "" {
 		l.service, l.shown, l.order = made.Successor, storyService{}, nil
 	}
-	if x.mistake != "pause" && !l.s.anyPlan(hasMinimum) { // a minimum is charged like usage
+	// Exception: an allowance of money counts in the balance, and comes back with the service.
+	returns := x.mistake == "termination" && strings.Contains(l.s.extra.allowance, "unit: money")
+	if x.mistake != "pause" && !returns && !l.s.anyPlan(hasMinimum) { // a minimum is charged like usage
 		l.expectCost("the correction's preview", shown.Card.Total)
 	}
 	return fmt.Sprint("Correct: ", request, ".")
