@@ -204,7 +204,7 @@ func (s *service) checkGatewaySince(ctx context.Context, r *jobs.Run, g gateway,
 // cardHolders returns the accounts of a gateway's saved cards, by token.
 func (s *service) cardHolders(ctx context.Context, gateway string) (map[string]string, error) {
 	cards, err := store.Read(ctx, s.Reports, "cards.holders", func(ctx context.Context, tx store.Tx) ([]card, error) {
-		return db.Rows[card](ctx, tx, "list saved cards", selectCards+`AND gateway = $1`, gateway)
+		return db.Rows[card](ctx, tx, "list saved cards", selectCards+`WHERE gateway = $1`, gateway)
 	})
 	holders := make(map[string]string, len(cards))
 	for _, c := range cards {
