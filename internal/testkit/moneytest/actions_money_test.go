@@ -89,7 +89,7 @@ func payOut(t *turn) string {
 	if t.try("/v1/payouts", object{"account": t.id, "amount": most + t.coin, "reason": "asked for"}, nil) {
 		t.err = fmt.Errorf("%s was paid out, and only %s is payable", most+t.coin, most)
 	}
-	if most = t.account.leastPayable(); most == 0 {
+	if most = t.leastPayable(); most == 0 {
 		return "ask for a payout in vain"
 	}
 	sum := t.upTo(most)
@@ -106,7 +106,7 @@ func transfer(t *turn) string {
 	}
 	sum := t.upTo(most)
 	cash := min(sum, t.account.payable())
-	if cash > t.account.leastPayable() {
+	if cash > t.leastPayable() {
 		return ""
 	}
 	t.world.open(t.client, t.other)
