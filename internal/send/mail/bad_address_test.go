@@ -51,8 +51,15 @@ func TestOnlyABounceOfTheAddressBlamesIt(t *testing.T) {
 		{"5.4.4", "X-Postfix; Name service error for name=relay.example.net type=A: Host not found"}: false,
 		{"5.0.0", "smtp; 550 Administrative prohibition"}:                                            false,
 		{"5.7.26", "smtp; 550 5.7.26 DMARC"}:                                                         false,
-		{"5.2.2", ""}:                                                                                false,
-		{"4.1.1", "smtp; 450 user unknown"}:                                                          false,
+		{"5.0.0", "smtp; 550-5.1.1 The email account that you tried to reach does not exist"}:        true,
+		{"5.0.0", "smtp; 550 5.7.1 No such user"}:                                                    false,
+		{"5.0.0", "smtp; 554 delivery error: dd This user doesn't have a yahoo.com account"}:         true,
+		{"5.4.1", "smtp; 550 5.4.1 Recipient address rejected: Access denied. AS(201806281)"}:        true,
+		{"5.4.1", "smtp; 550 5.4.1 No answer from host"}:                                             false,
+		{"5.4.4", "Name service error for name=example.org type=MX: Host not found, try again"}:      false,
+		{"5.4.4", "Name service error for name=example.org type=A: Host found but no data record"}:   false,
+		{"5.2.2", ""}:                       false,
+		{"4.1.1", "smtp; 450 user unknown"}: false,
 	} {
 		if got := mail.BlamesAddress("Anna@example.org", c[0], c[1]); got != want {
 			t.Errorf("%q: got %t", c, got)

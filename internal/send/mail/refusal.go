@@ -11,7 +11,7 @@ import (
 
 var (
 	// enhancedCode finds the subject and the detail of a status code such as 5.1.1 (RFC 3463).
-	enhancedCode = regexp.MustCompile(`\b[45]\d\d "?#?[45]\.(\d{1,3}\.\d{1,3})\b`)
+	enhancedCode = regexp.MustCompile(`\b[45]\d\d[ -]"?#?[45]\.(\d{1,3}\.\d{1,3})\b`)
 	// ofRecipient leaves out 1.7 and 1.8, which are about the sender, and private codes such as Microsoft's 2.252.
 	ofRecipient = regexp.MustCompile(`^(1\.([0-46]|10)|2\.[0-4])$`)
 	// ofContent is a message that is too large, or whose content cannot be converted.
