@@ -31,7 +31,7 @@ import (
 
 // Events. The data of each has gateway.
 const (
-	EventDeclined    events.Kind = "card.declined" // an automatic payment; data: reason, number (of the invoice)
+	EventDeclined    events.Kind = "card.declined" // an automatic payment; data: reason, number (of the invoice), final
 	EventCardSaved   events.Kind = "card.saved"
 	EventCardRemoved events.Kind = "card.removed"
 )

@@ -77,7 +77,7 @@ func (s *service) apply(ctx context.Context, tx store.Tx, gateway string, in pro
 		return err
 	}
 	if in.Kind == provider.Declined {
-		return s.decline(ctx, tx, l, in.Reason)
+		return s.decline(ctx, tx, l, in.Reason, in.Final)
 	}
 	all, err := db.Rows[notice](ctx, tx, "read a payment's notices", selectNotices+`WHERE payment = $1 AND gateway = $2
 		ORDER BY received_at, kind, id`, in.Payment, gateway)
@@ -143,7 +143,7 @@ func refused(err error) bool {
 }
 
 // decline ends an automatic payment. A payment link stays open, so that the payer can try another card.
-func (s *service) decline(ctx context.Context, tx store.Tx, l link, reason string) error {
+func (s *service) decline(ctx context.Context, tx store.Tx, l link, reason string, final bool) error {
 	if l.State != stateOpen {
 		return nil
 	}
@@ -156,8 +156,17 @@ func (s *service) decline(ctx context.Context, tx store.Tx, l link, reason strin
 	if err := setState(ctx, tx, l.ID, stateDeclined, reason); err != nil {
 		return err
 	}
-	return s.Events.Emit(ctx, tx, events.Event{Kind: EventDeclined, Account: l.Account, Amount: l.Amount, Currency: l.Currency,
-		Data: map[string]string{"gateway": l.Gateway, "reason": reason, "number": l.InvoiceNumber}})
+	data := map[string]string{"gateway": l.Gateway, "reason": reason, "number": l.InvoiceNumber}
+	saved, err := readCard(ctx, tx, l.Account)
+	if err == nil && final && saved.Account != "" && !saved.SavedAt.After(l.CreatedAt) { // a newer card is not at fault
+		data["final"] = "true"
+		err = s.removeCard(ctx, tx, l.Account)
+	}
+	if err != nil {
+		return err
+	}
+	declined := events.Event{Kind: EventDeclined, Account: l.Account, Amount: l.Amount, Currency: l.Currency, Data: data}
+	return s.Events.Emit(ctx, tx, declined)
 }
 
 // CardNoticeKey names a notice.

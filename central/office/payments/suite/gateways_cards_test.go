@@ -31,6 +31,7 @@ func TestCardPayments(t *testing.T) {
 	step(t, f.World, "Paymob", func(*testing.T) { f.paymob() })
 	step(t, f.World, "pages and the test gateway", func(*testing.T) { f.pages() })
 	step(t, f.World, "automatic payments", func(*testing.T) { f.automatic() })
+	step(t, f.World, "a stolen card", func(*testing.T) { f.stolen() })
 	step(t, f.World, "top-ups", func(*testing.T) { f.topUps() })
 	step(t, f.World, "production", func(*testing.T) { f.production() })
 }
@@ -248,6 +249,22 @@ func (f cardsWorld) automatic() {
 			f.T.Errorf("the card was charged %d times", len(f.api.charges))
 		}
 	})
+}
+
+func (f cardsWorld) stolen() {
+	f.account("robbed", "EUR")
+	_, hosted := f.checkout("robbed", body{"gateway": "stripe", "invoice": f.issue("robbed", 10), "save_card": true})
+	f.stripe(succeeded, intent("pi_robbed", hosted, 1000, "eur"))
+	f.api.with(func() { f.api.next = "stolen" })
+	for range 2 {
+		f.issue("robbed", 30)
+		f.Pass(96 * time.Hour)
+		f.chargeCards()
+	}
+	f.want("robbed", "-60.00 30.00 30.00")
+	if cards := f.cards("robbed"); cards.SavedCard != nil || len(cards.Links) != 2 || cards.Links[0].Reason != "stolen_card" {
+		f.T.Errorf("want one attempt, and no card after it: %+v", cards)
+	}
 }
 
 func (f cardsWorld) production() {

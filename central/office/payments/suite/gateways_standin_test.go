@@ -30,7 +30,7 @@ type standIn struct {
 	charges  map[string]body // by idempotency key
 	events   []body          // the newest first
 	least    map[string]int  // in minor units, by currency
-	next     string          // the next new charge: "decline", "processing", or "lose" the answer; "drop" lasts
+	next     string          // the next new charge: "decline", "stolen", "processing", or "lose" the answer; "drop" lasts
 
 	// YooKassa
 	objects  map[string]body // by path
@@ -133,6 +133,10 @@ func (s *standIn) charge(key string, form url.Values) (int, body) {
 	}
 	if s.next = ""; fate == "decline" {
 		return http.StatusPaymentRequired, body{"error": body{"type": "card_error", "code": "card_declined", "decline_code": "insufficient_funds"}}
+	}
+	if fate == "stolen" {
+		return http.StatusPaymentRequired, body{"error": body{"type": "card_error", "code": "card_declined",
+			"decline_code": "stolen_card", "advice_code": "do_not_try_again"}}
 	}
 	if s.charges[key] == nil {
 		s.charges[key] = body{"id": fmt.Sprint("pi_auto", len(s.charges)), "status": cmp.Or(strings.TrimPrefix(fate, "lose"), "succeeded"),

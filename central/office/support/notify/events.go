@@ -29,7 +29,7 @@ func followed() []events.Kind {
 		invoices.EventIssued, observe.PaymentReceived, observe.OrderExecuted, events.ServiceSuspended,
 		events.ServiceResumed, events.PauseStarted, events.PauseEnded, events.ServiceCorrected,
 		"collection.step", "collection.restored", "balance.low", "balance.short", "usage.threshold", "price.changed",
-		"plan.retiring", "plan.altered", "plan.kept", "account.overdue", "balance.used_up",
+		"plan.retiring", "plan.altered", "plan.kept", "account.overdue", "balance.used_up", "card.declined",
 	}
 }
 
@@ -40,6 +40,8 @@ func topicOf(e *events.Event) *topic {
 	switch {
 	case e.Kind == "collection.step":
 		name = "collection." + e.Data["action"]
+	case e.Kind == "card.declined" && e.Data["final"] != "":
+		name = "card.stopped"
 	case e.Kind == invoices.EventIssued && e.Data["kind"] == string(invoices.KindCreditNote):
 		name = "invoice.credit_note"
 	case e.Kind == observe.OrderExecuted && e.Data["action"] == string(feed.ActionChange):

@@ -56,6 +56,7 @@ var ofEvents = []topic{
 	{"invoice.issued", ordinary, messageLife, "number amount amount_due due earlier"},
 	{"invoice.credit_note", ordinary, messageLife, "number amount"},
 	{"payment.received", immediate, messageLife, "amount"},
+	{"card.stopped", ordinary, messageLife, "amount"},
 	{"balance.low", ordinary, warningLife, "threshold"},
 	{"balance.short", ordinary, warningLife, "amount fee due"},
 	{"balance.used_up", ordinary, warningLife, "login plan"},

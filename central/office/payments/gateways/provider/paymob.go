@@ -53,6 +53,16 @@ const paymobExpiry = 3600
 
 func (p Paymob) url(path string) string { return cmp.Or(p.APIURL, "https://accept.paymob.com") + path }
 
+// checkout is the payment page that Paymob documents for the country of the API's address.
+func (p Paymob) checkout() string {
+	for api, country := range map[string]string{"accept": "eg", "uae": "uae", "oman": "om", "ksa": "ksa"} {
+		if strings.TrimSuffix(p.url(""), "/") == "https://"+api+".paymob.com" {
+			return "https://" + country + ".checkout.paymob.com/"
+		}
+	}
+	return p.url("/unifiedcheckout/")
+}
+
 // Open creates an intention. The payer needs a phone number. A missing name or e-mail address is sent as NA.
 func (p Paymob) Open(ctx context.Context, o Order) (Session, error) {
 	var out struct {
@@ -69,7 +79,7 @@ func (p Paymob) Open(ctx context.Context, o Order) (Session, error) {
 		"special_reference": o.ID, "notification_url": o.WebhookURL, "redirection_url": o.ReturnURL, "expiration": paymobExpiry,
 	}, &out, "Authorization", "Token "+p.SecretKey)
 	query := url.Values{"publicKey": {p.PublicKey}, "clientSecret": {out.Secret}}
-	session := Session{Ref: out.Order.String(), URL: p.url("/unifiedcheckout/?" + query.Encode())}
+	session := Session{Ref: out.Order.String(), URL: p.checkout() + "?" + query.Encode()}
 	if p.APIKey != "" {
 		session.ID = session.Ref
 	}

@@ -126,6 +126,7 @@ type Notice struct {
 	Currency money.Currency
 	Token    string // stands for the saved card
 	Reason   string // the gateway's code for a decline
+	Final    bool   // the declined card must not be charged again
 
 	// Only a Lister sets these.
 	Card        string // the token of the saved card that paid

@@ -98,6 +98,13 @@ type stripeError struct {
 	Type        string `json:"type"`
 	Code        string `json:"code"`
 	DeclineCode string `json:"decline_code"`
+	AdviceCode  string `json:"advice_code"`
+}
+
+// final reports whether the issuer wants no further charge of the card. Not every issuer gives advice.
+func (e stripeError) final() bool {
+	return e.AdviceCode == "do_not_try_again" || slices.Contains([]string{"stolen_card", "lost_card", "pickup_card",
+		"incorrect_number", "revocation_of_authorization", "revocation_of_all_authorizations"}, e.reason())
 }
 
 func (e stripeError) reason() string { return cmp.Or(e.DeclineCode, e.Code, e.Type) }
@@ -166,7 +173,7 @@ func (s Stripe) Charge(ctx context.Context, o Order, token string) (Notice, erro
 	})
 	switch {
 	case status == http.StatusPaymentRequired, status == http.StatusBadRequest && out.Error.Type == "invalid_request_error":
-		return Notice{Kind: Declined, Ref: o.ID, Reason: out.Error.reason()}, nil
+		return Notice{Kind: Declined, Ref: o.ID, Reason: out.Error.reason(), Final: out.Error.final()}, nil
 	case err != nil:
 		return Notice{}, err
 	}
@@ -195,7 +202,8 @@ func (s Stripe) outcome(intent *stripeObject, order string) (Notice, error) {
 	case intent.Status == "processing":
 		return Notice{}, nil
 	case intent.Status != "succeeded":
-		return Notice{Kind: Declined, Ref: order, Reason: cmp.Or(intent.LastError.reason(), intent.Status)}, nil
+		why := intent.LastError
+		return Notice{Kind: Declined, Ref: order, Reason: cmp.Or(why.reason(), intent.Status), Final: why.final()}, nil
 	case !intent.Live && !s.AllowTest:
 		return Notice{Kind: Declined, Ref: order, Reason: "test_mode"}, nil
 	}
@@ -312,7 +320,7 @@ func (s Stripe) noticeOf(e *stripeEvent) (Notice, error) {
 	case "payment_intent.succeeded":
 		return o.notice(Paid, o.ID, o.ID, o.AmountReceived)
 	case "payment_intent.payment_failed":
-		return Notice{Kind: Declined, Ref: o.Metadata.Order, Reason: o.LastError.reason()}, nil
+		return Notice{Kind: Declined, Ref: o.Metadata.Order, Reason: o.LastError.reason(), Final: o.LastError.final()}, nil
 	case "refund.created", "refund.updated", "refund.failed", "charge.refund.updated":
 		kinds := map[string]Kind{"succeeded": Refund, "failed": Reinstated, "canceled": Reinstated}
 		if kind := kinds[o.Status]; kind != "" {

@@ -79,6 +79,7 @@ func topicName(ctx context.Context, topic string) string {
 		"outage.started": web.Mark("An outage has begun"), "outage.ended": web.Mark("An outage is over"),
 		"plan.retiring": web.Mark("A plan will be replaced"), "plan.kept": web.Mark("The plan stays after all"),
 		"service.corrected": web.Mark("A mistake was corrected"),
+		"card.stopped":      web.Mark("Automatic payments have stopped"),
 		"plan.altered":      web.Mark("A mass change alters the service"),
 		"collection.remind": web.Mark("Debt: reminder"), "collection.late_fee": web.Mark("Debt: late fee"),
 		"collection.slow_down": web.Mark("Debt: speed reduced"),
