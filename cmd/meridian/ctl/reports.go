@@ -32,8 +32,9 @@ func (c *ctl) reports() *cobra.Command {
 // reportFlags adds the flags of a reports.ReportQuery, and returns those that were given.
 func reportFlags(cmd *cobra.Command) func() map[string]string {
 	usage := map[string]string{
-		"period": "the `name` of a period: this_month (the default), last_month, yesterday, last_week, last_30_days, this_year or last_12_months",
-		"from":   "the first `day`, as YYYY-MM-DD", "through": "the last `day`, included (default: the end of the first day's month)",
+		"period": "the `name` of a period: this_month (the default), last_month, yesterday, last_week, last_30_days, " +
+			"this_quarter, last_quarter, this_year or last_12_months",
+		"from": "the first `day`, as YYYY-MM-DD", "through": "the last `day`, included (default: the end of the first day's month)",
 		"by": "the `dimensions` to group by, such as region,month", "sort": "the `column` to sort by; a leading - reverses the order",
 		"nonzero": "only the rows where this `measure` is not zero",
 		"fields":  "only these `values` of own fields, such as floor=3&port=7",

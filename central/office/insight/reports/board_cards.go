@@ -110,7 +110,12 @@ func (b *board) branchColumns() []web.Column[string] {
 	whole := func(measure string) func(slice) string {
 		return func(s slice) string { return b.number(b.sum(s, measure), 0) }
 	}
-	churn := func(s slice) string { return web.LTR(b.r, web.Plain(b.number(b.sum(s, "churn_rate"), 1))+"%") }
+	churn := func(s slice) string {
+		if b.sum(s, "opening").Sign() == 0 {
+			return web.None
+		}
+		return web.LTR(b.r, web.Plain(b.number(b.sum(s, "churn_rate"), 1))+"%")
+	}
 	return []web.Column[string]{
 		{Title: web.T(b.r, "Branch"), Cell: b.branchCell},
 		column(web.T(b.r, "Customers"), func(id string) slice { return base(id, b.month(0)) }, b.customersLink, whole("closing")),

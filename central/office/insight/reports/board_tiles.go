@@ -78,9 +78,12 @@ func (b *board) churnTile() web.Tile {
 		Value: b.number(b.sum(shown, "churn_rate"), 1), Unit: "%", Href: b.link(shown, "churn"),
 		Trend: trendOf(b.Months[:len(b.Months)-ago], func(m string) float64 { return height(rate(m)) }),
 	}
-	if b.period.long {
+	switch had := func(s slice) bool { return b.sum(s, "opening").Sign() > 0 }; {
+	case !had(shown):
+		t.Value, t.Unit = web.None, ""
+	case b.period.long:
 		t.Note = web.T(b.r, "of the customers at its start")
-	} else {
+	case had(base(b.branch, b.month(ago+1))):
 		t.Change = b.change(difference(rate(b.month(ago)), rate(b.month(ago+1))), 1, "", -1)
 		t.Note = web.T(b.r, "points in a month")
 	}

@@ -17,6 +17,8 @@ import (
 	"meridian/central/office/kit/feature"
 	"meridian/internal/format/parquetfile"
 	"meridian/internal/format/tabular"
+	"meridian/internal/web"
+	"meridian/internal/web/lang"
 )
 
 const (
@@ -29,6 +31,7 @@ type runRequest struct {
 	Format string `default:"json" enum:"json,csv,xlsx,parquet" json:"-" query:"format"`
 	Limit  int    `doc:"The most rows. JSON has at most 1000 in a page. A ranking has 100 by default." json:"-" maximum:"100000" minimum:"1" query:"limit"`
 	After  int    `doc:"The value of next in the previous page's response." json:"-" maximum:"100000000" minimum:"0" query:"after"`
+	Lang   string `doc:"Gives CSV and XLSX the columns and titles of the console in this language, in place of names." json:"-" maxLength:"20" query:"lang"`
 	ReportQuery
 }
 
@@ -40,6 +43,7 @@ func (s *Service) serve(ctx context.Context, c *api.Call, in runRequest) (api.Fi
 		return api.File{}, err
 	}
 	if p.offset = in.After; in.Format != "json" {
+		p.language = in.Lang
 		file, _, err := s.export(ctx, p, in.Format, in.Limit, c.From)
 		return file, err
 	}
@@ -87,7 +91,7 @@ func (s *Service) export(ctx context.Context, p *plan, format string, limit int,
 		return s.env.Core.Access.Record(ctx, tx, access.Audit{Operator: p.user.Login, From: from, Action: "export", Object: "report/" + p.name,
 			Before: []byte("null"), After: []byte(after)})
 	})
-	file := r.file(format)
+	file := r.file(format, p.language)
 	if s.env.Sandbox != nil {
 		file.Name = "sample_" + file.Name
 	}
@@ -95,9 +99,21 @@ func (s *Service) export(ctx context.Context, p *plan, format string, limit int,
 }
 
 // file has the rows without totals, so that a sum over it is right. The last column repeats the incomplete regions.
-func (r *ReportResult) file(format string) api.File {
+// With a language, a CSV or XLSX file has the order and the titles of the page.
+func (r *ReportResult) file(format, language string) api.File {
+	asPage, all := language != "" && format != "parquet", r.Columns
+	if asPage {
+		texts := slices.DeleteFunc(slices.Clone(all), func(c ReportColumn) bool { return c.Type != textKind })
+		all = append(texts, (&view{ReportResult: r}).measures()...)
+	}
 	var columns []parquetfile.Column
-	for _, c := range r.Columns {
+	titles := map[string]string{}
+	for _, c := range all {
+		if c.Type != textKind {
+			words := lang.Of(language)
+			titles[c.Name] = words.Text(string(textContext), c.Title)
+			titles[previousPrefix+c.Name] = titles[c.Name] + ": " + words.Text(string(textContext), web.Mark("Previous period"))
+		}
 		columns = append(columns, parquetfile.Column{Name: c.Name, Type: c.parquetType()})
 		if r.PreviousFrom != "" && c.Type != textKind {
 			columns = append(columns, parquetfile.Column{Name: previousPrefix + c.Name, Type: c.parquetType()})
@@ -111,6 +127,9 @@ func (r *ReportResult) file(format string) api.File {
 		cells := db.Column(table.Header, func(name string) string { return item[name] })
 		cells[len(cells)-1] = gaps
 		table.Rows = append(table.Rows, cells)
+	}
+	if asPage {
+		table.Header = db.Column(table.Header, func(name string) string { return cmp.Or(titles[name], name) })
 	}
 	file := api.File{Name: r.Name + "_" + r.From + "_" + r.Through + "." + format, MediaType: "text/csv; charset=utf-8", Write: table.WriteCSV}
 	switch format {

@@ -112,7 +112,24 @@ func scheduleOptions(ctx context.Context) []web.Option {
 		{Value: "weekly", Label: web.T(ctx, "Every Monday")}, {Value: "monthly", Label: web.T(ctx, "On the first of each month")}}
 }
 
+// newPeriod is the name of the field Period in a form that is shown with dates. So a choice there can replace them.
+const newPeriod = "new_period"
+
+// settlePeriod returns the page's address with the newer one of a named period and dates, if its form has sent both.
+func settlePeriod(r *console.Request) string {
+	switch {
+	case r.Query(newPeriod) != "":
+		return web.Here(r, "period", r.Query(newPeriod), "from", "", "through", "", newPeriod, "")
+	case r.Query("period") != "" && r.Query("from")+r.Query("through") != "":
+		return web.Here(r, "period", "")
+	}
+	return ""
+}
+
 func reportPage(r *console.Request) error {
+	if address := settlePeriod(r); address != "" {
+		return r.Redirect(address, "")
+	}
 	info, q, err := requested(r)
 	if err != nil {
 		return err
@@ -124,7 +141,7 @@ func reportPage(r *console.Request) error {
 	route := web.Path("/v1/reports", info.Name)
 	// A link on another site must not use up the user's export limit.
 	if format := r.Query("export"); format != "" && r.HTTP.Header.Get("Sec-Fetch-Site") != "cross-site" {
-		return r.Relay(q.url(route, "format", format))
+		return r.Relay(q.url(route, "format", format, "lang", web.LocaleOf(r).Language))
 	}
 	v := &view{ReportResult: &ReportResult{}, query: q, later: r.Query("after") != ""}
 	v.customers, v.personal = r.Can(access.CustomersRead), r.Can(access.PersonalRead)
@@ -189,16 +206,17 @@ func (v *view) groupingFields(r *console.Request, info *ReportInfo) (first, seco
 func (v *view) filterFields(r *console.Request, info *ReportInfo) []web.Field {
 	q, branches := v.query, v.Branches
 	first, second := v.groupingFields(r, info)
-	values, unnamed := q.values(), web.T(r, "This month")
+	values, field := q.values(), "period"
+	periods := []web.Option{{Label: web.T(r, "This month")}}
 	if q.From+q.Through != "" {
-		unnamed = web.T(r, "These dates")
+		field = newPeriod
+		periods = []web.Option{{Label: web.T(r, "These dates")}, {Value: "this_month", Label: web.T(r, "This month")}}
 	}
-	periods := []web.Option{{Label: unnamed}}
-	for _, name := range []string{"last_month", "yesterday", "last_week", "last_30_days", "this_year", "last_12_months"} {
+	for name := range strings.FieldsSeq("last_month yesterday last_week last_30_days this_quarter last_quarter this_year last_12_months") {
 		periods = append(periods, web.Option{Value: name, Label: web.T(r, periodTitle(name))})
 	}
 	fields := []web.Field{
-		{Name: "period", Label: web.T(r, "Period"), Options: periods},
+		{Name: field, Label: web.T(r, "Period"), Options: periods},
 		{Name: "from", Label: web.T(r, "Or from"), Type: "date"}, {Name: "through", Label: web.T(r, "Through"), Type: "date"},
 		first, second,
 		{Name: "compare", Label: web.T(r, "Compare with"),

@@ -54,13 +54,19 @@ func periodTitle(name string) string {
 	return cmp.Or(map[string]string{
 		"last_month": web.Mark("Last month"), "yesterday": web.Mark("Yesterday"), "last_week": web.Mark("Last week"),
 		"last_30_days": web.Mark("Last 30 days"), "this_year": web.Mark("This year"),
-		"last_12_months": web.Mark("Last 12 months"),
+		"last_12_months": web.Mark("Last 12 months"), "this_quarter": web.Mark("This quarter"),
+		"last_quarter": web.Mark("Last quarter"),
 	}[name], web.Mark("This month"))
 }
 
 func namedPeriod(name string, today time.Time) period {
 	month := monthOf(today)
+	quarter := month.AddDate(0, -(int(month.Month())-1)%3, 0)
 	switch name {
+	case "this_quarter":
+		return period{quarter, quarter.AddDate(0, 3, 0)}
+	case "last_quarter":
+		return period{quarter.AddDate(0, -3, 0), quarter}
 	case "last_month":
 		return period{month.AddDate(0, -1, 0), month}
 	case "yesterday":

@@ -15,7 +15,7 @@ import (
 
 // ReportQuery is what a user asks of a report. The fields from Region on are filters.
 type ReportQuery struct {
-	Period  string `doc:"Used without from and through. Default: this_month." enum:"this_month,last_month,yesterday,last_week,last_30_days,this_year,last_12_months" json:"period,omitempty" query:"period"`
+	Period  string `doc:"Used without from and through. Default: this_month." enum:"this_month,last_month,yesterday,last_week,last_30_days,this_quarter,last_quarter,this_year,last_12_months" json:"period,omitempty" query:"period"`
 	From    string `doc:"The first day, as YYYY-MM-DD." json:"from,omitempty" maxLength:"20" query:"from"`
 	Through string `doc:"The last day. Default: the end of the first day's month." json:"through,omitempty" maxLength:"20" query:"through"`
 	By      string `doc:"The dimensions to group by, separated by commas, or none." json:"by,omitempty" maxLength:"100" query:"by"`
@@ -82,6 +82,8 @@ type plan struct {
 	scope         []string // the accounts of scoped facts; nil if there are no such facts
 
 	carried dayend.Carried // the sums that the facts start from
+
+	language string // of a file with the titles of the page
 }
 
 func (p *plan) byCustomer() bool { return p.uses("customer") }

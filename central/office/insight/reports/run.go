@@ -78,6 +78,9 @@ func (s *Service) run(ctx context.Context, p *plan) (*ReportResult, error) {
 		if len(out.Items) > p.limit {
 			out.Items, out.Next = out.Items[:p.limit], strconv.Itoa(p.offset+p.limit)
 		}
+		if err := s.completeARPU(ctx, tx, *p, c, out); err != nil {
+			return nil, err
+		}
 		if p.compare {
 			if err := s.addPrevious(ctx, tx, *p, c, out); err != nil {
 				return nil, err

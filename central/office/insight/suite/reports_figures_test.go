@@ -116,6 +116,8 @@ func TestReports(t *testing.T) {
 	t.Run("periods", w.testPeriods)
 	t.Run("access", w.testAccess)
 	t.Run("files", w.testFiles)
+	t.Run("the same everywhere", w.testSameEverywhere)
+	t.Run("the running month", w.testRunningMonth)
 	t.Run("dashboard", w.testDashboard)
 	t.Run("schedule", w.testSchedule) // it moves the clock
 }
@@ -216,6 +218,7 @@ func (w *reportsWorld) testPeriods(t *testing.T) {
 	for query, want := range map[string]string{
 		"":                                   "2025-03-01 2025-03-31 2025-02-01 2025-02-15 south",
 		"period=last_week&region=north":      "2025-03-03 2025-03-09 2025-02-24 2025-03-02",
+		"period=last_quarter":                "2024-10-01 2024-12-31 2024-07-01 2024-09-30",
 		"period=last_12_months":              "2024-03-01 2025-02-28 2023-03-01 2024-02-29 south",
 		"from=2024-12-01&through=2025-01-31": "2024-12-01 2025-01-31 2024-10-01 2024-11-30",
 		"through=2025-02-26":                 "2025-02-01 2025-02-26 2025-01-06 2025-01-31",
