@@ -72,8 +72,8 @@ func (s *Service) restore(ctx context.Context, tx store.Tx, accounts []string) e
 	return s.review(ctx, tx, accounts, false)
 }
 
-// restoreSettled is restore after money or a credit has arrived. A refund lifts no suspension: the service would be
-// charged again at once, and be in debt again.
+// restoreSettled is restore after money or a credit has arrived. A refund or a write-off lifts no suspension: the
+// service would be charged again at once, and be in debt again.
 func (s *Service) restoreSettled(ctx context.Context, tx store.Tx, accounts []string) error {
 	return s.review(ctx, tx, accounts, true)
 }
@@ -90,7 +90,7 @@ func (s *Service) review(ctx context.Context, tx store.Tx, accounts []string, se
 	}
 	if settled {
 		if _, err := db.Exec(ctx, tx, "note what settled a debt", `UPDATE collection_restrictions SET awaits_payment = $2
-			WHERE account = ANY($1::TEXT[]) AND pause <> ''`, ids, invoices.ByRefund(ctx)); err != nil {
+			WHERE account = ANY($1::TEXT[]) AND pause <> ''`, ids, invoices.WithoutPayment(ctx)); err != nil {
 			return err
 		}
 	}

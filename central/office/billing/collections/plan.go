@@ -56,7 +56,7 @@ type restriction struct {
 	SpeedKbps             int64
 	Pause                 string
 	Terminating           bool
-	AwaitsPayment         bool // the suspension's own refund has settled debt, which must not lift it
+	AwaitsPayment         bool // a write-off or the suspension's own refund has settled debt, which must not lift it
 }
 
 func (r restriction) none() bool { return r.SpeedKbps == 0 && r.Pause == "" && !r.Terminating }

@@ -81,7 +81,7 @@ func (s *Service) reviewFees(ctx context.Context, tx store.Tx, job *jobs.Job, p 
 		return err
 	}
 	p.Finished = true
-	ctx = access.WithAuthors(ctx, access.Authors{Author: job.CreatedBy}) // who entered the payment or the note
+	ctx = access.WithAuthors(ctx, access.Authors{}) // it is nobody's give-away
 	confirmed, err := entities.Confirmed(ctx, tx, entities.CreditNote)
 	if err != nil {
 		return err

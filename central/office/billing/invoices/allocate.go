@@ -42,7 +42,7 @@ func (s *Service) allocate(ctx context.Context, tx store.Tx, accounts []string, 
 	if err := p.readFunds(ctx, tx, accounts); err != nil {
 		return err
 	}
-	p.refunded = ByRefund(ctx)
+	p.refunded = byRefund(ctx)
 	for _, funds := range p.funds {
 		for _, f := range funds {
 			f.fresh = arrived[f.Source]
@@ -63,7 +63,7 @@ func (s *Service) observe(ctx context.Context, tx store.Tx, changes []observe.Ch
 		return nil
 	}
 	var accounts []string
-	arrived, mayShrink := map[string]bool{}, false
+	arrived, mayShrink, writesOff := map[string]bool{}, false, false
 	for i := range changes {
 		switch c := &changes[i]; c.Kind {
 		case observe.PaymentReceived:
@@ -72,10 +72,14 @@ func (s *Service) observe(ctx context.Context, tx store.Tx, changes []observe.Ch
 			if accounts, mayShrink = append(accounts, c.Account), true; c.Action == string(payments.DepositReleased) {
 				arrived[c.Movement] = true
 			}
+			writesOff = writesOff || c.Action == string(payments.WriteOff)
 		}
 	}
 	if len(accounts) == 0 {
 		return nil
+	}
+	if writesOff && len(arrived) == 0 {
+		ctx = context.WithValue(ctx, writingOff{}, true)
 	}
 	return s.allocate(ctx, tx, accounts, arrived, mayShrink)
 }

@@ -291,7 +291,7 @@ func (s *Service) WriteOff(ctx context.Context, tx store.Tx, v *Invoice, amount 
 	if err := s.adjust(ctx, tx, list); err != nil {
 		return 0, err
 	}
-	if err := s.Allocate(ctx, tx, accountsOf([]*Invoice{v})); err != nil {
+	if err := s.Allocate(context.WithValue(ctx, writingOff{}, true), tx, accountsOf([]*Invoice{v})); err != nil {
 		return 0, err
 	}
 	e := v.event(EventWrittenOff)

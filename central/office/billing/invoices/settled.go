@@ -72,5 +72,10 @@ func (v *Invoice) isCorrection() bool {
 // refunding marks the context of the credit notes for refunds.
 type refunding struct{}
 
-// ByRefund reports to a SettlementObserver whether a refund made the settlement.
-func ByRefund(ctx context.Context) bool { return ctx.Value(refunding{}) != nil }
+// writingOff marks the context of a write-off.
+type writingOff struct{}
+
+func byRefund(ctx context.Context) bool { return ctx.Value(refunding{}) != nil }
+
+// WithoutPayment reports to a SettlementObserver whether a refund or a write-off made the settlement.
+func WithoutPayment(ctx context.Context) bool { return byRefund(ctx) || ctx.Value(writingOff{}) != nil }

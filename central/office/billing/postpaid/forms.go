@@ -208,8 +208,10 @@ func submitAdjustment(v view, title string, taxes invoices.TaxCodes) (bool, erro
 		TaxCode: f.Get("tax_code"),
 	}
 	writeOff := in.Kind == string(payments.WriteOff)
-	if writeOff { // it has no tax, whatever the list shows
-		in.TaxCode = ""
+	suspended, next := web.Group(), ""
+	if writeOff {
+		in.TaxCode = "" // it has no tax, whatever the list shows
+		suspended, next = invoices.AfterWriteOff(v.Request, v.Param("id"), v.credit.Account)
 	}
 	switch {
 	case f.Failed():
@@ -218,7 +220,7 @@ func submitAdjustment(v view, title string, taxes invoices.TaxCodes) (bool, erro
 		if !v.Submit(v.route("adjustments"), in, nil) {
 			return false, nil
 		}
-		return true, v.Redirect(v.link("credit"), web.T(v, "The adjustment was booked."))
+		return true, v.Redirect(cmp.Or(next, v.link("credit")), web.T(v, "The adjustment was booked."))
 	}
 	after, sum := amountOf(cmp.Or(v.account.Balance, v.credit.Balance))+amount, v.money(in.Amount)
 	if payments.AdjustmentKind(in.Kind).IsDebit() {
@@ -227,7 +229,7 @@ func submitAdjustment(v view, title string, taxes invoices.TaxCodes) (bool, erro
 	label, effects := web.T(v, "Book {amount}", sum), []templ.Component{web.Facts(
 		web.Fact{Label: kindName(v, in.Kind), Value: web.Text(sum).WithNote(cmp.Or(in.Description, in.Reason))},
 		web.Fact{Label: web.T(v, "Tax code"), Value: web.Text(taxes.Label(in.TaxCode)), Hide: writeOff},
-		web.Fact{Label: web.T(v, "New balance"), Value: web.Text(v.money(after.String()))})}
+		web.Fact{Label: web.T(v, "New balance"), Value: web.Text(v.money(after.String()))}), suspended}
 	if !v.Within(access.BalancesAdjust, v.credit.Account, amount) {
 		label = web.T(v, "Send {amount} for approval", sum)
 		effects = append(effects, web.Notice(web.Warn, "", web.T(v, "This is above your limit of {amount}. It is booked only when a second person approves it.",

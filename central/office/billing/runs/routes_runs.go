@@ -48,7 +48,7 @@ type Run struct {
 	Accounts   int64      `doc:"How many accounts there are." json:"accounts"`
 	Done       int64      `doc:"How many accounts the run has looked at." json:"done"`
 	Invoices   int64      `doc:"Invoices and credit notes that were issued." json:"invoices"`
-	Held       int64      `doc:"Accounts whose invoice was held as a draft." json:"held"`
+	Held       int64      `doc:"Accounts whose invoice is held as a draft." json:"held"`
 	Failed     int64      `doc:"Accounts that could not be billed." json:"failed"`
 	Totals     []RunTotal `db:"-" doc:"The sum of the issued documents." json:"totals" nullable:"false"`
 	Incomplete []string   `doc:"Regions that may have more usage before until. It goes on the next invoice." json:"incomplete_regions,omitempty"`
@@ -193,14 +193,41 @@ func readRuns(ctx context.Context, tx store.Tx, condition string, args ...any) (
 			coalesce(j.state, '') AS job_state, coalesce(j.error, '') AS job_error
 		FROM unnest($1::TEXT[]) AS r (run) LEFT JOIN billing_run_parts AS p ON p.run = r.run LEFT JOIN jobs AS j ON j.id = coalesce(p.job, r.run)`,
 		db.Column(runs, func(r Run) string { return r.ID }))
+	if err != nil {
+		return nil, err
+	}
 	parts := map[string][]work{}
 	for _, w := range rows {
 		parts[w.Run] = append(parts[w.Run], w)
 	}
+	err = addDecidedDrafts(ctx, tx, parts)
 	for i := range runs {
 		runs[i].sum(parts[runs[i].ID])
 	}
 	return runs, err
+}
+
+// addDecidedDrafts counts the held drafts that staff have released or discarded since, in each run's first part.
+func addDecidedDrafts(ctx context.Context, tx store.Tx, parts map[string][]work) error {
+	rows, err := db.Rows[struct {
+		Run      string
+		Currency money.Currency // empty for those that were discarded
+		Drafts   int64
+		Total    money.Amount
+	}](ctx, tx, "count decided drafts", `SELECT x.run, coalesce(i.currency, '') AS currency, count(*) AS drafts,
+			coalesce(sum(i.total), 0)::INT8 AS total
+		FROM billing_run_items AS x LEFT JOIN published.invoices AS i ON i.id = x.invoice
+		WHERE x.run = ANY($1::TEXT[]) AND x.invoice <> '' AND x.problem = '' AND coalesce(i.state, '') <> 'draft'
+		GROUP BY x.run, i.currency`, slices.Collect(maps.Keys(parts)))
+	for _, r := range rows {
+		t := &parts[r.Run][0].Tally
+		t.Held -= r.Drafts
+		if r.Currency != "" {
+			t.Invoices += r.Drafts
+			t.addTotal(r.Currency, r.Total)
+		}
+	}
+	return err
 }
 
 // sum sets a run's figures and state from its parts.

@@ -231,6 +231,10 @@ func TestOutliersAndBadAccounts(t *testing.T) {
 	if now := w.exceptions(run); now[released.Account].State != runs.Released || now[discarded.Account].State != runs.Discarded {
 		t.Errorf("after the decisions: %+v", now)
 	}
+	var decided runs.Run
+	w.Get("/v1/billing/runs/"+run.ID, &decided)
+	w.Equal("the run's invoices and held drafts", []int64{decided.Invoices, decided.Held}, []int64{run.Invoices + 1, 0})
+	w.Equal("its total", amount(decided.Totals[0].Amount), amount(run.Totals[0].Amount)+amount("901.00"))
 	w.wantTotals(discarded.Account, "20.00")
 
 	w.Exec(`INSERT INTO adjustments (id, account, kind, amount, currency, description, reason, tax_code, created_at, created_by)

@@ -3,7 +3,9 @@ package suite_test
 import (
 	"fmt"
 	"testing"
+	"time"
 
+	"meridian/central/core/access"
 	"meridian/central/office/billing/collections"
 )
 
@@ -73,4 +75,29 @@ func TestAnInvoiceIsCollected(t *testing.T) {
 	c.Equal("the termination", c.Texts(`SELECT t.reason || ' ' || o.cause FROM terminations AS t
 		JOIN terminated_services AS x ON x.termination = t.id JOIN orders AS o ON o.id = x.command`),
 		[]string{"non_payment collections"})
+}
+
+func TestAWriteOffLeavesASuspendedServiceOff(t *testing.T) {
+	t.Parallel()
+	c := startCollections(t, "2027-03-01")
+	c.policy(`{"days":1,"action":"suspend"}`)
+	admin := c.User("olga", access.Admin)
+	for _, route := range []string{"invoice", "account"} {
+		s := c.Subscriber(route, route, "north", "")
+		invoice := c.bill(s.Account, s.Subscription, "50.00").ID
+		c.run(c.Now().AddDate(0, 0, 7).Format(time.DateOnly))
+		if route == "account" {
+			c.Post("/v1/accounts/"+s.Account+"/adjustments", body{"kind": "write_off", "amount": "50.00", "reason": "hopeless"}, nil)
+		} else {
+			c.SubmitPage(admin, "/console/invoices/"+invoice+"/write-off", "amount", "50.00", "reason", "hopeless", "_step", "confirm")
+		}
+		c.run(c.Now().AddDate(0, 0, 7).Format(time.DateOnly))
+		state := func() string {
+			return fmt.Sprint(c.Number(`SELECT open FROM invoices WHERE id = $1`, invoice),
+				c.Texts(`SELECT action FROM orders WHERE subscription = $1 ORDER BY action`, s.Subscription))
+		}
+		c.Equal("after a write-off on the "+route, state(), "0 [pause]")
+		c.pay(s.Account, "10.00")
+		c.Contains(state(), "[pause resume]")
+	}
 }

@@ -43,6 +43,7 @@ type correction struct {
 	// effect says what the request will do. It reports false if the form must be corrected.
 	effect func(amount string, body any) (templ.Component, bool)
 	done   string
+	next   string // the page that follows, if it is not the result's
 }
 
 func (c correction) serve(r *console.Request, d *detail) error {
@@ -53,7 +54,7 @@ func (c correction) serve(r *console.Request, d *detail) error {
 		amount := typedAmount(r, d, c.most)
 		body, result := c.body(amount), summary{ID: d.ID}
 		if f.Confirmed() && r.Submit(web.Path(apiPath, d.ID, c.route), body, &result) {
-			return r.Redirect(web.Path(listPath, result.ID), c.done)
+			return r.Redirect(cmp.Or(c.next, web.Path(listPath, result.ID)), c.done)
 		}
 		if !f.Failed() {
 			if effect, ok := c.effect(amount, body); ok {
@@ -137,12 +138,14 @@ func writeOffPage(r *console.Request, d *detail) error {
 	if !d.Kind.IsDocument() {
 		hint, text = "", web.Mark("The customer no longer owes {amount}. It is booked as bad debt.")
 	}
+	suspended, next := invoices.AfterWriteOff(r, d.Customer, d.Account)
 	return correction{
+		next:    next,
 		heading: web.T(r, "Write off"), route: "write-off", initial: d.Open, most: d.Open, done: web.T(r, "The amount was written off."),
 		amountHint: hint,
 		body:       func(amount string) any { return invoices.InvoiceWriteOff{Reason: r.Form.Get("reason"), Amount: amount} },
 		effect: func(amount string, _ any) (templ.Component, bool) {
-			return irreversible(r, web.T(r, text, web.Money(r, amount, d.Currency))), true
+			return web.Group(irreversible(r, web.T(r, text, web.Money(r, amount, d.Currency))), suspended), true
 		},
 	}.serve(r, d)
 }

@@ -58,7 +58,7 @@ const MaxRows = 100
 
 // CheckRow is something that a check of the month has found.
 type CheckRow struct {
-	Kind     string `enum:"region,unbilled,held,unidentified,unconfirmed,document,statement_gap,last_statement" json:"kind"`
+	Kind     string `enum:"region,unbilled,held,unidentified,unconfirmed,document,statement_gap,last_statement,uncovered_days,unbooked" json:"kind"`
 	ID       string `doc:"Of the region, account, bank account, bank transaction, payment or document." json:"id"`
 	Customer string `json:"customer,omitempty"`
 	Since    string `doc:"Of a gap: the last day of the statement before it. day is the first of the next." json:"since,omitempty"`
