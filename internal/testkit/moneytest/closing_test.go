@@ -80,12 +80,11 @@ func TestAYearOfClosedMonths(t *testing.T) {
 			all[3].left = true
 		}
 		statement, paid := collectFrom(all, start+11)
-		if goTo(end + 1); paid > 0 {
-			file := filepath.Join(t.TempDir(), "statement.csv")
-			s.must(os.WriteFile(file, []byte(statement), 0o600))
-			s.run("ctl", "bank", "import", file)
-			s.settle()
-		}
+		goTo(end + 1)
+		file := filepath.Join(t.TempDir(), "statement.csv")
+		s.must(os.WriteFile(file, []byte(statement), 0o600))
+		s.run("ctl", "bank", "import", file)
+		s.settle()
 		var deferred amount
 		for _, x := range all {
 			deferred += x.unearned(end - 1)
@@ -103,6 +102,9 @@ func TestAYearOfClosedMonths(t *testing.T) {
 // collectFrom returns a bank statement that pays the open invoices, and writes off what the defaulters owe.
 func collectFrom(all []*subscriber, on day) (statement string, paid amount) {
 	statement = "date,amount,currency,name,text\n"
+	for _, d := range []day{on.firstOfMonth(), on.plusMonths(1).firstOfMonth() - 1} { // so it covers the month
+		statement += fmt.Sprintf("%s,-1.00,EUR,Bank,Account fee\n", d)
+	}
 	for _, x := range all {
 		for _, d := range x.documents(x.id) {
 			if d.Open > 0 && x.defaults {

@@ -32,6 +32,7 @@ const (
 	Credited     State = "credited"
 	Reversal     State = "reversal" // a debit that took a payment back
 	Returned     State = "returned" // a credit that a later debit took back
+	Tied         State = "tied"     // a credit for which staff had entered the payment
 	Unidentified State = "unidentified"
 	Ignored      State = "ignored"  // not a customer's payment
 	Repeated     State = "repeated" // imported before, or in another format; in no list of transactions

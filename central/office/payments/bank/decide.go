@@ -76,10 +76,10 @@ func (s *service) assign(ctx context.Context, tx store.Tx, c *api.Call, in Assig
 		sameFile := func(l, twin *line) bool {
 			return twin.ImportID == l.ImportID && twin.Details.Format == l.Details.Format
 		}
-		if err := s.holdDuplicates(ctx, tx, []*line{l}, sameFile); err != nil {
+		if err := s.holdDuplicates(ctx, tx, []*line{l}, sameFile, map[string]bool{}); err != nil {
 			return Line{}, err
 		}
-		if l.State != Credited {
+		if l.State == Unidentified {
 			return Line{},
 				fault.New(fault.Conflict, "not_duplicate", "",
 					"the account already has a bank payment of this amount for this day",
@@ -203,13 +203,19 @@ func (s *service) undo(ctx context.Context, tx store.Tx, c *api.Call, in byID) (
 		return Line{}, err
 	}
 	if !l.bare().CanUndo() {
-		return Line{}, fault.New(fault.Conflict, "id", in.ID, "only a credited or ignored transaction can be undone",
+		return Line{}, fault.New(fault.Conflict, "id", in.ID, "only a credited, tied or ignored transaction can be undone",
 			"correct the account with a payment or a reversal")
 	}
 	if l.State == Credited {
 		if err := s.uncredit(ctx, tx, c, l); err != nil {
 			return Line{}, err
 		}
+	}
+	if err := unindexAccounts(ctx, tx, l); err != nil {
+		return Line{}, err
+	}
+	if err := intake.Untie(ctx, tx, db.Column(l.Bookings, func(b booking) string { return b.Payment })...); err != nil {
+		return Line{}, err
 	}
 	c.Before, l.DecidedBy = l.bare(), c.User.Login
 	l.Round++
@@ -219,7 +225,7 @@ func (s *service) undo(ctx context.Context, tx store.Tx, c *api.Call, in byID) (
 
 // CanUndo reports whether a person can put the line back into the queue.
 func (l Line) CanUndo() bool {
-	return l.State == Credited || l.State == Ignored && l.Reason != ByOriginal
+	return l.State == Credited || l.State == Tied || l.State == Ignored && l.Reason != ByOriginal
 }
 
 func (s *service) uncredit(ctx context.Context, tx store.Tx, c *api.Call, l *line) error {
@@ -243,8 +249,14 @@ func (s *service) uncredit(ctx context.Context, tx store.Tx, c *api.Call, l *lin
 		if _, err := deletePayer(ctx, tx, b.Account, s.payerHash(&l.Details), imported); err != nil {
 			return err
 		}
-		_, err = db.Exec(ctx, tx, "unindex a bank line", `DELETE FROM bank_terms
-			WHERE term = $1 AND day = $2 AND line = $3`, accountTerm(b.Account, l.accounts()[b.Account]), l.Day, l.ID)
+	}
+	return nil
+}
+
+func unindexAccounts(ctx context.Context, tx store.Tx, l *line) error {
+	for account, sum := range l.accounts() {
+		_, err := db.Exec(ctx, tx, "unindex a bank line", `DELETE FROM bank_terms
+			WHERE term = $1 AND day = $2 AND line = $3`, accountTerm(account, sum), l.Day, l.ID)
 		if err != nil {
 			return err
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 
@@ -56,10 +57,10 @@ func (d *directory) addTakeovers(ctx context.Context, tx store.Tx) (err error) {
 }
 
 // mayPayForAnother reports whether the known payer of one account quotes a number that may be another account's.
-func (d *directory) mayPayForAnother(m *mentions, from *payer) bool {
+func (d *directory) mayPayForAnother(l *line, m *mentions, from *payer) bool {
 	own := from.known[0]
 	ownContract := func(number string) bool { return slices.Contains(d.contracts[payref.Digits(number)], own) }
-	for _, q := range d.quotesOf(m, from) {
+	for _, q := range slices.Concat(d.quotesOf(m, from), m.shortNumbers(l)) {
 		if q.Partial && ownContract(q.Typed) {
 			continue
 		}
@@ -68,6 +69,17 @@ func (d *directory) mayPayForAnother(m *mentions, from *payer) bool {
 		}
 	}
 	return d.takingOver && len(slices.DeleteFunc(m.unknownNumbers(), ownContract)) > 0
+}
+
+// shortNumbers lists the doubtful old numbers in a line's text that are not its amount, its year, a day or a month.
+func (m *mentions) shortNumbers(l *line) []quote {
+	const lastDay = 31
+	year := midnight(l.Day).Year()
+	return slices.DeleteFunc(slices.Clone(m.quotes), func(q quote) bool {
+		n, err := strconv.Atoi(q.Typed)
+		ordinary := n <= lastDay || n >= year-1 && n <= year+1 || money.Amount(n)*money.Micro == l.Amount
+		return !q.doubtful || q.Partial || err != nil || ordinary || m.isPartOfLogin(q)
+	})
 }
 
 // paysUnknownToo reports whether a transfer exceeds its invoices, and the rest may be for one that has not moved.
@@ -84,7 +96,8 @@ func (m *mentions) unknownNumbers() (out []string) {
 	for _, at := range word.FindAllStringIndex(m.text, -1) {
 		w := m.text[at[0]:at[1]]
 		overlaps := func(q quote) bool { return len(q.Before) < at[1] && at[0] < len(q.Before)+len(q.Typed) }
-		if !hasDigit(w) || slices.ContainsFunc(m.quotes, overlaps) {
+		isLogin := func(q quote) bool { return strings.EqualFold(q.Typed, w) }
+		if !hasDigit(w) || slices.ContainsFunc(m.quotes, overlaps) || slices.ContainsFunc(m.logins, isLogin) {
 			continue
 		}
 		start := max(at[0]-labelBytes, 0)

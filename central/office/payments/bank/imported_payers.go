@@ -37,6 +37,8 @@ func ForgetImportedPayers(ctx context.Context, tx store.Tx, accounts []string) e
 // payer is the other party of a transaction.
 type payer struct {
 	name     string
+	hash     string
+	purpose  string
 	paid     []string // the accounts that this name and bank account have paid for
 	known    []string // the same if staff have confirmed one of them, or one has the payer's name; otherwise none
 	imported []string // those that the bank account paid for in an old system, under any name
@@ -44,7 +46,8 @@ type payer struct {
 
 func (p *planner) payerOf(d *directory, l *line) *payer {
 	hash := p.payerHash(&l.Details)
-	from := &payer{name: l.Details.Party, imported: d.payers[payref.BankKey(p.DataKey, l.Details.PartyAccount)]}
+	from := &payer{name: l.Details.Party, hash: hash, purpose: l.Details.Text}
+	from.imported = d.payers[payref.BankKey(p.DataKey, l.Details.PartyAccount)]
 	from.paid = distinct(slices.Concat(d.payers[hash], p.learned[hash]))
 	all := distinct(slices.Concat(from.paid, from.imported))
 	if slices.ContainsFunc(all, func(id string) bool { return d.confirmed[[2]string{hash, id}] || d.isNamed(from, id) }) {
@@ -57,7 +60,14 @@ func (d *directory) isNamed(from *payer, account string) bool {
 	return payref.SameName(from.name, d.names[account])
 }
 
-// agrees reports whether a payer is known to pay for an account, or has its customer's name.
+// agrees reports whether a transfer has a sign of an account beside its numbers.
 func (d *directory) agrees(from *payer, account string) bool {
-	return slices.Contains(from.known, account) || slices.Contains(from.imported, account) || d.isNamed(from, account)
+	return slices.Contains(from.known, account) || d.vouches(from, account)
+}
+
+// vouches is agrees without what was learned from earlier transfers alone.
+func (d *directory) vouches(from *payer, account string) bool {
+	name := d.names[account]
+	return d.confirmed[[2]string{from.hash, account}] || slices.Contains(from.imported, account) || d.isNamed(from, account) ||
+		payref.NamedIn(from.name, name) && payref.PartOfName(from.name, name) || payref.NamedIn(from.purpose, name)
 }

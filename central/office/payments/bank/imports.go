@@ -128,10 +128,26 @@ func (s *service) parse(ctx context.Context, tx store.Tx, in *Upload) (*bankfile
 		return nil, nil, err
 	}
 	lines := linesOf(f)
+	if err := s.refuseFuture(lines); err != nil {
+		return nil, nil, err
+	}
 	if err := recogniseMisread(ctx, tx, lines, f.Misreadings(ctx, data, o)); err != nil {
 		return nil, nil, err
 	}
 	return f, lines, ctx.Err()
+}
+
+// refuseFuture allows for a bank whose day is ahead of the installation's.
+func (s *service) refuseFuture(lines []*line) error {
+	const earliestZone = 14 * time.Hour
+	today := s.Now().UTC().Add(earliestZone).Format(time.DateOnly)
+	for _, l := range lines {
+		if l.Day > today {
+			return fault.Bad("content", "", "the transaction of "+l.Amount.String()+" is dated "+l.Day+", which is in the future",
+				"check the order of day and month, or download the statement again without planned transfers")
+		}
+	}
+	return nil
 }
 
 func fileFault(err error) error {

@@ -10,6 +10,9 @@ import (
 
 // values lists what booking the line would count against its user's limits.
 func (l *line) values() []api.Value {
+	if l.State == Tied {
+		return nil
+	}
 	limit := access.PaymentsTake
 	if l.Amount < 0 {
 		limit = access.PaymentsReverse

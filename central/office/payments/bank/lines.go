@@ -21,7 +21,7 @@ type Line struct {
 	Date          string    `doc:"The bank's booking day." json:"date"`
 	Amount        string    `doc:"Negative for a debit." json:"amount"`
 	Currency      string    `json:"currency"`
-	State         State     `enum:"credited,reversal,returned,unidentified,ignored,repeated" json:"state"`
+	State         State     `enum:"credited,tied,reversal,returned,unidentified,ignored,repeated" json:"state"`
 	Reason        Reason    `json:"reason,omitempty"`
 	DecidedBy     string    `json:"decided_by,omitempty"`
 	BankReference string    `json:"bank_reference,omitempty" needs:"personal:read"`
@@ -30,7 +30,7 @@ type Line struct {
 	PartyAccount  string    `doc:"Masked." json:"party_account,omitempty" needs:"personal:read"`
 	Text          string    `json:"text,omitempty" needs:"personal:read"`
 	Note          string    `json:"note,omitempty" needs:"personal:read"`
-	Bookings      []Booking `doc:"The payments that it made or reversed." json:"bookings,omitempty"`
+	Bookings      []Booking `doc:"The payments that it made, reversed or is tied to." json:"bookings,omitempty"`
 
 	Suggestions []Suggestion `doc:"Only when one unidentified transaction is read." json:"suggestions,omitempty"`
 }
@@ -122,7 +122,7 @@ func views(ctx context.Context, tx store.Tx, lines []*line) ([]Line, error) {
 
 type importLinesRequest struct {
 	ID    string `path:"id"`
-	State string `enum:"credited,reversal,returned,unidentified,ignored" query:"state"`
+	State string `enum:"credited,tied,reversal,returned,unidentified,ignored" query:"state"`
 	api.Page
 }
 

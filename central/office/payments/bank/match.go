@@ -51,6 +51,11 @@ func lookUp(ctx context.Context, tx store.Tx, all []mentions, payerHashes []stri
 	if d.oldDebts, err = readOldDebts(ctx, tx, old); err != nil {
 		return nil, err
 	}
+	users, err := findLogins(ctx, tx, all)
+	if err != nil {
+		return nil, err
+	}
+	ids = append(ids, users...)
 	var numbers []string
 	for _, n := range old {
 		numbers = append(numbers, n.Number)
@@ -175,6 +180,11 @@ func (d *directory) match(l *line, m *mentions, from *payer) {
 		l.set(Unidentified, NoMatch)
 	}
 	d.matchOld(l, m, from)
+	d.admit(l)
+}
+
+// admit leaves for a person a credit that its accounts cannot take.
+func (d *directory) admit(l *line) {
 	if slices.ContainsFunc(l.Bookings, func(b booking) bool { return slices.Contains(d.rolledBack, b.Account) }) {
 		l.set(Unidentified, NoMatch)
 	}

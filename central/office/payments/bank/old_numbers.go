@@ -15,9 +15,13 @@ import (
 )
 
 // The payers of an acquired branch continue to quote their old invoice and contract numbers. Such a number has no check
-// digit, and may be another branch's or Meridian's own too. So it decides only together with a name or a known payer.
+// digit, and may be another branch's or Meridian's own too. So it decides only together with a second sign: a name, a
+// known payer or the amount due. The same holds for a login.
 
-const byContract Reason = "contract"
+const (
+	byContract Reason = "contract"
+	byLogin    Reason = "login"
+)
 
 var (
 	shortInvoiceLabel = regexp.MustCompile(`(?i)(?:^|\PL)(?:fv|fa|fs|fvat|f-?ra|faktur\pL+ vat)/?` + labelEnd)
@@ -26,10 +30,10 @@ var (
 		`^(?:(?:[0-2]?\d|3[01])\D+){1,2}(?:19|20)?\d\d$|^20\d\d(?:\D+(?:[0-2]?\d|3[01])){1,2}$`)
 )
 
-// quote is an old number in a transfer's text.
+// quote is an old number or a login in a transfer's text.
 type quote struct {
 	payref.Quote
-	mayBeDate bool
+	doubtful bool // it may be a date, an amount, a speed or an ordinary word
 }
 
 func (q quote) accounts() []string {
@@ -47,8 +51,7 @@ func labelOf(before string) string {
 	return ""
 }
 
-// quotesIn lists the old numbers in a text. A label such as "invoice" says which kind a plain number is, and a short
-// plain number needs one.
+// quotesIn lists the old numbers in a text. A label such as "invoice" says which kind a plain number is.
 func quotesIn(text string, index payref.Index) (out []quote) {
 	const shortest, labelBytes = 5, 60
 	label, end := "", 0
@@ -65,6 +68,7 @@ func quotesIn(text string, index payref.Index) (out []quote) {
 		case len(labelled) > 0:
 			q.Numbers = labelled
 		case len(q.Typed) < shortest:
+			out = append(out, quote{q, true})
 			continue
 		case !hasLetter(q.Typed) && (label != "" || otherLabel.MatchString(before)):
 			q.Partial = true
@@ -117,11 +121,14 @@ func (o oldDebts) suggest(n payref.Number) Suggestion {
 	return x
 }
 
-// quotesOf leaves out the quotes that are something else: a part of one of Meridian's invoice numbers, or a date. What
-// may be a date counts only if it is written exactly as one of the payer's own numbers.
+// quotesOf leaves out the quotes that are something else, such as a part of one of Meridian's invoice numbers. A doubtful
+// one counts only if it is written exactly as one of the payer's own numbers.
 func (d *directory) quotesOf(m *mentions, from *payer) []quote {
-	return slices.DeleteFunc(slices.Clone(m.quotes), func(q quote) bool {
-		if q.mayBeDate {
+	return slices.DeleteFunc(slices.Concat(m.quotes, m.logins), func(q quote) bool {
+		if m.isPartOfLogin(q) {
+			return true
+		}
+		if q.doubtful {
 			return !slices.ContainsFunc(q.Numbers, func(n payref.Number) bool {
 				return strings.Contains(n.Number, q.Typed) && d.agrees(from, n.Account)
 			})
@@ -156,7 +163,7 @@ func (d *directory) matchOld(l *line, m *mentions, from *payer) {
 	quotes := slices.DeleteFunc(d.quotesOf(m, from), func(q quote) bool { return q.Partial })
 	named := d.invoicesOf(m, l.Amount)
 	owners := d.confirmedOwners(quotes, named, from)
-	if l.Reason == ByPayer && len(owners) == 0 && d.mayPayForAnother(m, from) {
+	if l.Reason == ByPayer && len(owners) == 0 && d.mayPayForAnother(l, m, from) {
 		l.set(Unidentified, Ambiguous)
 		return
 	}
@@ -168,7 +175,7 @@ func (d *directory) matchOld(l *line, m *mentions, from *payer) {
 		others := d.accountsOf(slices.Concat(m.accounts, m.bare)...)
 		others = append(others, db.Column(named, func(v *invoices.Invoice) string { return v.Account })...)
 		if len(owners) > 0 && len(distinct(append(others, owners...))) == len(owners) && !slices.Equal(owners, accounts) {
-			accounts, reason = owners, byContract
+			accounts, reason = owners, reasonOf(quotes)
 			if slices.Contains(from.known, owners[0]) {
 				reason = ByPayer
 			}
@@ -198,11 +205,19 @@ func (d *directory) matchOld(l *line, m *mentions, from *payer) {
 	l.set(Credited, reason)
 }
 
-// confirmedOwners lists the accounts that alone have a quoted number, and with which the payer agrees.
+// reasonOf says what has found an account.
+func reasonOf(quotes []quote) Reason {
+	if quotes[0].Numbers[0].Kind == string(byLogin) { // old numbers come first
+		return byLogin
+	}
+	return byContract
+}
+
+// confirmedOwners lists, for each quote, the only one of its accounts with which the transfer agrees.
 func (d *directory) confirmedOwners(quotes []quote, named []*invoices.Invoice, from *payer) (ids []string) {
 	for _, q := range quotes {
 		owners := distinct(append(q.accounts(), d.rivals(q, named)...))
-		if len(owners) == 1 && d.agrees(from, owners[0]) {
+		if owners = slices.DeleteFunc(owners, func(id string) bool { return !d.agrees(from, id) }); len(owners) == 1 {
 			ids = append(ids, owners[0])
 		}
 	}

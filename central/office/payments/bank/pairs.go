@@ -243,5 +243,5 @@ func (p *planner) hold(ctx context.Context, lines ...*line) error {
 			}
 		}
 	}
-	return p.holdDuplicates(ctx, p.tx, lines, p.sameFile)
+	return p.holdDuplicates(ctx, p.tx, lines, p.sameFile, p.tied)
 }

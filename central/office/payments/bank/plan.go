@@ -29,6 +29,7 @@ type planner struct {
 	credits  map[string][]*line  // by term
 	learned  map[string][]string // accounts by the payer's hash
 	returned map[string]*line    // the credits that debits took back, by id
+	tied     map[string]bool     // the entered payments that lines were tied to
 
 	lines   map[string]*line   // those that were planned, or read for pairing, by id
 	byTerm  map[string][]*line // the same
@@ -42,8 +43,8 @@ func (s *service) newPlanner(ctx context.Context, tx store.Tx, user access.Princ
 	}
 	series, err := entities.AllSeries(ctx, tx)
 	return &planner{service: s, tx: tx, inFile: inFile, series: series, patterns: patternsOf(series), credits: map[string][]*line{},
-		learned: map[string][]string{}, returned: map[string]*line{}, allowance: s.API.AllowanceOf(user),
-		lines: map[string]*line{}, byTerm: map[string][]*line{}, indexed: map[[2]string]bool{}}, err
+		learned: map[string][]string{}, returned: map[string]*line{}, tied: map[string]bool{},
+		allowance: s.API.AllowanceOf(user), lines: map[string]*line{}, byTerm: map[string][]*line{}, indexed: map[[2]string]bool{}}, err
 }
 
 // plan sets the state of each line, and returns those that were not imported before.
@@ -68,6 +69,9 @@ func (p *planner) plan(ctx context.Context, all []*line) (fresh []*line, _ error
 	}
 	for i, l := range fresh {
 		p.classify(d, l, &named[i])
+	}
+	if err := p.creditByAmount(ctx, d, fresh, named); err != nil {
+		return nil, err
 	}
 	if err := p.holdForOthers(ctx, d, fresh, named); err != nil {
 		return nil, err
@@ -135,9 +139,11 @@ func (p *planner) classify(d *directory, l *line, m *mentions) {
 }
 
 // holdDuplicates leaves for a person the lines that seem to be booked already: by a file of another format, by a
-// download that words them differently, by a clerk, or by a branch's old system.
-// A line of the same file is another transaction.
-func (s *service) holdDuplicates(ctx context.Context, tx store.Tx, lines []*line, sameFile func(l, twin *line) bool) error {
+// download that words them differently, or by a branch's old system. A line of the same file is another transaction.
+// It ties a line to the payment that a clerk has entered for it, unless that is among the tied ones.
+func (s *service) holdDuplicates(
+	ctx context.Context, tx store.Tx, lines []*line, sameFile func(l, twin *line) bool, tied map[string]bool,
+) error {
 	var terms, days, accounts []string
 	for _, l := range lines {
 		for account, sum := range l.accounts() {
@@ -162,16 +168,20 @@ func (s *service) holdDuplicates(ctx context.Context, tx store.Tx, lines []*line
 		return err
 	}
 	entered, err := intake.Transfers(ctx, tx, s.Env, accounts, earliest)
-	entered = append(entered, imported...)
 	for _, l := range lines {
-		for account, sum := range l.accounts() {
+		sums := l.accounts()
+		for account, sum := range sums {
 			isTwin := func(t *line) bool {
 				return t.Day == l.Day && !sameFile(l, t) && t.accounts()[account] == sum && !differ(l, t)
 			}
 			transfer := intake.Transfer{Account: account, Amount: sum, Day: midnight(l.Day), ByStatement: true}
-			isEntered := func(t intake.Transfer) bool { return t.Repeats(&transfer) }
-			if slices.ContainsFunc(twins, isTwin) || slices.ContainsFunc(entered, isEntered) {
+			repeats := func(t intake.Transfer) bool { return !tied[t.Payment] && t.Repeats(&transfer) }
+			switch first := slices.IndexFunc(entered, repeats); {
+			case slices.ContainsFunc(twins, isTwin), slices.ContainsFunc(imported, repeats), first >= 0 && len(sums) > 1:
 				l.set(Unidentified, Duplicate)
+			case first >= 0:
+				l.State, l.Bookings = Tied, []booking{{Account: account, Amount: sum, Payment: entered[first].Payment}}
+				tied[entered[first].Payment] = true
 			}
 		}
 	}

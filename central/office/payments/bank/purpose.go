@@ -5,8 +5,6 @@ import (
 	"context"
 	"regexp"
 	"slices"
-	"strings"
-	"unicode"
 
 	"meridian/central/base/store"
 	"meridian/central/core/access"
@@ -17,8 +15,8 @@ import (
 	"meridian/internal/pure/money"
 )
 
-// A known payer decides only if the purpose names nobody else. Any sign of another account is enough to let a transfer
-// wait, also one that is too weak to credit it.
+// A transfer waits if its signs disagree. A known payer decides only if the purpose names nobody else: any sign of another
+// account is enough, also one that is too weak to credit it. A number that may be mistyped does not decide against a name.
 
 // forwardedFor finds the name that a bank adds to a payment which it forwards.
 var forwardedFor = regexp.MustCompile(
@@ -33,52 +31,62 @@ type otherParty struct {
 	customer string
 }
 
-// othersNamed examines the purposes of the lines that a known payer has decided. The result is in the order of lines.
-func (p *planner) othersNamed(ctx context.Context, d *directory, lines []*line, named []mentions) ([]otherParty, error) {
-	texts := make([]string, len(lines))
-	for i, l := range lines {
-		if l.Reason == ByPayer {
-			texts[i] = named[i].text
-		}
+// needsNoOtherName reports whether a credit must wait if the transfer names another customer. Only a labelled account
+// number, which has a check digit, and a number with a second sign from the payer are safe from a typing error.
+func (d *directory) needsNoOtherName(l *line, m *mentions, from *payer) bool {
+	switch l.Reason {
+	case ByPayer, byContract, byLogin:
+		return l.State == Credited
+	case ByInvoice, ByAccount:
+		vouched := slices.ContainsFunc(l.Bookings, func(b booking) bool { return d.vouches(from, b.Account) })
+		return !vouched && len(d.accountsOf(m.accounts...)) == 0
+	default:
+		return false
 	}
-	logins, err := accountsByLogin(ctx, p.tx, texts)
-	if err != nil {
-		return nil, err
+}
+
+// othersNamed examines the credited lines. The result is in the order of lines.
+func (p *planner) othersNamed(ctx context.Context, d *directory, lines []*line, named []mentions) ([]otherParty, error) {
+	var texts []string
+	payers := make([]*payer, len(lines))
+	for i, l := range lines {
+		if from := p.payerOf(d, l); d.needsNoOtherName(l, &named[i], from) {
+			payers[i], texts = from, append(texts, named[i].text, from.name)
+		}
 	}
 	names, err := payref.LoadNames(ctx, p.tx, texts)
-	if err != nil {
-		return nil, err
-	}
 	out := make([]otherParty, len(lines))
-	for i, l := range lines {
-		if l.Reason != ByPayer {
-			continue
-		}
-		own := l.Bookings[0].Account
-		accounts := d.accountsNumbered(&named[i], p.payerOf(d, l), own)
-		for _, word := range loginsIn(texts[i]) {
-			accounts = append(accounts, logins[word]...)
-		}
-		credited := l.accounts()
-		accounts = slices.DeleteFunc(accounts, func(id string) bool { return credited[id] != 0 })
-		customer := names.Other(texts[i], d.names[own], l.Details.Party)
-		switch {
-		case len(accounts) > 0:
-			out[i] = otherParty{named: true, account: accounts[0]}
-		case customer != "":
-			out[i] = otherParty{named: true, customer: customer}
-		default:
-			out[i].named = forwardsForAnother(texts[i], d.names[own], l.Details.Party)
+	for i, from := range payers {
+		if from != nil {
+			out[i] = d.otherNamed(lines[i], &named[i], from, names)
 		}
 	}
-	return out, nil
+	return out, err
+}
+
+func (d *directory) otherNamed(l *line, m *mentions, from *payer, names payref.Names) otherParty {
+	own := l.Bookings[0].Account
+	if l.Reason == ByPayer {
+		credited := l.accounts()
+		for _, id := range d.accountsNumbered(m, from, own) {
+			if credited[id] == 0 {
+				return otherParty{named: true, account: id}
+			}
+		}
+	}
+	customer := names.Other(m.text, d.names[own], from.name)
+	if !d.agrees(from, own) || l.Reason == ByInvoice || l.Reason == ByAccount {
+		customer = cmp.Or(customer, names.Other(from.name, d.names[own], from.name))
+	}
+	forwarded := l.Reason != ByInvoice && l.Reason != ByAccount && forwardsForAnother(m.text, d.names[own], from.name)
+	return otherParty{named: customer != "" || forwarded, customer: customer}
 }
 
 // accountsNumbered lists the accounts that have a number of the text, as their own, an invoice's or a contract's. A
 // number that the account own has too is left out.
 func (d *directory) accountsNumbered(m *mentions, from *payer, own string) (ids []string) {
 	var meanings [][]string
-	for _, q := range d.quotesOf(m, from) {
+	for _, q := range slices.Concat(d.quotesOf(m, from), m.logins) {
 		if !q.Partial {
 			meanings = append(meanings, q.accounts())
 		}
@@ -101,46 +109,23 @@ func (d *directory) accountsNumbered(m *mentions, from *payer, own string) (ids 
 	return ids
 }
 
-// loginsIn lists the words of a text that may be logins. A short number is more likely a year or a speed.
-func loginsIn(text string) (words []string) {
-	const shortest, shortestNumber = 3, 5
-	separates := func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(`,;:=#№()"«»`, r) }
-	for w := range strings.FieldsFuncSeq(text, separates) {
-		w = strings.Trim(w, ".")
-		if len(w) >= shortestNumber || len(w) >= shortest && hasLetter(w) {
-			words = append(words, w, strings.ToLower(w))
-		}
-	}
-	return words[:min(len(words), 2*maxMentions)]
-}
-
-func accountsByLogin(ctx context.Context, tx store.Tx, texts []string) (map[string][]string, error) {
-	words := distinct(slices.Concat(db.Column(texts, loginsIn)...))
-	accounts := map[string][]string{}
-	if len(words) == 0 {
-		return accounts, nil
-	}
-	rows, err := db.Rows[struct{ Login, Account string }](ctx, tx, "find quoted logins", `SELECT login, account
-		FROM published.subscriptions WHERE login = ANY($1::TEXT[])`, words)
-	for _, r := range rows {
-		accounts[r.Login] = append(accounts[r.Login], r.Account)
-	}
-	return accounts, err
-}
-
 // forwardsForAnother reports whether a text calls somebody the payer who is neither the customer nor the sender.
 func forwardsForAnother(text, customer, sender string) bool {
 	m := forwardedFor.FindStringSubmatch(text)
 	return m != nil && !payref.PartOfName(m[1], customer) && !payref.PartOfName(m[1], sender)
 }
 
-// holdForOthers leaves for a person the lines whose known payer and purpose disagree.
+// holdForOthers leaves for a person the lines whose signs disagree.
 func (p *planner) holdForOthers(ctx context.Context, d *directory, lines []*line, named []mentions) error {
 	others, err := p.othersNamed(ctx, d, lines, named)
 	for i, other := range others {
-		if other.named {
-			lines[i].set(Unidentified, Ambiguous)
+		if !other.named {
+			continue
 		}
+		if hash, credited := p.payerHash(&lines[i].Details), lines[i].accounts(); lines[i].Reason != ByPayer {
+			p.learned[hash] = slices.DeleteFunc(p.learned[hash], func(id string) bool { return credited[id] != 0 })
+		}
+		lines[i].set(Unidentified, Ambiguous)
 	}
 	return err
 }

@@ -115,6 +115,11 @@ func (s *service) book(ctx context.Context, tx store.Tx, lines []*line) error {
 		made[i].Payment = r.ID // a reversal of the same step shares this booking
 	}
 	for _, l := range lines {
+		if l.State == Tied {
+			if err := intake.Tie(ctx, tx, l.Bookings[0].Payment, l.ID); err != nil {
+				return err
+			}
+		}
 		for i := 0; i < len(l.Bookings) && l.State == Reversal; i++ {
 			b := l.Bookings[i]
 			if err := s.takeBack(ctx, tx, l, b, returnedByBank); err != nil {

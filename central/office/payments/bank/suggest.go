@@ -80,7 +80,7 @@ func (p *planner) suggestAccounts(ctx context.Context, l *line) (out []Suggestio
 func (p *planner) candidates(ctx context.Context, d *directory, l *line, m *mentions) ([]Suggestion, error) {
 	text := m.text
 	for _, q := range slices.Backward(m.quotes) { // the digits of an old number are no mistyped number of Meridian's
-		if !q.Partial {
+		if !q.Partial && !q.doubtful {
 			text = q.Before + ";" + text[len(q.Before)+len(q.Typed):]
 		}
 	}
@@ -95,7 +95,7 @@ func (p *planner) candidates(ctx context.Context, d *directory, l *line, m *ment
 		payers = append(payers, Suggestion{Holder: Holder{Account: from.paid[0]}, Why: "payer", guessed: true})
 	}
 	out := slices.Concat(d.suggestInvoices(slices.Concat(m.invoices, m.numbered, m.bare)), because("account", d.accountsOf(m.accounts...)),
-		d.suggestOld(m, from), mistyped, payers,
+		d.suggestOld(m, from), mistyped, payers, because(payref.Contract, slices.Concat(db.Column(m.shortNumbers(l), quote.accounts)...)),
 		because("account", d.accountsOf(slices.Concat(m.bare, m.numbered, m.other)...)), because("name", similar))
 	return slices.DeleteFunc(out, func(x Suggestion) bool { return l.Amount > 0 && slices.Contains(d.rolledBack, x.Account) }), err
 }
@@ -127,6 +127,10 @@ func byName(ctx context.Context, tx store.Tx, name string) ([]string, error) {
 	words := normal.Words(name)
 	if words = words[:min(len(words), mostWords)]; len(words) == 0 {
 		return nil, nil
+	}
+	if len(words) == 1 {
+		return db.Values[string](ctx, tx, "find customers by one word", `SELECT a.id FROM published.accounts AS a WHERE a.customer IN (
+			SELECT customer FROM customer_terms WHERE word = $1 LIMIT 200) ORDER BY a.id LIMIT 10`, words[0])
 	}
 	var pairs [][]any
 	for _, word := range words {
@@ -166,7 +170,7 @@ func complete(ctx context.Context, tx store.Tx, all []Suggestion) ([]Suggestion,
 }
 
 type findRequest struct {
-	Q string `doc:"An account's number, id or old contract number, an invoice number, a login, or a customer's whole name." maxLength:"200" query:"q"`
+	Q string `doc:"An account's number, id or old contract number, an invoice number, a login, or a customer's name or surname." maxLength:"200" query:"q"`
 }
 
 // findAccounts tries the name only if nothing else matches.

@@ -22,6 +22,7 @@ type mentions struct {
 
 	text   string
 	quotes []quote // the old numbers in it; lookUp sets them
+	logins []quote // and these
 }
 
 // maxMentions bounds the look-ups for one text.

@@ -36,6 +36,7 @@ type periodCheck struct {
 	Currency   string              `json:"currency,omitempty"`
 	OK         bool                `json:"ok"`
 	Figures    []checkFigure       `json:"figures,omitempty"`
+	Bridge     []checkFigure       `doc:"Of the bank: from its closing balance to the ledger's figure." json:"bridge,omitempty"`
 	Difference string              `doc:"The ledger's figure less the other ones." json:"difference,omitempty"`
 	Rows       []monthend.CheckRow `doc:"The first 100." json:"rows,omitempty"`
 	More       bool                `doc:"There are further rows." json:"more,omitempty"`

@@ -9,50 +9,58 @@ import (
 	"meridian/central/office/billing/runs/monthend"
 	"meridian/central/office/payments/bank"
 	"meridian/central/office/payments/bank/continuity"
+	"meridian/central/office/payments/intake"
 	"meridian/internal/pure/journal"
 )
 
-// bankRows has, for the days $1 to $2, the ledger's bank transfers, and of those the ones that staff have entered.
-// Such a payment is confirmed by a line of its amount that a person has dismissed as booked already. n and lines keep
-// one line from confirming two payments. Nothing of the month was booked before its start, $4.
-const bankRows = `WITH transfers AS (SELECT j.payment, j.customer, j.entered, l.dated, l.currency, l.debit - l.credit AS amount
+// bankRows compares each payment's journals with its lines, for the days $1 to $2. Nothing of the month was booked before
+// its start, $4. A payment that is tied to a line counts in the month of its own journal. One of a closed month is only
+// compared if no statement has it.
+const bankRows = `WITH transfers AS (SELECT j.payment, j.customer, l.dated, l.currency, l.debit - l.credit AS amount,
+			j.paid AND tie.line IS NOT NULL AS tied, tie.line,
+			l.dated < $1::TEXT AND NOT (j.entered AND j.paid AND tie.line IS NULL) AS earlier
 		FROM book_lines AS l JOIN ` + bank.Journals + ` AS j ON j.source = l.source
+			LEFT JOIN ` + intake.Ties + ` AS tie ON tie.payment = j.payment
 		WHERE l.day BETWEEN $1::TEXT AND $2::TEXT AND l.owner = '' AND j.at_us >= $4),
-	entered AS (SELECT payment, customer, currency, min(dated) AS day, sum(amount) AS amount FROM transfers
-		WHERE entered AND dated >= $1::TEXT GROUP BY payment, customer, currency HAVING sum(amount) <> 0),
-	near AS (SELECT e.payment, e.currency, e.amount, t.id FROM entered AS e JOIN ` + bank.Transactions + ` AS t
-		ON t.dismissed AND t.currency = e.currency AND t.amount = e.amount AND e.day::DATE - t.day::DATE BETWEEN -3 AND 7
-			AND t.day BETWEEN ($1::TEXT::DATE - 7)::TEXT AND ($2::TEXT::DATE + 3)::TEXT),
-	confirmed AS (SELECT DISTINCT r.payment, r.currency, r.amount
-		FROM (SELECT payment, currency, amount, dense_rank() OVER (PARTITION BY currency, amount ORDER BY payment) AS n FROM near) AS r
-		JOIN (SELECT currency, amount, count(DISTINCT id) AS lines FROM near GROUP BY currency, amount) AS k
-			ON k.currency = r.currency AND k.amount = r.amount AND r.n <= k.lines) `
+	lines AS (SELECT id, day, amount::DECIMAL AS amount, currency, waits, of_customer FROM ` + bank.Transactions + ` AS t
+		WHERE day BETWEEN $1::TEXT AND $2::TEXT),
+	bookings AS (SELECT b.*, b.amount > 0 AND EXISTS (SELECT 1 FROM ` + intake.Ties + ` AS tie WHERE tie.payment = b.payment) AS tied
+		FROM ` + bank.Bookings + ` AS b WHERE b.day BETWEEN $1::TEXT AND $2::TEXT),
+	differences AS (SELECT payment, currency, max(customer) AS customer, max(line) AS line, min(day) AS day, sum(amount) AS amount
+		FROM (SELECT payment, currency, customer, coalesce(line, '') AS line, dated AS day,
+				CASE WHEN tied THEN 0 ELSE amount END AS amount FROM transfers WHERE NOT earlier
+			UNION ALL SELECT payment, currency, '', line, day, -amount FROM bookings WHERE NOT tied) AS u
+		GROUP BY payment, currency HAVING sum(amount) <> 0) `
 
-// checkBank compares customers' transfers. The bank's balance has much else, which Meridian does not book, so it is
-// only compared from one statement to the next.
+const bankFindings = bankRows + `
+	SELECT kind, '' AS id, '' AS customer, '' AS day, currency, sum(amount)::TEXT AS micro FROM (
+		SELECT 'ledger' AS kind, currency, amount FROM transfers
+		UNION ALL SELECT 'earlier', currency, amount FROM transfers WHERE earlier
+		UNION ALL SELECT 'entered', currency, amount FROM transfers WHERE tied AND NOT earlier
+		UNION ALL SELECT CASE WHEN of_customer THEN 'of_customers' ELSE 'not_customers' END, currency, amount FROM lines
+		UNION ALL SELECT 'tied', currency, amount FROM bookings WHERE tied
+		UNION ALL SELECT 'unidentified', currency, amount FROM lines WHERE waits
+		UNION ALL SELECT 'unconfirmed', currency, amount FROM differences) AS u GROUP BY kind, currency
+	UNION ALL SELECT kind, id, customer, day, currency, amount FROM (
+		SELECT kind, id, customer, day, currency, amount, row_number() OVER (PARTITION BY currency ORDER BY day, id) AS n FROM (
+			SELECT 'unidentified' AS kind, id, '' AS customer, day, currency, amount::TEXT AS amount FROM lines WHERE waits
+			UNION ALL SELECT 'unconfirmed', payment, customer, day, currency, amount::TEXT FROM differences
+				WHERE line = '' OR amount > 0
+			UNION ALL SELECT 'unbooked', line, customer, day, currency, amount::TEXT FROM differences
+				WHERE line <> '' AND amount < 0) AS u) AS listed
+		WHERE n <= $3
+	ORDER BY day, id`
+
+// checkBank compares customers' transfers, one by one.
 func (c *checker) checkBank(ctx context.Context) error {
-	gaps, err := continuity.Missing(ctx, c.tx, startOf(c.month, time.UTC))
+	statements, err := continuity.Read(ctx, c.tx, startOf(c.month, time.UTC))
 	if err != nil {
 		return err
 	}
-	found, err := db.Rows[foundRow](ctx, c.tx, "agree the bank", bankRows+`
-		SELECT kind, '' AS id, '' AS customer, '' AS day, currency, sum(amount)::TEXT AS micro FROM (
-			SELECT 'ledger' AS kind, currency, amount FROM transfers
-			UNION ALL SELECT 'earlier', currency, amount FROM transfers WHERE dated < $1::TEXT
-			UNION ALL SELECT 'entered', currency, amount FROM confirmed
-			UNION ALL SELECT 'statements', currency, amount::DECIMAL FROM `+bank.Transactions+` AS t
-				WHERE of_customer AND day BETWEEN $1::TEXT AND $2::TEXT) AS u GROUP BY kind, currency
-		UNION ALL SELECT kind, id, customer, day, currency, amount FROM (
-			SELECT kind, id, customer, day, currency, amount,
-				row_number() OVER (PARTITION BY currency ORDER BY day, id) AS n FROM (
-				SELECT 'unidentified' AS kind, id, '' AS customer, day, currency, amount::TEXT AS amount
-					FROM `+bank.Transactions+` AS t WHERE waits AND day BETWEEN $1::TEXT AND $2::TEXT
-				UNION ALL SELECT 'unconfirmed', payment, customer, day, currency, amount::TEXT FROM entered AS e
-					WHERE NOT EXISTS (SELECT 1 FROM confirmed AS k WHERE k.payment = e.payment)) AS u) AS listed
-			WHERE n <= $3
-		ORDER BY day, id`, c.dates.From, c.dates.Through, monthend.MaxRows+1, c.start.UnixMicro())
+	found, err := db.Rows[foundRow](ctx, c.tx, "agree the bank", bankFindings,
+		c.dates.From, c.dates.Through, monthend.MaxRows+1, c.start.UnixMicro())
 	seen := db.Column(found, func(r foundRow) string { return r.Currency })
-	seen = append(seen, db.Column(gaps, func(r monthend.CheckRow) string { return r.Currency })...)
+	seen = append(seen, db.Column(statements.Gaps, func(r monthend.CheckRow) string { return r.Currency })...)
 	for _, currency := range distinct(append(seen, c.currencies...)) {
 		var rows []foundRow
 		sums := map[string]sum{}
@@ -63,12 +71,31 @@ func (c *checker) checkBank(ctx context.Context) error {
 				sums[r.Kind] = r.Micro
 			}
 		}
-		missing := slices.DeleteFunc(slices.Clone(gaps), func(r monthend.CheckRow) bool { return r.Currency != currency })
+		missing := slices.DeleteFunc(slices.Clone(statements.Gaps), func(r monthend.CheckRow) bool { return r.Currency != currency })
 		check := c.list("bank", append(missing, shownRows(rows)...))
-		check.compare(currency, sums["ledger"], part{"statements", sums["statements"]}, part{"entered", sums["entered"]},
-			part{"earlier", sums["earlier"]})
+		check.compare(currency, sums["ledger"], part{"statements", sums["of_customers"].minus(sums["tied"])},
+			part{"entered", sums["entered"]}, part{"earlier", sums["earlier"]})
 		cash := c.debits(currency, func(t total) bool { return !t.Before && t.Account == journal.Cash })
 		check.note("other_cash", cash.minus(sums["ledger"]))
+		if balances, known := statements.Balances[currency]; known {
+			check.Bridge = bridge(currency, balances, sums)
+		}
 	}
 	return err
+}
+
+// bridge leads from the bank's closing balance to the month's transfers in the ledger. Its figures add up to the last.
+func bridge(currency string, b continuity.Balances, sums map[string]sum) []checkFigure {
+	closing, opening := sumOf(int64(b.Closing)), sumOf(int64(b.Opening))
+	uncovered := closing.minus(opening).minus(sums["of_customers"]).minus(sums["not_customers"])
+	return db.Column([]part{
+		{"closing_balance", closing},
+		{"opening_balance", opening.negated()},
+		{"uncovered", uncovered.negated()},
+		{"not_customers", sums["not_customers"].negated()},
+		{"not_identified", sums["unidentified"].negated()},
+		{"not_on_statements", sums["unconfirmed"]},
+		{"other_month", sums["entered"].minus(sums["tied"]).plus(sums["earlier"])},
+		{"ledger", sums["ledger"]},
+	}, func(p part) checkFigure { return checkFigure{Name: p.name, Amount: p.amount.text(currency)} })
 }

@@ -44,14 +44,24 @@ func checkWords() map[string]string {
 		"shares":          web.Mark("Partners' shares"),
 		"deferred":        web.Mark("Deferred revenue"),
 
+		"closing_balance":   web.Mark("The bank's closing balance"),
+		"opening_balance":   web.Mark("Less its opening balance"),
+		"uncovered":         web.Mark("Days that no statement of this month covers"),
+		"not_customers":     web.Mark("Transactions that are not customers'"),
+		"not_identified":    web.Mark("Unidentified transfers"),
+		"not_on_statements": web.Mark("Payments and reversals that are on no statement"),
+		"other_month":       web.Mark("On a statement of another month"),
+
 		"region":       web.Mark("Usage may still come"),
 		"unbilled":     web.Mark("No invoice yet"),
 		"held":         web.Mark("Invoice on hold"),
 		"unidentified": web.Mark("Unidentified transfer"),
 		"unconfirmed":  web.Mark("Entered by staff, and on no statement"),
+		"unbooked":     web.Mark("On a statement, but reversed or missing in the ledger"),
 		"document":     web.Mark("Issued in another month than its date"),
 
 		"statement_gap":  web.Mark("A statement is missing: the opening balance differs from the last closing balance"),
+		"uncovered_days": web.Mark("No statement between these days"),
 		"last_statement": web.Mark("No statement after this day"),
 	}
 }
@@ -107,7 +117,12 @@ func checkFacts(r *console.Request, month string, c periodCheck) (parts, notes [
 		}
 		return web.Fact{Label: label, Value: web.Cell{Text: web.Money(r, amount, c.Currency), Href: href, NoWrap: true}}
 	}
-	for i, f := range c.Figures {
+	figures := c.Figures
+	if c.Bridge != nil {
+		figures = slices.Concat(c.Bridge, slices.DeleteFunc(slices.Clone(figures), func(f checkFigure) bool { return !f.Note }))
+		c.Difference = ""
+	}
+	for i, f := range figures {
 		switch line := fact(f.Name, web.T(r, words[f.Name]), f.Amount); {
 		case i > 0 && f.Name != "ledger" && f.Amount == (sum{}).text(c.Currency):
 		case f.Note:
@@ -130,9 +145,9 @@ func checkRows(r *console.Request, rows []monthend.CheckRow) templ.Component {
 		{Title: web.T(r, "Reason"), Cell: func(x row) web.Cell {
 			cell := web.Text(web.T(r, words[x.Kind]))
 			switch {
-			case x.Kind == "region", x.Kind == "statement_gap", x.Kind == "last_statement":
+			case x.Kind == "region", x.Kind == "statement_gap", x.Kind == "uncovered_days", x.Kind == "last_statement":
 				cell = cell.WithNote(x.ID)
-			case x.Kind == "unidentified" && r.Can(access.BankImport):
+			case (x.Kind == "unidentified" || x.Kind == "unbooked") && r.Can(access.BankImport):
 				cell.Href = web.Path("/console/bank/transactions", x.ID)
 			case x.Kind == "document" && r.Can(access.InvoicesRead):
 				cell.Href = web.Path("/console/invoices", x.ID)

@@ -207,7 +207,11 @@ func (s *service) postJournals(ctx context.Context) (int, error) {
 		if err := s.dateLateEntries(ctx, tx, postings); err != nil {
 			return nil, err
 		}
-		return postings, findRegions(ctx, tx, postings)
+		if err := findRegions(ctx, tx, postings); err != nil {
+			return nil, err
+		}
+		moves, err := taxOfOtherRegions(ctx, tx, postings)
+		return append(postings, moves...), err
 	})
 	if err != nil || len(sources) == 0 {
 		return 0, err

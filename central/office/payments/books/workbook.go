@@ -93,7 +93,7 @@ func (w *workbookWriter) addChecks(ctx context.Context) {
 	words := checkWords()
 	for _, c := range w.period.Frozen.Checks {
 		w.row(web.T(ctx, words[c.Name]), c.verdict(ctx).Text, c.Currency, c.Difference)
-		for _, f := range c.Figures {
+		for _, f := range slices.Concat(c.Bridge, c.Figures) {
 			w.row("", web.T(ctx, words[f.Name]), c.Currency, f.Amount)
 		}
 		for _, r := range c.Rows {

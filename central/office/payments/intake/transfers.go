@@ -43,7 +43,7 @@ type Transfer struct {
 	Amount      money.Amount
 	Day         time.Time // the value date, as midnight in UTC
 	Booked      time.Time
-	ByStatement bool
+	ByStatement bool // a statement has made it, or is tied to it
 	Second      bool // staff have confirmed that it repeats no other
 }
 
@@ -74,10 +74,11 @@ func Transfers(ctx context.Context, tx store.Tx, env *feature.Env, accounts []st
 		Amount                              money.Amount
 		At                                  int64
 		Received                            *time.Time
-		Confirmed                           bool
+		Confirmed, Tied                     bool
 	}](ctx, tx, "read bank transfers", `SELECT p.id, p.key, p.account, p.method, p.reference, p.amount, p.at_us AS at,
 			(SELECT v.received FROM `+valuedate.Rows+` AS v WHERE v.payment = p.id AND v.claim = '') AS received,
-			EXISTS (SELECT 1 FROM second_payments AS s WHERE s.payment = p.id) AS confirmed
+			EXISTS (SELECT 1 FROM second_payments AS s WHERE s.payment = p.id) AS confirmed,
+			EXISTS (SELECT 1 FROM tied_payments AS t WHERE t.payment = p.id) AS tied
 		FROM published.payments AS p WHERE p.account = ANY($1::TEXT[]) AND p.at_us >= $2 AND `+Unreversed+`
 		ORDER BY p.at_us, p.key`, accounts, from.AddDate(0, 0, -daysAfter-1).UnixMicro())
 	var out []Transfer
@@ -101,6 +102,7 @@ func Transfers(ctx context.Context, tx store.Tx, env *feature.Env, accounts []st
 			lines[line] = len(out)
 			t.Day = dayOfReference(r.Reference, t.Day)
 		}
+		t.ByStatement = t.ByStatement || r.Tied
 		out = append(out, t)
 	}
 	return out, err
@@ -124,6 +126,21 @@ func ConfirmSecond(ctx context.Context, tx store.Tx, ids ...string) error {
 	}
 	_, err := db.Exec(ctx, tx, "confirm second payments", `INSERT INTO second_payments (payment)
 		SELECT payment FROM unnest($1::TEXT[]) AS t (payment) ON CONFLICT (payment) DO NOTHING`, ids)
+	return err
+}
+
+// Ties has the entered payments that a statement has confirmed, each with its line.
+const Ties = `(SELECT payment, line FROM tied_payments)`
+
+// Tie notes that a line of a statement is the transfer of an entered payment.
+func Tie(ctx context.Context, tx store.Tx, payment, line string) error {
+	_, err := db.Exec(ctx, tx, "tie a payment", `INSERT INTO tied_payments (payment, line) VALUES ($1, $2)`, payment, line)
+	return err
+}
+
+// Untie undoes Tie.
+func Untie(ctx context.Context, tx store.Tx, payments ...string) error {
+	_, err := db.Exec(ctx, tx, "untie payments", `DELETE FROM tied_payments WHERE payment = ANY($1::TEXT[])`, payments)
 	return err
 }
 

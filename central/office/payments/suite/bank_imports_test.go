@@ -13,7 +13,7 @@ import (
 
 func TestBatchGivesEachPartItsOwnAmountOnce(t *testing.T) {
 	t.Parallel()
-	f := startBank(t, func(c *central.Config) { c.Database.BeforeCommit = cockroach.FailFirstCommit })
+	f := startBankForSamples(t, func(c *central.Config) { c.Database.BeforeCommit = cockroach.FailFirstCommit })
 	f.account("a", "Company A", "EUR")
 	f.account("b", "Company B", "EUR")
 	first, second := f.invoice("a", "EUR", "329.56"), f.invoice("b", "EUR", "100.00")
@@ -45,7 +45,7 @@ func TestBatchGivesEachPartItsOwnAmountOnce(t *testing.T) {
 
 func TestSamplesLeaveTheCustomersMoney(t *testing.T) {
 	t.Parallel()
-	f := startBank(t)
+	f := startBankForSamples(t)
 	f.account("a", "Company A", "SAR")
 	f.account("100234", "Company B", "SAR")
 	f.account("c", "Company C", "SAR")
@@ -77,7 +77,7 @@ func TestSamplesLeaveTheCustomersMoney(t *testing.T) {
 
 func TestQueueAndKnownPayers(t *testing.T) {
 	t.Parallel()
-	f := startBank(t)
+	f := startBankForSamples(t)
 	f.account("100231", "Anna Quill", "EUR")
 	f.account("100249", "Bob Stone", "EUR")
 	row := func(day, rest string) string { return csv("2027-02-" + day + "," + rest) }
@@ -129,14 +129,14 @@ func TestQueueAndKnownPayers(t *testing.T) {
 func TestSamePaymentInAnotherFormWaits(t *testing.T) {
 	t.Parallel()
 	f := startBank(t, func(c *central.Config) { c.Installation.Currency = "" })
-	f.Refused(http.StatusBadRequest, http.MethodPost, "/v1/bank/imports", upload(csv("2027-02-01,1.00,,,in no currency")))
+	f.Refused(http.StatusBadRequest, http.MethodPost, "/v1/bank/imports", upload(csv("2026-02-01,1.00,,,in no currency")))
 	f.account("100231", "Anna Quill", "EUR")
-	const paid, returned = "2027-02-01,20.00,Anna,XX00TEST0000000001,account 100231", "2027-02-02,-20.00,Anna,XX00TEST0000000001,Return of payment"
+	const paid, returned = "2026-02-01,20.00,Anna,XX00TEST0000000001,account 100231", "2026-02-02,-20.00,Anna,XX00TEST0000000001,Return of payment"
 	f.run(csv(paid, paid), "20.00 credited/account, 20.00 credited/account")
 	f.run(csv(paid, paid, paid), "20.00 credited/account")
 	f.run(csv(paid, returned), "-20.00 reversal/original")
-	mt940 := ":25:1\n:60F:C270201EUR0,\n:61:270201C20,NTRF\n:86:ACCOUNT 100231\n:61:270202RC20,NTRF\n" +
-		":86:/IBAN/XX00TEST0000000001/NAME/Anna/REMI/back\n:62F:C270202EUR0,\n"
+	mt940 := ":25:1\n:60F:C260201EUR0,\n:61:260201C20,NTRF\n:86:ACCOUNT 100231\n:61:260202RC20,NTRF\n" +
+		":86:/IBAN/XX00TEST0000000001/NAME/Anna/REMI/back\n:62F:C260202EUR0,\n"
 	again := f.run(mt940+mt940, "20.00 unidentified/duplicate, -20.00 unidentified/duplicate")[0]
 	assign := body{"parts": []body{{"account": "100231"}}}
 	if r := f.Refused(http.StatusConflict, http.MethodPost, "/v1/bank/transactions/"+again.ID+"/assign", assign); r.Field != "not_duplicate" {
@@ -145,13 +145,16 @@ func TestSamePaymentInAnotherFormWaits(t *testing.T) {
 	f.wantBalance("100231", "40.00")
 
 	f.Post("/v1/deposits", body{"account": "100231", "amount": "7.00", "currency": "EUR", "method": "bank"}, nil)
-	typed := f.run(csv(time.Now().UTC().Format(time.DateOnly)+",7.00,Anna,,account 100231"), "7.00 unidentified/duplicate")[0]
+	typed := f.run(csv(time.Now().UTC().Format(time.DateOnly)+",7.00,Anna,,account 100231"), "7.00 tied/account")[0]
+	f.wantBalance("100231", "47.00")
+	f.Post("/v1/bank/transactions/"+typed.ID+"/undo", body{}, nil)
+	f.wantBalance("100231", "47.00")
 	assign["not_duplicate"] = true
 	f.Post("/v1/bank/transactions/"+typed.ID+"/assign", assign, nil)
 	f.wantBalance("100231", "54.00")
 
 	// A saved mapping reads a table that is refused without it.
-	in := upload("Tag;Wert;Zweck\n21.02.2027;1.000,50;Konto 100231\n")
+	in := upload("Tag;Wert;Zweck\n21.02.2026;1.000,50;Konto 100231\n")
 	if r := f.Refused(http.StatusBadRequest, http.MethodPost, "/v1/bank/imports", in); !strings.Contains(r.Remedy, "column mapping") {
 		t.Errorf("%+v", r)
 	}

@@ -70,7 +70,7 @@ func zipOf(t *testing.T, files ...string) string {
 //meridian:deep
 func TestIntradayReportAndStatementBookOnce(t *testing.T) {
 	t.Parallel()
-	f := startBank(t, func(c *central.Config) { c.Database.BeforeCommit = cockroach.FailFirstCommit })
+	f := startBankForSamples(t, func(c *central.Config) { c.Database.BeforeCommit = cockroach.FailFirstCommit })
 	f.account("100231", "Anna Quill", "EUR")
 	const credited = "20.00 credited/account"
 	day := 0
@@ -100,7 +100,7 @@ func TestIntradayReportAndStatementBookOnce(t *testing.T) {
 //meridian:deep
 func TestIntradayCases(t *testing.T) {
 	t.Parallel()
-	f := startBank(t)
+	f := startBankForSamples(t)
 	f.account("100231", "Anna Quill", "EUR")
 	f.account("100249", "Bob Stone", "EUR")
 	const credited = "20.00 credited/account"
@@ -163,7 +163,7 @@ func TestIntradayCases(t *testing.T) {
 
 func TestMistypedInvoiceNumberIsSuggested(t *testing.T) {
 	t.Parallel()
-	f := startBank(t)
+	f := startBankForSamples(t)
 	f.account("a", "Company A", "EUR")
 	f.account("b", "Company B", "EUR")
 	f.invoice("a", "EUR", "10.00")
@@ -174,7 +174,7 @@ func TestMistypedInvoiceNumberIsSuggested(t *testing.T) {
 		prefix + counter[1:]: number, "inv " + year + short: number, year + counter: number, counter: number, "Rechnung " + short: number,
 		"flat " + short: "", "paid on 0" + short + ".03.2027": "",
 	} {
-		l := f.run(csv(year[:4]+"-12-01,15.00,,,"+text), "15.00 unidentified/no_match")[0]
+		l := f.run(csv(year[:4]+"-01-01,15.00,,,"+text), "15.00 unidentified/no_match")[0]
 		f.Get("/v1/bank/transactions/"+l.ID, &l)
 		if got := append(l.Suggestions, bank.Suggestion{})[0].Invoice; got != want {
 			t.Errorf("%q: %+v, want %q", text, l.Suggestions, want)

@@ -41,7 +41,7 @@ func TestDeepKillingTheCentreDuringAnImport(t *testing.T) {
 		if i < 10 {
 			f.account(fmt.Sprint(50000000+i), "Customer", "EUR")
 		}
-		rows = append(rows, fmt.Sprintf("2027-02-01,1.00,Payer,,account %d", 50000000+i%10))
+		rows = append(rows, fmt.Sprintf("2026-02-01,1.00,Payer,,account %d", 50000000+i%10))
 	}
 	var i bank.Import
 	in := upload(csv(rows...))

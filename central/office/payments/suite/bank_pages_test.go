@@ -28,7 +28,7 @@ func TestPagesSplitIgnoreAndSettings(t *testing.T) {
 			t.Errorf("status %d: %s", p.Status, p.Text())
 		}
 	}
-	lines := f.run(csv("2027-02-01,50.00,<script>x,XX00TEST0000000001,=1+1", "2027-02-01,3.00,' OR 1=1,,interest"),
+	lines := f.run(csv("2026-02-01,50.00,<script>x,XX00TEST0000000001,=1+1", "2026-02-01,3.00,' OR 1=1,,interest"),
 		"50.00 unidentified/no_match, 3.00 unidentified/no_match")
 	see(f.Page(user, "/console/bank/unidentified?amount=50"), "<script>x")
 	page := "/console/bank/transactions/" + lines[0].ID
@@ -60,8 +60,8 @@ func TestBrowserImportsAStatement(t *testing.T) {
 	f.account("100249", "Northwind Trading GmbH", "EUR")
 	f.invoice("100231", "EUR", "29.90")
 	file := "Date,Amount,Payer,Payer account,Purpose,Balance\n" +
-		"2027-02-01,329.56,Northwind Trading GmbH,XX00TEST0000000002,Invoice " + f.invoice("100249", "EUR", "329.56") + ",1329.56\n" +
-		"2027-02-01,29.90,QUILL ANNA,XX00TEST0000000001,Internet February,1359.46\n2027-02-02,-4.50,City Bank,,Account fee,1344.96\n"
+		"2026-02-01,329.56,Northwind Trading GmbH,XX00TEST0000000002,Invoice " + f.invoice("100249", "EUR", "329.56") + ",1329.56\n" +
+		"2026-02-01,29.90,QUILL ANNA,XX00TEST0000000001,Internet February,1359.46\n2026-02-02,-4.50,City Bank,,Account fee,1344.96\n"
 	b := f.Browser(access.Finance)
 	b.Open("/console/bank/upload")
 	b.Eval(fmt.Sprintf(`(() => { const files = new DataTransfer(); files.items.add(new File([%q], "february.csv"));

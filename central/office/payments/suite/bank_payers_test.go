@@ -56,10 +56,10 @@ func TestTransitAccountIsNoKnownPayer(t *testing.T) {
 	t.Parallel()
 	f := startBank(t)
 	f.person("100231", "Anna Quill")
-	const forwarded = "2027-02-01,%s,Quickpay,XX00TEST0000000008,%s"
+	const forwarded = "2026-02-01,%s,Quickpay,XX00TEST0000000008,%s"
 	f.run(csv(fmt.Sprintf(forwarded, "1.00", "account 100231"), fmt.Sprintf(forwarded, "2.00", "internet")),
 		"1.00 credited/account, 2.00 unidentified/no_match")
-	waiting := f.run(transfer("2027-02-02", "5.00", "Quickpay", "internet"), "5.00 unidentified/no_match")[0]
+	waiting := f.run(transfer("2026-02-02", "5.00", "Quickpay", "internet"), "5.00 unidentified/no_match")[0]
 	f.Equal("the known payers", f.knownPayers("100231"), "[]")
 
 	f.invoice("100231", "EUR", "6.00") // the credit leaves 5.00 open
@@ -68,7 +68,7 @@ func TestTransitAccountIsNoKnownPayer(t *testing.T) {
 	f.Equal("suggestions by the payer and the amount", len(likely.Items), "0")
 
 	f.assign(waiting, "100231", true)
-	f.run(transfer("2027-02-03", "5.00", "Quickpay", "internet"), "5.00 credited/payer")
+	f.run(transfer("2026-02-03", "5.00", "Quickpay", "internet"), "5.00 credited/payer")
 	f.Equal("the known payers after a confirmation", f.knownPayers("100231"), "[Quickpay]")
 }
 
@@ -82,7 +82,7 @@ func TestKnownPayerWaitsIfThePurposeNamesSomebodyElse(t *testing.T) {
 	f.account("100272", "Home Internet Works GmbH", "EUR")
 	subscriber := f.Subscriber("Nina Native", "nina77", "north", "")
 	const payer, credited, waits = "МОРОЗ ІВАН", "credited/payer", "unidentified/ambiguous"
-	f.run(transfer("2027-02-01", "0.50", payer, "account 100231"), "0.50 credited/account")
+	f.run(transfer("2026-02-01", "0.50", payer, "account 100231"), "0.50 credited/account")
 	for i, c := range []struct{ name, purpose, want string }{
 		{"nobody", "home internet for May 2027", credited},
 		{"the customer, whose given names another has too", "Internet, платник Мороз Іван Петрович", credited},
@@ -99,7 +99,7 @@ func TestKnownPayerWaitsIfThePurposeNamesSomebodyElse(t *testing.T) {
 	} {
 		t.Log(c.name)
 		amount := fmt.Sprint(i+1, ".00")
-		f.run(transfer("2027-02-02", amount, payer, c.purpose), amount+" "+c.want)
+		f.run(transfer("2026-02-02", amount, payer, c.purpose), amount+" "+c.want)
 	}
 	f.wantBalance("100231", "6.50", "100249", "0.00", subscriber.Account, "0.00")
 }
@@ -135,7 +135,7 @@ func TestTransferThatStaffEnterIsCreditedOnce(t *testing.T) {
 		f.Post("/v1/deposits", of(staffFirst), nil)
 		f.run(statement(30, statementFirst), statementFirst+" credited/account")
 		if c.isRepeat {
-			f.run(statement(30, staffFirst), staffFirst+" unidentified/duplicate")
+			f.run(statement(30, staffFirst), staffFirst+" tied/account")
 			f.Equal(c.name, f.Refused(http.StatusConflict, http.MethodPost, "/v1/deposits", of(statementFirst)).Field, "not_duplicate")
 		} else {
 			f.run(statement(30, staffFirst), staffFirst+" credited/account")
@@ -170,7 +170,7 @@ func TestPayersAndTransfersOfEarlierReleases(t *testing.T) {
 	f := startBank(t)
 	f.person("100231", "Anna Quill")
 	f.person("100249", "Bob Stone")
-	const day = "2027-02-01"
+	const day = "2026-02-01"
 	f.run(transfer(day, "1.00", "QUILL ANNA", "account 100231"), "1.00 credited/account")
 	f.run(transfer(day, "2.00", "A Friend", "account 100231"), "2.00 credited/account")
 	f.assign(f.run(transfer(day, "3.00", "Her Partner", "internet"), "3.00 unidentified/no_match")[0], "100231", true)
@@ -197,7 +197,7 @@ func TestARepeatedReviewKeepsThatAConfirmedPayerPaysForOthers(t *testing.T) {
 	f := startBank(t)
 	f.person("100231", "Anna Quill")
 	f.person("100249", "Bob Stone")
-	const day = "2027-02-01"
+	const day = "2026-02-01"
 	f.assign(f.run(transfer(day, "4.00", "Post Bank", "internet"), "4.00 unidentified/no_match")[0], "100231", true)
 	f.run(transfer(day, "5.00", "Post Bank", "account 100249"), "5.00 credited/account")
 	f.Upgrade("bank.payers")

@@ -6,6 +6,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"meridian/central"
 	"meridian/central/api"
@@ -17,6 +18,15 @@ type bankWorld struct{ world }
 
 func startBank(t *testing.T, changes ...func(*central.Config)) bankWorld {
 	return bankWorld{world{testkit.Start(t, changes...)}}
+}
+
+// startBankForSamples has the office's clock after the days of all sample files.
+func startBankForSamples(t *testing.T, changes ...func(*central.Config)) bankWorld {
+	f := startBank(t, changes...)
+	if after := time.Date(2028, time.June, 1, 12, 0, 0, 0, time.UTC); f.Now().Before(after) {
+		f.SetClock(after)
+	}
+	return f
 }
 
 func sample(t *testing.T, name string) string {

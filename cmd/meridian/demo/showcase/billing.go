@@ -88,6 +88,7 @@ func (i invoice) transfer(from company) string {
 // importStatement imports one day's transfers, each with its amount, payer and text.
 func (b *builder) importStatement(name string, at time.Time, transfers []string) {
 	day, statement := at.UTC().Format(time.DateOnly), "date,amount,name,text\n"
+	statement += at.UTC().AddDate(0, 0, -35).Format(time.DateOnly) + ",-12.50,Bank,Account fee\n"
 	for _, t := range transfers {
 		statement += day + "," + t + "\n"
 	}
@@ -96,14 +97,11 @@ func (b *builder) importStatement(name string, at time.Time, transfers []string)
 	})
 }
 
-// keepBooks closes the month before, and imports the companies' payments for it. For the month that stays open
+// keepBooks imports the companies' payments for the month before, and closes it. For the month that stays open
 // only the first company pays, so that today's statement has something to settle.
 func (b *builder) keepBooks(s step) {
 	if !keepsBooks(s.week) {
 		return
-	}
-	if s.closes != "" {
-		b.closeMonth(s.closes)
 	}
 	var transfers []string
 	for i, c := range companies() {
@@ -113,6 +111,9 @@ func (b *builder) keepBooks(s step) {
 	}
 	if len(transfers) > 0 { // an interrupted run may have imported them
 		b.importStatement(fmt.Sprint(s.week), s.at, transfers)
+	}
+	if s.closes != "" {
+		b.closeMonth(s.closes)
 	}
 }
 

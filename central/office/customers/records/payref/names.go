@@ -79,6 +79,11 @@ func PartOfName(text, name string) bool {
 	})
 }
 
+// NamedIn reports whether a text has two neighbouring words of a name, or a word and an initial.
+func NamedIn(text, name string) bool {
+	return slices.ContainsFunc(cluesIn(text), func(c nameClue) bool { return c.other != "" && c.other != c.word && c.within(name) })
+}
+
 type namedCustomer struct{ Word, Other, ID, Name, Kind string }
 
 // Names holds the customers whose names some texts may have, by a word of the name.

@@ -1,4 +1,4 @@
-// Package continuity finds missing bank statements, by comparing each opening balance with the last closing one.
+// Package continuity finds missing bank statements, by their balances or else their days.
 package continuity
 
 import (
@@ -33,11 +33,54 @@ type statement struct {
 
 type account struct{ name, currency string }
 
-// Missing lists the gaps in the statements of the month that begins on a day.
-func Missing(ctx context.Context, tx store.Tx, first time.Time) ([]monthend.CheckRow, error) {
+// Month is what the statements say of a month.
+type Month struct {
+	Gaps     []monthend.CheckRow
+	Balances map[string]Balances // by currency; absent if one of its statements has none
+}
+
+// Balances are the sums over all bank accounts, before their first statement of a month and after their last.
+type Balances struct{ Opening, Closing money.Amount }
+
+// Read examines the statements of the month that begins on a day.
+func Read(ctx context.Context, tx store.Tx, first time.Time) (Month, error) {
 	files, err := db.Values[file](ctx, tx, "read the statements' balances",
 		`SELECT summary::JSONB FROM bank_imports WHERE state <> 'draft'`)
-	return missing(files, first), err
+	return Month{missing(files, first), balances(files, first)}, err
+}
+
+func balances(files []file, first time.Time) map[string]Balances {
+	firstDay, lastDay := first.Format(time.DateOnly), first.AddDate(0, 1, -1).Format(time.DateOnly)
+	sums, unknown := map[string]Balances{}, map[string]bool{}
+	for a, list := range byAccount(files) {
+		list = slices.DeleteFunc(list, func(s statement) bool { return s.to < firstDay || s.from > lastDay })
+		if len(list) == 0 {
+			continue
+		}
+		oldest, newest := ends(list)
+		opening, noOpening := money.Parse(oldest.opening)
+		closing, noClosing := money.Parse(newest.closing)
+		unknown[a.currency] = unknown[a.currency] || noOpening != nil || noClosing != nil
+		sums[a.currency] = Balances{sums[a.currency].Opening + opening, sums[a.currency].Closing + closing}
+	}
+	maps.DeleteFunc(sums, func(currency string, _ Balances) bool { return unknown[currency] })
+	return sums
+}
+
+// ends returns the first and the last statement. The pages of one day are in the order of their balances.
+func ends(list []statement) (oldest, newest statement) {
+	oldest, newest = list[0], list[0]
+	for range list {
+		for _, s := range list {
+			if s.from == oldest.from && s.closing == oldest.opening && s.to <= oldest.from {
+				oldest = s
+			}
+			if s.to > newest.to || s.to == newest.to && s.opening == newest.closing && s.from >= newest.to {
+				newest = s
+			}
+		}
+	}
+	return oldest, newest
 }
 
 func missing(files []file, first time.Time) (rows []monthend.CheckRow) {
@@ -47,6 +90,7 @@ func missing(files []file, first time.Time) (rows []monthend.CheckRow) {
 	}
 	for _, a := range slices.SortedFunc(maps.Keys(all), order) {
 		rows = append(rows, a.gaps(all[a], first)...)
+		rows = append(rows, a.uncoveredDays(all[a], first)...)
 		rows = append(rows, a.earlyEnd(all[a], first)...)
 	}
 	return rows
@@ -105,6 +149,24 @@ func (a account) gaps(list []statement, first time.Time) (rows []monthend.CheckR
 	return rows
 }
 
+// uncoveredDays lists the long breaks between statements that have no balances to compare. Such a file's days are those of
+// its transactions, so a weekend is no break.
+func (a account) uncoveredDays(list []statement, first time.Time) (rows []monthend.CheckRow) {
+	firstDay, lastDay := first.Format(time.DateOnly), first.AddDate(0, 1, -1).Format(time.DateOnly)
+	before := list[0]
+	for _, s := range list[1:] {
+		end, _ := time.Parse(time.DateOnly, before.to) // the import wrote it
+		broken := s.from > end.AddDate(0, 0, 1+quietDays).Format(time.DateOnly)
+		if broken && (before.closing == "" || s.opening == "") && s.from > firstDay && before.to < lastDay {
+			rows = append(rows, monthend.CheckRow{Kind: "uncovered_days", ID: a.name, Since: before.to, Day: s.from, Currency: a.currency})
+		}
+		if s.to >= before.to {
+			before = s
+		}
+	}
+	return rows
+}
+
 // preceding returns the statement that reaches furthest among those that begin before s. It finds none if that one has no
 // closing balance, or overlaps s: the two balances are then of different moments.
 func preceding(earlier []statement, s statement) (before statement, found bool) {
@@ -135,7 +197,7 @@ func (a account) earlyEnd(list []statement, first time.Time) []monthend.CheckRow
 	newest := slices.MaxFunc(list, func(x, y statement) int { return cmp.Compare(x.to, y.to) })
 	inUse := newest.to >= first.AddDate(0, -1, 0).Format(time.DateOnly)
 	complete := newest.to >= first.AddDate(0, 1, -1-quietDays).Format(time.DateOnly)
-	if newest.closing == "" || !inUse || complete {
+	if !inUse || complete {
 		return nil
 	}
 	return []monthend.CheckRow{{Kind: "last_statement", ID: a.name, Day: newest.to, Currency: a.currency}}

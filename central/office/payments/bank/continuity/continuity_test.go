@@ -47,7 +47,8 @@ func TestMissingStatementsOfMarch(t *testing.T) {
 		{"two accounts without names", "table - 02-01 02-28 0 10; table - 02-01 02-26 0 50; table - 03-01 03-31 50 9", ""},
 		{"an intraday report fills no gap", "camt.053 A 03-01 03-10 0 10; camt.052 A 03-11 03-11 10 12; " +
 			"camt.053 A 03-12 03-31 12 9", "statement_gap A 03-10 03-12 2.00"},
-		{"no balances", "table - 03-01 03-05 - -; table - 03-10 03-12 - -", ""},
+		{"no balances", "table A 03-01 03-05 - -; table A 03-10 03-12 - -", "uncovered_days A 03-05 03-10 last_statement A 03-12"},
+		{"no balances, and a long weekend", "table A 03-01 03-05 - -; table A 03-09 03-31 - -", ""},
 		{"after one without balances", "table A 03-01 03-05 0 5; table A 03-06 03-12 - -; table A 03-13 03-31 8 9", ""},
 		{"nothing after the 27th", "MT940 A 03-01 03-27 0 10", "last_statement A 03-27"},
 		{"nothing after a long weekend", "MT940 A 03-01 03-28 0 10", ""},

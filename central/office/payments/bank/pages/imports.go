@@ -136,7 +136,7 @@ func importPage(r *console.Request) error {
 		Personal: true, Columns: lineColumns(r, true, true),
 		Filters: []web.Field{{Name: "state", Label: web.T(r, "Result")}}, Empty: web.T(r, "This file added no transactions."),
 	}
-	for _, s := range []bank.State{bank.Credited, bank.Unidentified, bank.Reversal, bank.Returned, bank.Ignored} {
+	for _, s := range []bank.State{bank.Credited, bank.Tied, bank.Unidentified, bank.Reversal, bank.Returned, bank.Ignored} {
 		list.Filters[0].Options = append(list.Filters[0].Options, web.Option{Value: string(s), Label: stateName(r, s)})
 	}
 	if i.State == bank.Running {
@@ -151,7 +151,7 @@ func importPage(r *console.Request) error {
 func failed(i *bank.Import) bool { return i.Job != nil && i.Job.State == jobs.Failed }
 
 func totalTiles(ctx context.Context, totals []bank.Total) (tiles []web.Tile) {
-	order := []bank.State{bank.Credited, bank.Unidentified, bank.Reversal, bank.Ignored, bank.Repeated}
+	order := []bank.State{bank.Credited, bank.Tied, bank.Unidentified, bank.Reversal, bank.Ignored, bank.Repeated}
 	for _, t := range slices.SortedStableFunc(slices.Values(totals), func(a, b bank.Total) int {
 		return slices.Index(order, a.State) - slices.Index(order, b.State)
 	}) {

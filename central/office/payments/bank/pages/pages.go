@@ -64,6 +64,7 @@ func top(ctx context.Context, more ...web.Action) templ.Component {
 func stateName(ctx context.Context, s bank.State) string {
 	return web.T(ctx, map[bank.State]string{
 		bank.Credited: web.Mark("Credited"), bank.Reversal: web.Mark("Payment reversed"), bank.Returned: web.Mark("Sent back"),
+		bank.Tied:         web.Mark("Entered by staff before"),
 		bank.Unidentified: web.Mark("Unidentified"), bank.Ignored: web.Mark("Not a customer's payment"), bank.Repeated: web.Mark("Imported before"),
 	}[s])
 }
@@ -72,6 +73,7 @@ func reasonText(ctx context.Context, r bank.Reason) string {
 	return web.T(ctx, map[bank.Reason]string{
 		bank.ByInvoice: web.Mark("By invoice number"), bank.ByAccount: web.Mark("By account number"), bank.ByPayer: web.Mark("By known payer"),
 		bank.ByOriginal: web.Mark("Returns an earlier transfer"), "contract": web.Mark("Old contract number"),
+		"login":    web.Mark("Login"),
 		bank.Agent: web.Mark("An agent's settlement"), bank.Outgoing: web.Mark("Outgoing transfer"), bank.Internal: web.Mark("Between own accounts"),
 		bank.CameBack: web.Mark("An outgoing transfer came back"), bank.Payout: web.Mark("A payout that is booked already"),
 		bank.NoMatch: web.Mark("Names no known invoice or account"), bank.Ambiguous: web.Mark("May be for more than one account"),
@@ -83,7 +85,7 @@ func reasonText(ctx context.Context, r bank.Reason) string {
 }
 
 func stateTag(ctx context.Context, l *bank.Line) web.Cell {
-	tone := map[bank.State]web.Tone{bank.Credited: web.OK, bank.Reversal: web.Bad, bank.Unidentified: web.Warn}[l.State]
+	tone := map[bank.State]web.Tone{bank.Credited: web.OK, bank.Tied: web.OK, bank.Reversal: web.Bad, bank.Unidentified: web.Warn}[l.State]
 	tag := web.Tag(cmp.Or(tone, web.Neutral), stateName(ctx, l.State))
 	if l.State == bank.Returned {
 		return tag

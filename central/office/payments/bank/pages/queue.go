@@ -194,7 +194,11 @@ func assignPage(r *console.Request) error {
 		for _, p := range parts {
 			in.Parts = append(in.Parts, bank.Part{Account: p.Account, Amount: p.Amount, Invoice: p.Invoice})
 		}
-		err := r.Post(t.route+"/assign", in, nil)
+		var done bank.Line
+		err := r.Post(t.route+"/assign", in, &done)
+		if err == nil && done.State == bank.Tied {
+			return r.Redirect(queuePath, web.T(r, "Staff had entered this payment already. The transaction is now tied to it."))
+		}
 		if r.Check(err) {
 			return r.Redirect(queuePath, web.T(r, "{amount} was credited.", web.Money(r, t.Amount, t.Currency)))
 		}
