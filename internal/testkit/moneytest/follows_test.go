@@ -100,6 +100,9 @@ func (w followers) lateFees() func() {
 		c.post("/v1/tickets/disputes", object{"invoice": c.invoice.ID, "line": 1, "amount": "5.00", "text": "too much"}, &ticket)
 		c.do("/v1/tickets/"+ticket.ID+"/dispute/credit", object{}, nil)
 		c.want("the fee on 26.00", c.lateFeeLeft(), "7.60")
+		var given struct{ Totals []map[string]string }
+		c.get(listPricePath+"?from=2028-01-01&employee=admin&customer="+c.id, &given)
+		c.want("the clerk's give-away, without the fee's 0.50", given.Totals[0]["other_credits"], "5.00")
 	}
 }
 

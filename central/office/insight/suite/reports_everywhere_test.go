@@ -30,7 +30,7 @@ func (w *reportsWorld) testSameEverywhere(t *testing.T) {
 			t.Fatalf("%s: the export has %d rows, and the API %d", info.Name, len(file)-1, len(result.Items))
 		}
 		page := w.Page(user, address).Body
-		_, table, _ := strings.Cut(page[max(strings.LastIndex(page, "<table"), 0):], "<tbody")
+		head, table, _ := strings.Cut(page[max(strings.LastIndex(page, "<table"), 0):], "<tbody")
 		rows := strings.Split(table, "<tr")[1:]
 		for i, item := range result.Items {
 			var inFile []string
@@ -41,7 +41,7 @@ func (w *reportsWorld) testSameEverywhere(t *testing.T) {
 			}
 			for at, title := range file[0] {
 				isFigure := slices.ContainsFunc(result.Columns, func(c reports.ReportColumn) bool { return c.Title == title && c.Type != "text" })
-				if isFigure && file[i+1][at] != "" && strings.Contains(page, html.EscapeString(title)+"<") {
+				if isFigure && file[i+1][at] != "" && strings.Contains(head, html.EscapeString(title)+"<") {
 					inFile = append(inFile, file[i+1][at])
 				}
 			}

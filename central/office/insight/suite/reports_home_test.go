@@ -12,6 +12,7 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/office/insight/reports"
 	"meridian/central/office/testkit"
+	"meridian/internal/web"
 )
 
 func TestRecurringRevenueHasAHistory(t *testing.T) {
@@ -151,6 +152,8 @@ func TestHomeAgreesWithTheCustomerList(t *testing.T) {
 		w.Equal("Home's figure for "+list, tile[2], c.want)
 		w.Equal("the count of "+list, w.Page(c.user, list+"&only=count").Text(), "In the list: "+c.want)
 	}
+	w.Post("/v1/branches", body{"id": "empty", "name": "Empty", "region": "north"}, nil)
+	w.Contains(w.homeAt(owner, "/console/?branch=empty").Text(), "Churn · February 2025 "+web.None+" ")
 	w.Contains(w.Page(owner, "/console/customers").Text(), "In the list: 15", "Home counts only the current ones.")
 	w.Contains(w.Page(owner, "/console/customers?only=current").Text(), "as counted on Home: 8.", "no service yet: 7.")
 	w.Lacks(w.Page(owner, "/console/customers?current=true").Text(), "Home counts")

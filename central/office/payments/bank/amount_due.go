@@ -81,7 +81,7 @@ func (p *planner) creditByAmount(ctx context.Context, d *directory, lines []*lin
 		}
 		l.credit(n.Account, reasonOf(d.quotesOf(&named[i], p.payerOf(d, l))))
 		if invoice != nil {
-			l.Bookings[0].Invoice, l.Bookings[0].InvoiceNumber = invoice.ID, invoice.Number
+			l.Reason, l.Bookings[0].Invoice, l.Bookings[0].InvoiceNumber = ByInvoice, invoice.ID, invoice.Number
 		}
 		d.admit(l)
 	}

@@ -108,6 +108,7 @@ func TestEventsBecomeEmail(t *testing.T) {
 		{"order.executed", map[string]string{"action": "change_offering", "offering": "metered"}, "to the plan Pay as you go"},
 		{"price.changed", map[string]string{"old": "6.00", "from": "2027-04-01"},
 			"From 1 Apr 2027, the fee of your plan Home 100 is 7.00 EUR instead of 6.00 EUR"},
+		{"card.declined", map[string]string{"final": "true"}, "accepts no further payments with this card"},
 		{events.ServiceSuspended, nil, "anna is suspended"},
 		{events.ServiceSuspended, map[string]string{"cause": "over_limit"}, "the credit limit is reached"},
 	}

@@ -63,8 +63,10 @@ func oldInvoiceNumbers(f *branch) {
 		{"4.00", "Anna Wójcik", "FV 1/03/2026", waits},
 		{"5.00", "Paweł Wójcik", "FV 1/03/2026 i 11/04/2026", unclear},
 		{"60.00", "A Stranger", "internet from 1/03/2026", waits},
-		{"60.00", "A Friend", "FV 11/05/2026", waits},
-		{"60.00", "Ewa Kot", "FV 77/04/2026", waits},
+		{"58.00", "A Friend", "FV 11/05/2026", waits},
+		{"60.00", "A Friend", "FV 11/05/2026", "credited/invoice"}, // the amount is the second sign
+		{"60.00", "A Friend", "FV 77/04/2026", waits},              // two branches have it, with the same amount
+		{"60.00", "Ewa Kot", "FV 77/04/2026", "credited/invoice"},
 		{"6.00", "Somebody Else", own.Number, unclear},
 		{"7.00", "Nina Native", own.Number, "credited/invoice"},
 	} {
@@ -74,8 +76,11 @@ func oldInvoiceNumbers(f *branch) {
 	f.Equal("search", found(f.Client, url.QueryEscape("FV 1/04/2026")), "[Paweł Wójcik by old_invoice]")
 	f.Equal("search without the prefix", found(f.Client, "101/09/2026"), "[Lis-Bud Sp. z o.o. by old_invoice]")
 
-	acceptSuggestions(f, "[A Friend: Jörg Müller 11/05/2026 [amount number] Ewa Kot: Ewa Kot 77/04/2026 [amount name number]]")
 	f.Want("11/04/2026 "+own.Number, open("n11"), open("n7"))
+
+	f.transferFrom("", "60.00", "Lis-Bud Sp. z o.o.", "internet", waits)
+	acceptSuggestions(f, "[Lis-Bud Sp. z o.o.: Lis-Bud Sp. z o.o.  [amount name]]")
+	f.Equal("open after the suggestion", f.Number(`SELECT count(*) FROM invoices WHERE account = $1 AND open > 0`, made["n101"].Account), 0)
 
 	knownPayersOfOthers(f, native.Customer)
 
@@ -89,9 +94,9 @@ func knownPayersOfOthers(f *branch, nativeCustomer string) {
 	f.transferFrom("XX00TEST0000000007", "0.10", "Ewa Kot", "account "+f.query(`SELECT a.number::TEXT FROM accounts AS a
 		JOIN customers AS c ON c.id = a.customer WHERE c.name = 'Ewa Kot'`), "credited/account")
 	for i, c := range [][2]string{
-		{"FV 77/04/2026", unclear},  // two branches have it
-		{"za 101/08/2026", unclear}, // another's, without its letters
-		{"FV 5/04/2026", unclear},   // it has not moved
+		{"FV 77/04/2026", "credited/invoice"}, // two branches have it, and the name decides
+		{"za 101/08/2026", unclear},           // another's, without its letters
+		{"FV 5/04/2026", unclear},             // it has not moved
 		{"internet 500/04/2026", unclear},
 		{"internet 100/20 za 04/2026", "credited/payer"},
 	} {
@@ -102,7 +107,8 @@ func knownPayersOfOthers(f *branch, nativeCustomer string) {
 	f.transferFrom("", "0.30", "Jan Bór", "C-2020-000008", "credited/contract")
 	f.Exec(`INSERT INTO contracts (id, number, sales_order, customer, region, language, issued_at)
 		VALUES ('k8', 'C-2020-000008', '', $1, 'north', 'en', now())`, nativeCustomer)
-	f.transferFrom("", "0.31", "Jan Bór", "C-2020-000008", "unidentified/no_match")
+	f.transferFrom("", "0.31", "Jan Bór", "C-2020-000008", "credited/contract")
+	f.transferFrom("", "0.32", "A Friend", "C-2020-000008", "unidentified/no_match")
 }
 
 // acceptSuggestions accepts them all in the console, and then one of them again.
