@@ -7,6 +7,9 @@ func TestTheTaxOfAConsolidatedInvoiceStaysWithItsRevenue(t *testing.T) {
 	t.Parallel()
 	s := newSandbox(t, april(1, 6, 0))
 	s.post("/v1/regions", object{"name": otherRegion})
+	s.stop() // the next start runs the new region
+	s.up()
+	(&world{sandbox: s}).awaitLinks(2)
 	s.post("/v1/billing/tax/default", object{"country": "DE", "percent": "19", "code": "STD", "scheduled": false})
 	s.post("/v1/offerings", outagePlan("home", "price: 119.00, every: month"))
 	c := &customer{client: s.client(), site: s, t: t, id: "head"}

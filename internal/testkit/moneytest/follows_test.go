@@ -102,7 +102,7 @@ func (w followers) lateFees() func() {
 		c.want("the fee on 26.00", c.lateFeeLeft(), "7.60")
 		var given struct{ Totals []map[string]string }
 		c.get(listPricePath+"?from=2028-01-01&employee=admin&customer="+c.id, &given)
-		c.want("the clerk's give-away, without the fee's 0.50", given.Totals[0]["other_credits"], "5.00")
+		c.want("the clerk's give-away, 5.00 less tax, without the fee", given.Totals[0]["other_credits"], "4.20")
 	}
 }
 

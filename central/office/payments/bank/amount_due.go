@@ -4,29 +4,14 @@ import (
 	"context"
 	"slices"
 
+	"meridian/central/base/store"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/records/payref"
+	"meridian/internal/pure/money"
 )
 
 // The amount due is the weakest sign, because the customers of one plan owe the same. So it confirms a number only if no
-// number that is one typing error away has the same amount due.
-
-// mistypings lists the words that differ from one in a digit, or in the order of two neighbouring digits.
-func mistypings(w string) (out []string) {
-	isDigit := func(i int) bool { return i < len(w) && w[i] >= '0' && w[i] <= '9' }
-	for i := range len(w) {
-		if !isDigit(i) {
-			continue
-		}
-		for digit := '0'; digit <= '9'; digit++ {
-			out = append(out, w[:i]+string(digit)+w[i+1:])
-		}
-		if isDigit(i + 1) {
-			out = append(out, w[:i]+w[i+1:i+2]+w[i:i+1]+w[i+2:])
-		}
-	}
-	return slices.DeleteFunc(out, func(other string) bool { return other == w })
-}
+// number that is one typing error away has the same amount due, or has paid it before.
 
 // onlyNumber returns the number of a text whose quotes all mean the same account.
 func (d *directory) onlyNumber(m *mentions, from *payer) (payref.Number, bool) {
@@ -68,9 +53,15 @@ func (p *planner) creditByAmount(ctx context.Context, d *directory, lines []*lin
 		accounts = append(accounts, db.Column(numbers, func(n payref.Number) string { return n.Account })...)
 	}
 	owners, err := holders(ctx, p.tx, distinct(accounts))
+	if err != nil {
+		return err
+	}
+	paid, err := amountsPaid(ctx, p.tx, distinct(accounts))
 	for i, n := range quoted {
 		l := lines[i]
-		due := func(x payref.Number) bool { return x.Total == l.Amount || owners[x.Account].Open == l.Amount.String() }
+		due := func(x payref.Number) bool {
+			return x.Total == l.Amount || owners[x.Account].Open == l.Amount.String() || paid[amountPaid{x.Account, l.Amount}]
+		}
 		meant := func(key string) bool {
 			return slices.ContainsFunc(others[key], func(x payref.Number) bool { return x.Account != n.Account && due(x) })
 		}
@@ -88,15 +79,17 @@ func (p *planner) creditByAmount(ctx context.Context, d *directory, lines []*lin
 	return err
 }
 
-// numbersWith reads the old numbers and the logins with these keys.
-func (p *planner) numbersWith(ctx context.Context, keys []string) (payref.Index, error) {
-	index, err := payref.Load(ctx, p.tx, keys)
-	if err != nil {
-		return nil, err
+type amountPaid struct {
+	Account string
+	Amount  money.Amount
+}
+
+func amountsPaid(ctx context.Context, tx store.Tx, accounts []string) (map[amountPaid]bool, error) {
+	rows, err := db.Rows[amountPaid](ctx, tx, "read the amounts that accounts have paid", `SELECT DISTINCT account, amount
+		FROM published.payments WHERE account = ANY($1::TEXT[])`, accounts)
+	paid := make(map[amountPaid]bool, len(rows))
+	for _, r := range rows {
+		paid[r] = true
 	}
-	logins, err := readLogins(ctx, p.tx, keys)
-	for key, numbers := range logins {
-		index[key] = append(index[key], numbers...)
-	}
-	return index, err
+	return paid, err
 }

@@ -57,10 +57,10 @@ func (d *directory) addTakeovers(ctx context.Context, tx store.Tx) (err error) {
 }
 
 // mayPayForAnother reports whether the known payer of one account quotes a number that may be another account's.
-func (d *directory) mayPayForAnother(l *line, m *mentions, from *payer) bool {
+func (d *directory) mayPayForAnother(m *mentions, from *payer) bool {
 	own := from.known[0]
 	ownContract := func(number string) bool { return slices.Contains(d.contracts[payref.Digits(number)], own) }
-	for _, q := range slices.Concat(d.quotesOf(m, from), m.shortNumbers(l)) {
+	for _, q := range slices.Concat(d.quotesOf(m, from), m.shortNumbers()) {
 		if q.Partial && ownContract(q.Typed) {
 			continue
 		}
@@ -71,14 +71,21 @@ func (d *directory) mayPayForAnother(l *line, m *mentions, from *payer) bool {
 	return d.takingOver && len(slices.DeleteFunc(m.unknownNumbers(), ownContract)) > 0
 }
 
-// shortNumbers lists the doubtful old numbers in a line's text that are not its amount, its year, a day or a month.
-func (m *mentions) shortNumbers(l *line) []quote {
-	const lastDay = 31
+// dropAmountAndYear leaves out the doubtful numbers that are a line's amount or its year.
+func (m *mentions) dropAmountAndYear(l *line) {
 	year := midnight(l.Day).Year()
+	m.quotes = slices.DeleteFunc(m.quotes, func(q quote) bool {
+		n, err := strconv.Atoi(q.Typed)
+		return q.doubtful && err == nil && (n >= year-1 && n <= year+1 || money.Amount(n)*money.Micro == l.Amount)
+	})
+}
+
+// shortNumbers lists the doubtful old numbers in a text that cannot be a day or a month.
+func (m *mentions) shortNumbers() []quote {
+	const lastDay = 31
 	return slices.DeleteFunc(slices.Clone(m.quotes), func(q quote) bool {
 		n, err := strconv.Atoi(q.Typed)
-		ordinary := n <= lastDay || n >= year-1 && n <= year+1 || money.Amount(n)*money.Micro == l.Amount
-		return !q.doubtful || q.Partial || err != nil || ordinary || m.isPartOfLogin(q)
+		return !q.doubtful || q.Partial || err != nil || n <= lastDay || m.isPartOfLogin(q)
 	})
 }
 

@@ -69,5 +69,5 @@ func (d *directory) agrees(from *payer, account string) bool {
 func (d *directory) vouches(from *payer, account string) bool {
 	name := d.names[account]
 	return d.confirmed[[2]string{from.hash, account}] || slices.Contains(from.imported, account) || d.isNamed(from, account) ||
-		payref.NamedIn(from.name, name) && payref.PartOfName(from.name, name) || payref.NamedIn(from.purpose, name)
+		payref.Fit(from.name, name) > 0 && payref.PartOfName(from.name, name) || payref.Fit(from.purpose, name) > 0
 }

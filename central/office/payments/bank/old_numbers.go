@@ -163,7 +163,7 @@ func (d *directory) matchOld(l *line, m *mentions, from *payer) {
 	quotes := slices.DeleteFunc(d.quotesOf(m, from), func(q quote) bool { return q.Partial })
 	named := d.invoicesOf(m, l.Amount)
 	owners := d.confirmedOwners(quotes, named, from)
-	if l.Reason == ByPayer && len(owners) == 0 && d.mayPayForAnother(l, m, from) {
+	if l.Reason == ByPayer && len(owners) == 0 && d.mayPayForAnother(m, from) {
 		l.set(Unidentified, Ambiguous)
 		return
 	}

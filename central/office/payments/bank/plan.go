@@ -73,6 +73,9 @@ func (p *planner) plan(ctx context.Context, all []*line) (fresh []*line, _ error
 	if err := p.creditByAmount(ctx, d, fresh, named); err != nil {
 		return nil, err
 	}
+	if err := p.holdForNamesakes(ctx, d, fresh, named); err != nil {
+		return nil, err
+	}
 	if err := p.holdForOthers(ctx, d, fresh, named); err != nil {
 		return nil, err
 	}
@@ -109,6 +112,9 @@ func (p *planner) directoryFor(ctx context.Context, lines []*line) (*directory, 
 		accounts = slices.AppendSeq(append(accounts, p.learned[p.payerHash(&l.Details)]...), maps.Keys(l.accounts()))
 	}
 	d, err := lookUp(ctx, p.tx, named, hashes, accounts...)
+	for i, l := range lines {
+		named[i].dropAmountAndYear(l)
+	}
 	return d, named, err
 }
 

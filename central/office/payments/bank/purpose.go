@@ -115,17 +115,21 @@ func forwardsForAnother(text, customer, sender string) bool {
 	return m != nil && !payref.PartOfName(m[1], customer) && !payref.PartOfName(m[1], sender)
 }
 
+// holdInDoubt takes back a credit, and what it has taught about its payer.
+func (p *planner) holdInDoubt(l *line) {
+	if hash, credited := p.payerHash(&l.Details), l.accounts(); l.Reason != ByPayer {
+		p.learned[hash] = slices.DeleteFunc(p.learned[hash], func(id string) bool { return credited[id] != 0 })
+	}
+	l.set(Unidentified, Ambiguous)
+}
+
 // holdForOthers leaves for a person the lines whose signs disagree.
 func (p *planner) holdForOthers(ctx context.Context, d *directory, lines []*line, named []mentions) error {
 	others, err := p.othersNamed(ctx, d, lines, named)
 	for i, other := range others {
-		if !other.named {
-			continue
+		if other.named {
+			p.holdInDoubt(lines[i])
 		}
-		if hash, credited := p.payerHash(&lines[i].Details), lines[i].accounts(); lines[i].Reason != ByPayer {
-			p.learned[hash] = slices.DeleteFunc(p.learned[hash], func(id string) bool { return credited[id] != 0 })
-		}
-		lines[i].set(Unidentified, Ambiguous)
 	}
 	return err
 }

@@ -95,7 +95,7 @@ func (p *planner) candidates(ctx context.Context, d *directory, l *line, m *ment
 		payers = append(payers, Suggestion{Holder: Holder{Account: from.paid[0]}, Why: "payer", guessed: true})
 	}
 	out := slices.Concat(d.suggestInvoices(slices.Concat(m.invoices, m.numbered, m.bare)), because("account", d.accountsOf(m.accounts...)),
-		d.suggestOld(m, from), mistyped, payers, because(payref.Contract, slices.Concat(db.Column(m.shortNumbers(l), quote.accounts)...)),
+		d.suggestOld(m, from), mistyped, payers, because(payref.Contract, slices.Concat(db.Column(m.shortNumbers(), quote.accounts)...)),
 		because("account", d.accountsOf(slices.Concat(m.bare, m.numbered, m.other)...)), because("name", similar))
 	return slices.DeleteFunc(out, func(x Suggestion) bool { return l.Amount > 0 && slices.Contains(d.rolledBack, x.Account) }), err
 }

@@ -79,9 +79,46 @@ func PartOfName(text, name string) bool {
 	})
 }
 
-// NamedIn reports whether a text has two neighbouring words of a name, or a word and an initial.
-func NamedIn(text, name string) bool {
-	return slices.ContainsFunc(cluesIn(text), func(c nameClue) bool { return c.other != "" && c.other != c.word && c.within(name) })
+// Fit rates the best run of a text's words and initials as a name: two points for a word, and one for an initial. It is
+// zero without the name's first word and another, because a given name and a patronymic alone are too common.
+func Fit(text, name string) (best int) {
+	words := slices.DeleteFunc(normal.Words(name), func(word string) bool { return slices.Contains(legalForms, word) })
+	words = db.Column(words, umlauts.Replace)
+	typed := db.Column(wordsOf(text), umlauts.Replace)
+	between := func(i int) bool { return i > 0 && i < len(typed) && isLetter(typed[i-1]) && isLetter(typed[i]) }
+	for from := range typed {
+		for to := from + 2; to <= min(from+len(words), len(typed)); to++ {
+			if !between(from) && !between(to) {
+				best = max(best, fitOf(typed[from:to], words))
+			}
+		}
+	}
+	return best
+}
+
+// fitOf takes the initials for the name's other words, in their order.
+func fitOf(run, name []string) (points int) {
+	left := slices.Clone(name)
+	var initials []string
+	for _, word := range run {
+		switch i := slices.Index(left, word); {
+		case isLetter(word):
+			initials = append(initials, word)
+		case i < 0:
+			return 0
+		default:
+			left, points = slices.Delete(left, i, i+1), points+2
+		}
+	}
+	for i, initial := range initials {
+		if !strings.HasPrefix(left[i], initial) {
+			return 0
+		}
+	}
+	if points == 0 || slices.Contains(left[len(initials):], name[0]) {
+		return 0
+	}
+	return points + len(initials)
 }
 
 type namedCustomer struct{ Word, Other, ID, Name, Kind string }
