@@ -20,7 +20,7 @@ type townsman struct{ surname, given, patronymic, contract, login, account strin
 
 func (p *townsman) name() string { return p.surname + " " + p.given + " " + p.patronymic }
 
-// moveTown moves two branches, whose contract numbers both begin at 1001. Its few names make many namesakes.
+// moveTown moves two branches, whose contract numbers both begin at 1001. Five or six people share each surname.
 func moveTown(t *testing.T, dice *rand.Rand, size int) (*branch, []*townsman) {
 	pick := func(words string) string {
 		all := strings.Fields(words)
@@ -34,9 +34,14 @@ func moveTown(t *testing.T, dice *rand.Rand, size int) (*branch, []*townsman) {
 		var rows [][]any
 		for i := range size / 2 {
 			p := &townsman{contract: fmt.Sprint(1001 + i), login: fmt.Sprintf("%s%04d", id, i+1),
-				given: pick("Іван Петро Тарас Олег Юрій Андрій"), patronymic: pick("Іванович Петрович Олегович"),
-				surname: pick("Мороз Гнатюк Руденко Шевченко Бондар Коваль Ткачук Кравець Олійник Лисенко Марчук Савчук " +
-					"Мельник Бойко Поліщук Сидоренко Павленко Кузьменко Левченко Харченко")}
+				given:      pick("Іван Петро Тарас Олег Юрій Андрій Сергій Микола Василь Богдан"),
+				patronymic: pick("Іванович Петрович Олегович Сергійович Васильович"),
+				surname: pick("Гнат Руд Шевч Бондар Ковал Ткач Марч Сав Сидор Павл Кузьм Левч Харч Лис Мельнич") +
+					pick("енко ук ів ишин ський ак")}
+			if i > 0 && dice.IntN(50) == 0 { // a namesake has the next number
+				before := town[len(town)-1]
+				p.surname, p.given, p.patronymic = before.surname, before.given, before.patronymic
+			}
 			owes := money.Amount(310*dice.IntN(2)) * -eur
 			rows = append(rows, []any{pack.Customer{ID: p.login, Name: p.name()}, service(p.login),
 				pack.Account{ID: p.login, Customer: p.login, Number: p.contract, Balance: owes}})
@@ -49,7 +54,7 @@ func moveTown(t *testing.T, dice *rand.Rand, size int) (*branch, []*townsman) {
 		if f.run("/dry-runs", "{}"); len(town) == size {
 			f.Post(f.path+"/waivers", branches.WaiveRequest{Keys: []string{"number"}, Reason: "known"}, nil)
 		}
-		made := f.accounts(f.run("/waves", branches.WaveRequest{Rest: true, Override: "test"}))
+		made := f.accounts(f.run("/waves", branches.WaveRequest{Count: size, Override: "test"}))
 		for _, p := range town[len(town)-size/2:] {
 			if p.account = made[p.login].Account; p.account == "" {
 				t.Fatalf("%s has not moved: %+v", p.login, made[p.login])
@@ -81,6 +86,12 @@ func (p *townsman) transferOf(dice *rand.Rand, mistyped bool) string {
 	case 2:
 		payer = initials
 	}
+	if mistyped && dice.IntN(2) == 0 { // somebody who is no customer
+		payer, from, text = "Чужий "+p.given+" "+p.patronymic, "", "Оплата, "+label+number
+		if dice.IntN(2) == 0 {
+			payer, text = "АТ ОЩАДБАНК", payer+" "+text
+		}
+	}
 	return fmt.Sprintf(`%d.00,EUR,%s,%s,"%s"`, amount, payer, from, text)
 }
 
@@ -88,8 +99,8 @@ func (p *townsman) transferOf(dice *rand.Rand, mistyped bool) string {
 //meridian:norace
 func TestDeepTransfersFindTheirCustomers(t *testing.T) {
 	t.Parallel()
-	const transfers, mistypedOneIn = 3000, 20
-	dice := rand.New(rand.NewPCG(1, 2)) //nolint:gosec // the cases must repeat
+	const transfers, mistypedOneIn = 3000, 5
+	dice := rand.New(rand.NewPCG(3, 4)) //nolint:gosec // the cases must repeat
 	f, town := moveTown(t, dice, 500)
 	file := "Reference,Date,Amount,Currency,Payer,Payer account,Purpose\n"
 	meant := map[string]*townsman{}
@@ -114,9 +125,6 @@ func TestDeepTransfersFindTheirCustomers(t *testing.T) {
 		p := meant[l.BankReference]
 		switch {
 		case l.State != bank.Credited:
-			if l.BankReference[1] != 'M' && testing.Verbose() {
-				t.Logf("%s: %s: %s", l.Reason, l.Party, l.Text)
-			}
 		case l.Bookings[0].Account != p.account:
 			t.Errorf("%s: %q is for %+v, and went to %+v", l.Party, l.Text, p, l.Bookings[0].Holder)
 		case l.BankReference[1] != 'M':
