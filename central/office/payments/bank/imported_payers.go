@@ -34,6 +34,9 @@ func ForgetImportedPayers(ctx context.Context, tx store.Tx, accounts []string) e
 	return err
 }
 
+// mostPaid is how many accounts a known payer can have. One with more forwards the payments of others.
+const mostPaid = 50
+
 // payer is the other party of a transaction.
 type payer struct {
 	name     string
@@ -48,7 +51,10 @@ func (p *planner) payerOf(d *directory, l *line) *payer {
 	hash := p.payerHash(&l.Details)
 	from := &payer{name: l.Details.Party, hash: hash, purpose: l.Details.Text}
 	from.imported = d.payers[payref.BankKey(p.DataKey, l.Details.PartyAccount)]
-	from.paid = distinct(slices.Concat(d.payers[hash], p.learned[hash]))
+	if from.paid = slices.Concat(d.payers[hash], p.learned[hash]); len(from.paid) > mostPaid {
+		return from
+	}
+	from.paid = distinct(from.paid)
 	all := distinct(slices.Concat(from.paid, from.imported))
 	if slices.ContainsFunc(all, func(id string) bool { return d.confirmed[[2]string{hash, id}] || d.isNamed(from, id) }) {
 		from.paid, from.known = all, all
