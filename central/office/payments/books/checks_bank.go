@@ -24,7 +24,8 @@ const bankRows = `WITH transfers AS (SELECT j.payment, j.customer, l.dated, l.cu
 		WHERE l.day BETWEEN $1::TEXT AND $2::TEXT AND l.owner = '' AND j.at_us >= $4),
 	lines AS (SELECT id, day, amount::DECIMAL AS amount, currency, waits, of_customer FROM ` + bank.Transactions + ` AS t
 		WHERE day BETWEEN $1::TEXT AND $2::TEXT),
-	bookings AS (SELECT b.*, b.amount > 0 AND EXISTS (SELECT 1 FROM ` + intake.Ties + ` AS tie WHERE tie.payment = b.payment) AS tied
+	bookings AS (SELECT b.line, b.day, b.currency, b.payment, b.amount,
+			b.amount > 0 AND EXISTS (SELECT 1 FROM ` + intake.Ties + ` AS tie WHERE tie.payment = b.payment) AS tied
 		FROM ` + bank.Bookings + ` AS b WHERE b.day BETWEEN $1::TEXT AND $2::TEXT),
 	differences AS (SELECT payment, currency, max(customer) AS customer, max(line) AS line, min(day) AS day, sum(amount) AS amount
 		FROM (SELECT payment, currency, customer, coalesce(line, '') AS line, dated AS day,
