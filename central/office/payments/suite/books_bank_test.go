@@ -240,3 +240,23 @@ func TestEachClosingCheckCanFail(t *testing.T) {
 		w.Exec(change[1])
 	}
 }
+
+//meridian:deep
+func TestBrowserCloseLeadsToAMissingStatementAndADoubledPayment(t *testing.T) {
+	now := time.Now().UTC()
+	m := &bankMonth{bankWorld: startBank(t), first: time.Date(now.Year(), now.Month()-1, 1, 0, 0, 0, 0, time.UTC)}
+	m.person("100231", "Anna Quill")
+	m.transfers = []knownTransfer{{3, 30, "100231", true}, {14, 250, "100231", true}, {20, 44, "100231", true}, {22, 18, "", false}}
+	m.importDays(1, 10)
+	m.importDays(18, m.first.AddDate(0, 1, -1).Day())
+	m.enter(m.transfers[2], true)
+	m.check()
+	b := m.Browser(access.Finance)
+	b.Open("/console/books/periods")
+	b.Click("Close the month")
+	b.See("The bank's closing balance", "342.00", "A statement is missing", "250.00", "Unidentified transfer")
+	b.Check("bank-check")
+	b.Click("Entered by staff, and on no statement")
+	b.See("Anna Quill", "44.00")
+	b.Check("bank-check-payment")
+}
