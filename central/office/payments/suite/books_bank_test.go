@@ -258,5 +258,10 @@ func TestBrowserCloseLeadsToAMissingStatementAndADoubledPayment(t *testing.T) {
 	b.Check("bank-check")
 	b.Click("Entered by staff, and on no statement")
 	b.See("Anna Quill", "44.00")
-	b.Check("bank-check-payment")
+	closing := "/console/books/periods/" + m.first.Format("2006-01") + "/close"
+	b.Open(closing)
+	b.Fill("Reason for closing", "The bank sends it on Monday")
+	b.Click("Close the month")
+	b.Open(closing)
+	b.See("The bank sends it on Monday", "A statement is missing", "Entered by staff, and on no statement")
 }
