@@ -38,7 +38,7 @@ type Service struct {
 func Register(env *feature.Env, c *records.Service, inv *invoices.Service) *Service {
 	s := &Service{env: env, invoices: inv, customers: c, zone: tz.Of(env.Installation)}
 	s.routes()
-	env.OverdueToRestore = s.toRestore
+	env.OverdueToRestore, env.BeforeWriteOff = s.toRestore, s.keepStopped
 	inv.OnSettled(s.restoreSettled)
 	inv.OnCorrected(s.reviewCorrected)
 	env.Core.Changes.Subscribe(s.observe)

@@ -273,6 +273,9 @@ func (s *Service) WriteOff(ctx context.Context, tx store.Tx, v *Invoice, amount 
 	for i := range v.Shares {
 		if part := min(rest, owed[i]); part > 0 {
 			account := v.Shares[i].Account
+			if err := s.env.BeforeWriteOff(ctx, tx, v.Account, account); err != nil {
+				return 0, err
+			}
 			list = append(list, payments.Adjustment{
 				Key: "invoice/write-off/" + id + "/" + account, Account: account, Kind: payments.WriteOff, Amount: part,
 				Reason: v.Number + ": " + reason,

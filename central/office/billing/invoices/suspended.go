@@ -16,7 +16,7 @@ func AfterWriteOff(r *console.Request, customer, account string) (notice templ.C
 		return web.Group(), ""
 	}
 	for _, s := range list.Items {
-		if s.State != "suspended" {
+		if s.State != "suspended" && s.State != "unpaid" {
 			continue
 		}
 		text := web.T(r, "The suspended service stays off until the customer pays something.")

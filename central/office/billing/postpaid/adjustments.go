@@ -84,7 +84,9 @@ func (s service) adjust(ctx context.Context, tx store.Tx, c *api.Call, in Adjust
 	in.Reason = strings.TrimSpace(in.Reason)
 	amount, err := in.check(b)
 	if err == nil && in.Kind == string(payments.WriteOff) {
-		err = in.checkDeposits(ctx, tx, b, amount)
+		if err = in.checkDeposits(ctx, tx, b, amount); err == nil {
+			err = s.BeforeWriteOff(ctx, tx, in.Account, in.Account)
+		}
 	}
 	if err != nil {
 		return ManualAdjustment{}, err

@@ -122,6 +122,10 @@ type Env struct {
 	// Collections set it.
 	OverdueToRestore func(ctx context.Context, tx store.Tx, account string) (money.Amount, error)
 
+	// BeforeWriteOff keeps off the services of an account that its credit limit has stopped, until its payer pays.
+	// Collections set it.
+	BeforeWriteOff func(ctx context.Context, tx store.Tx, payer, account string) error
+
 	API     *api.API
 	Console *console.Console
 

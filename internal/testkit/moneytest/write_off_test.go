@@ -1,0 +1,32 @@
+package moneytest
+
+import "testing"
+
+// A fixed limit of 100.00 covers April's fee of 60.00, and May's stops the service.
+func TestAWriteOffLeavesAServiceOverItsLimitOff(t *testing.T) {
+	t.Parallel()
+	s := newSandbox(t, april(1, 6, 0))
+	s.post("/v1/billing/settings", object{"scheduled": false})
+	s.post("/v1/offerings", outagePlan("home", "price: 60.00, every: month"))
+	all := s.subscribers("home", "invoice account")
+	for id := range all {
+		s.post("/v1/accounts/"+id+"/credit-limit", object{"amount": "100", "kind": "fixed"})
+	}
+	s.advance(object{"to": "2028-05-03"})
+	for id, c := range all {
+		c.want("over the limit", []any{c.state(), c.balance(id)}, "[[{unpaid}] -120.00]")
+		if c.bill(); id == "invoice" {
+			c.do("/v1/invoices/"+c.invoice.ID+"/write-off", object{"reason": "hopeless"}, nil)
+		} else {
+			c.adjust("write_off", "120.00")
+		}
+	}
+	s.advance(object{"to": "2028-07-03"})
+	for id, c := range all {
+		c.want("two months after the write-off", []any{c.state(), c.balance(id)}, "[[{suspended}] 0.00]")
+		c.pay("10.00", "")
+		c.want("after a payment", c.state(), "[{active}]")
+	}
+	s.wantNoWrongFees()
+	s.verify()
+}
