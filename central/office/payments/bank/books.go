@@ -13,7 +13,7 @@ const (
 
 	// Bookings has the payments and reversals that each line stands for.
 	Bookings = `(SELECT l.id AS line, l.day, l.currency, b.value->>'payment' AS payment,
-			(b.value->>'amount')::DECIMAL * sign(l.amount::DECIMAL) AS amount
+			(b.value->>'amount')::DECIMAL * CASE WHEN l.amount < 0 THEN -1 ELSE 1 END AS amount
 		FROM bank_lines AS l, jsonb_array_elements(l.bookings::JSONB) AS b (value))`
 
 	// Journals has the sources of the journals for bank transfers and their reversals. entered marks those that no
