@@ -186,6 +186,8 @@ func (db *database) asText(c column) string {
 	switch {
 	case !db.mysql:
 		return db.quote(c.name) + "::text"
+	case c.kind == "float": // by itself it has only six digits
+		return "CAST(" + db.quote(c.name) + " + 0e0 AS BINARY)"
 	case c.charset == "" || c.charset == "latin1":
 		return "CAST(" + db.quote(c.name) + " AS BINARY)"
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/internal/pure/money"
 	"meridian/internal/takeover/pack"
 )
 
@@ -25,6 +26,7 @@ type queryReader struct {
 func readQueries(x *extraction) {
 	r := &queryReader{extraction: x}
 	r.setZone()
+	r.prepareMySQL()
 	runQuery(r, func(b pack.Branch) { r.branch = b })
 	x.begin(r.branch)
 	copyQuery[pack.Customer](r)
@@ -91,7 +93,11 @@ func runQuery[T pack.Row](r *queryReader, visit func(T)) {
 		return
 	}
 	statement := strings.ReplaceAll(q.sql, "{as_of}", strconv.FormatInt(r.At.Unix(), 10))
-	if err := scanQuery(r, table, statement, visit); err != nil {
+	err := scanQuery(r, table, statement, visit)
+	if err == nil {
+		err = r.db.checkWarnings()
+	}
+	if err != nil {
 		r.fail(fmt.Errorf("the query for %s in line %d: %w", table, q.line, err))
 	}
 }
@@ -119,6 +125,8 @@ func scanQuery[T pack.Row](r *queryReader, table, statement string, visit func(T
 		return err
 	}
 	var bad error
+	nulls := make([]int, len(names))
+	defer r.noteNullAmounts(table, names, nulls)
 	number, id := 0, slices.Index(names, "id")
 	err = scanRows(rows, len(names), func(cells []sql.NullString) bool {
 		number++
@@ -130,6 +138,9 @@ func scanQuery[T pack.Row](r *queryReader, table, statement string, visit func(T
 		}
 		row = zero
 		for i, cell := range cells {
+			if _, isAmount := fields[i].(*money.Amount); isAmount && !cell.Valid {
+				nulls[i]++
+			}
 			c := resultCell{column: names[i], kind: types[i].DatabaseTypeName(), text: cell.String, place: place}
 			if err := r.fill(fields[i], c); err != nil {
 				bad = fmt.Errorf("%s: %s: %.40q %w: convert it in the query", place().Source, c.column, c.text, err)
@@ -140,6 +151,16 @@ func scanQuery[T pack.Row](r *queryReader, table, statement string, visit func(T
 		return r.err == nil
 	})
 	return errors.Join(bad, err)
+}
+
+// noteNullAmounts reports the columns in which a NULL does not mean "none". A sum is NULL if one of its terms is.
+func (r *queryReader) noteNullAmounts(table string, names []string, nulls []int) {
+	for i, name := range names {
+		if nulls[i] > 0 && slices.Contains([]string{"balance", "price", "amount", "total", "open"}, name) {
+			r.note("Rows of %s with NULL as %s, which was read as 0.00: %d. Put COALESCE around each term of a sum.",
+				table, name, nulls[i])
+		}
+	}
 }
 
 // checkColumns refuses a result that would lose money, or that the command's flags would overrule.

@@ -46,7 +46,7 @@ func TestQueries(t *testing.T) {
 	t.Run("template", func(t *testing.T) { templateOverFiles(t, scratch) })
 	t.Run("thousands", func(t *testing.T) { thousandsInFiles(t, scratch) })
 	t.Run("postgresql", func(t *testing.T) {
-		o := options("", scratch("SET TIME ZONE UTC;"+fmt.Sprintf(clientsTable, "timestamp", "timestamptz")))
+		o := options("", scratch("SET TIME ZONE UTC;"+fmt.Sprintf(clientsTable, "float4", "timestamp", "timestamptz")))
 		queriesOverDatabase(t, o)
 		o.Queries = clientQueries + "-- table: nas\nWITH gone AS (DELETE FROM clients RETURNING id) SELECT id AS address FROM gone"
 		refused(t, o, "read-only transaction")
@@ -54,11 +54,41 @@ func TestQueries(t *testing.T) {
 }
 
 func queriesOverMySQL(t *testing.T, server *mariadbtest.Server) {
-	script := "SET time_zone = '+00:00';" + fmt.Sprintf(clientsTable, "datetime", "timestamp")
+	script := "SET time_zone = '+00:00';" + fmt.Sprintf(clientsTable, "double", "datetime", "timestamp")
 	queriesOverDatabase(t, options("", server.Load(t, "queries", []byte(script))))
+	silentChanges(t, options("", server.Load(t, "silent", []byte(oldTable))))
 }
 
-const clientsTable = `CREATE TABLE clients (id int, balance float4, secret text, paid date, created %s, seen %s);
+const oldTable = `CREATE TABLE users (id int, fio varchar(40) CHARACTER SET latin1, cash float, credit int, typed char(9), speed double);
+INSERT INTO users VALUES (1, x'C8E2E0ED', 12345.67, NULL, '12,50', 1000000);`
+
+const oldQueries = `-- table: customers
+SELECT id, fio AS name FROM users
+-- table: accounts
+SELECT id, id AS customer, CAST(cash AS DECIMAL(18, 2)) AS balance FROM users
+-- table: subscriptions
+SELECT id, id AS account, speed AS down_kbps FROM users`
+
+func silentChanges(t *testing.T, o extract.Options) {
+	o.Queries, o.Encoding = oldQueries, ""
+	refused(t, o, "pass --encoding")
+	o.Encoding = "windows-1251"
+	p, summary := run(t, o)
+	got := fmt.Sprintln(all[pack.Customer](t, p)[0].Name, summary.Balance, all[pack.Subscription](t, p)[0].DownKbps)
+	if want := "Иван 12345.67 1000000\n"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	o.Queries = strings.Replace(oldQueries, "CAST(cash AS DECIMAL(18, 2))", "cash", 1)
+	refused(t, o, "is a FLOAT")
+	o.Queries = strings.Replace(oldQueries, "CAST(cash", "CAST(typed", 1)
+	refused(t, o, "12,50")
+	o.Queries = strings.Replace(oldQueries, "CAST(cash", "CAST(cash + credit", 1)
+	if _, summary = run(t, o); !strings.Contains(fmt.Sprint(summary.Notes), "accounts with NULL as balance, which was read as 0.00: 1") {
+		t.Errorf("the notes are %q", summary.Notes)
+	}
+}
+
+const clientsTable = `CREATE TABLE clients (id int, balance %s, secret text, paid date, created %s, seen %s);
 INSERT INTO clients VALUES (1, -59.04, ' s3cret', '2027-05-01', '2027-04-01 10:00:00', '2027-04-01 10:00:00');`
 
 const clientQueries = `-- table: customers

@@ -19,7 +19,7 @@ type resultCell struct {
 	place  func() pack.Origin
 }
 
-// plain undoes what PostgreSQL's driver adds to a value: a zone to local times, and digits to short floats.
+// plain undoes what a driver adds to a value: a zone to local times, and digits or an exponent to floats.
 func (c resultCell) plain() string {
 	switch c.kind {
 	case "DATE":
@@ -27,19 +27,30 @@ func (c resultCell) plain() string {
 	case "TIMESTAMP":
 		return strings.TrimSuffix(c.text, "Z")
 	case "FLOAT4":
-		if f, err := strconv.ParseFloat(c.text, 32); err == nil {
-			return strconv.FormatFloat(f, 'f', -1, 32)
-		}
+		return withoutExponent(c.text, 32)
+	case "FLOAT8", "DOUBLE":
+		return withoutExponent(c.text, 64)
 	}
 	return strings.TrimSpace(c.text)
 }
 
+// withoutExponent returns the shortest decimal that is stored as the same float of so many bits.
+func withoutExponent(text string, bits int) string {
+	if f, err := strconv.ParseFloat(text, bits); err == nil {
+		return strconv.FormatFloat(f, 'f', -1, bits)
+	}
+	return text
+}
+
 var textKind = regexp.MustCompile(`TEXT|CHAR|BLOB|BINARY`)
 
-// checkNumber refuses a text such as 1.234 for a field that is a number.
+// checkNumber refuses a text such as 1.234, and a rounded FLOAT, for a field that is a number.
 func (c resultCell) checkNumber(field any) error {
 	switch field.(type) {
 	case *int64, *money.Amount:
+		if c.kind == "FLOAT" {
+			return errors.New("is a FLOAT, of which the server sends only six digits, and needs CAST(… AS DECIMAL(18, 2))")
+		}
 		if unclearNumber.MatchString(c.plain()) && textKind.MatchString(c.kind) {
 			return errors.New("is text whose point may be a decimal mark or a thousands separator")
 		}

@@ -51,6 +51,9 @@ func (r *row) raw(column string) string {
 	if i < 0 {
 		return ""
 	}
+	if r.table.columns[column].kind == "float" {
+		return withoutExponent(r.cells[i].String, 32)
+	}
 	return r.cells[i].String
 }
 
