@@ -6,7 +6,7 @@ import "testing"
 func TestAWriteOffLeavesAServiceOverItsLimitOff(t *testing.T) {
 	t.Parallel()
 	s := newSandbox(t, april(1, 6, 0))
-	s.post("/v1/billing/settings", object{"scheduled": false})
+	s.post("/v1/billing/tax/default", object{"country": "DE", "percent": "19", "code": "STD", "scheduled": false})
 	s.post("/v1/offerings", outagePlan("home", "price: 60.00, every: month"))
 	all := s.subscribers("home", "invoice account")
 	for id := range all {
@@ -15,10 +15,12 @@ func TestAWriteOffLeavesAServiceOverItsLimitOff(t *testing.T) {
 	s.advance(object{"to": "2028-05-03"})
 	for id, c := range all {
 		c.want("over the limit", []any{c.state(), c.balance(id)}, "[[{unpaid}] -120.00]")
-		if c.bill(); id == "invoice" {
+		if id == "invoice" {
+			c.bill()
 			c.do("/v1/invoices/"+c.invoice.ID+"/write-off", object{"reason": "hopeless"}, nil)
 		} else {
 			c.adjust("write_off", "120.00")
+			c.bill()
 		}
 	}
 	s.advance(object{"to": "2028-07-03"})

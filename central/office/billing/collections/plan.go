@@ -348,7 +348,8 @@ func (d *debtor) lift() []act {
 		if want.SpeedKbps == 0 {
 			kept.SpeedKbps, lifted.SpeedKbps = 0, r.SpeedKbps
 		}
-		if held := d.reprieve(); want.Pause == "" && (!r.AwaitsPayment || !d.live[id] || held != "" && held != HeldByMinimum) {
+		reprieved := d.Promised || d.onHold || d.held() == HeldByDispute
+		if want.Pause == "" && (!r.AwaitsPayment || !d.live[id] || reprieved) {
 			kept.Pause, kept.AwaitsPayment, lifted.Pause = "", false, r.Pause
 		}
 		if !want.Terminating {
