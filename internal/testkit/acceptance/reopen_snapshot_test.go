@@ -274,7 +274,6 @@ var corrected = regexp.MustCompile(strings.Join([]string{
 
 // correctedIn050 matches the differences that the changelog announces for 0.5.0.
 var correctedIn050 = regexp.MustCompile(strings.Join([]string{
-	`^/v1/notification-topics \.items had (22|23|30) items and has 34$`,
 	`^/v1/accounts/rita/credit \.limit_needed was "10.00" and is "13.00"$`, // it covers the scheduled plan
 
 	// A CoA to accel-ppp has the time that is left.
