@@ -114,6 +114,9 @@ func (c Chart) points(s Series) string {
 	var b strings.Builder
 	top := c.top(false)
 	for i := range c.Labels {
+		if i < len(s.Values) && math.IsNaN(s.Values[i]) { // it has no figure
+			continue
+		}
 		fmt.Fprintf(&b, "%s,%s ", coordinate(c.centre(i)), coordinate(plotSize-s.at(i)/top*plotSize))
 	}
 	return b.String()

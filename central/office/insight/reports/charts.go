@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"math"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -48,7 +49,13 @@ func scaleOf(ctx context.Context, c ReportColumn) (size float64, unit string) {
 	return cmp.Or(sizes[c.Type], 1), units[c.Type]
 }
 
+func isDrawn(height float64) bool { return height > 0 }
+
 func addPoint(ctx context.Context, s *web.Series, c ReportColumn, r row) {
+	if c.Name == "earned_arpu" && r[c.Name] == "" {
+		s.Values, s.Texts = append(s.Values, math.NaN()), append(s.Texts, web.None)
+		return
+	}
 	size, _ := scaleOf(ctx, c)
 	height, _ := strconv.ParseFloat(r[c.Name], 64) // it only places the mark, and is 0 without a row
 	s.Values = append(s.Values, height/size)
@@ -77,7 +84,7 @@ func (v *view) charts(ctx context.Context, title string, c ReportColumn) (charts
 			chart.Labels = append(chart.Labels, label(ctx, key, bar))
 			addPoint(ctx, &series, c, r)
 		}
-		if len(chart.Labels) < 2 || len(chart.Labels) > maxTimeBars || slices.Max(series.Values) <= 0 {
+		if len(chart.Labels) < 2 || len(chart.Labels) > maxTimeBars || !slices.ContainsFunc(series.Values, isDrawn) {
 			continue
 		}
 		if len(charts) == 0 || charts[len(charts)-1].Title != chart.Title {
@@ -244,6 +251,10 @@ func (v *view) trend(ctx context.Context, currency, name, less string) (s web.Se
 			return r["month"] == month["month"] && r["currency"] == currency
 		}); i >= 0 {
 			r = v.Items[i]
+		}
+		if name == "earned_arpu" {
+			addPoint(ctx, &s, v.column(name), r)
+			continue
 		}
 		whole, _ := money.Parse(r[name]) // 0 without a row
 		part, _ := money.Parse(r[less])

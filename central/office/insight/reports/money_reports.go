@@ -75,7 +75,8 @@ func arpuOf(services fact, users string) definition {
 	return definition{name: arpuName, title: web.Mark("Average revenue per user"),
 		text: web.Mark("Earned revenue divided by the customers who had a service at any time in the period. " +
 			"A fee in advance is earned over its days. A period of over 31 days gives the monthly average. " +
-			"A branch's imported history counts too."),
+			"A branch's imported history counts too. " +
+			"The running month has no ARPU yet: choose the last 30 days for a current figure."),
 		dimensions: "region branch offering month", by: "region", per: "customer", byService: true,
 		facts: append(earningFacts(), services),
 		measures: []measure{

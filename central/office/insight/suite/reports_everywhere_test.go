@@ -61,11 +61,15 @@ func (w *reportsWorld) testSameEverywhere(t *testing.T) {
 
 // Today is 15 March.
 func (w *reportsWorld) testRunningMonth(t *testing.T) {
-	want := w.reported("arpu?from=2025-02-13&through=2025-03-15")("earned_arpu", 2)
-	var byMonth reports.ReportResult
+	var byMonth, running reports.ReportResult
 	w.Get("/v1/reports/arpu?by=month&period=this_year&currency=EUR", &byMonth)
-	march := slices.IndexFunc(byMonth.Items, func(r map[string]string) bool { return r["month"] == "2025-03" })
-	w.Want(want+" "+want, w.reported("arpu")("earned_arpu", 2), byMonth.Items[march]["earned_arpu"])
+	w.Get("/v1/reports/arpu?currency=EUR", &running)
+	for _, r := range byMonth.Items {
+		w.Equal("an ARPU for "+r["month"], r["earned_arpu"] != "", r["month"] < "2025-03")
+	}
+	w.Equal("the running month's ARPU", running.Totals[0]["earned_arpu"]+running.Items[0]["earned_arpu"], "")
+	w.Equal("this year's ARPU", w.reported("arpu?period=this_year")("earned_arpu", 2),
+		w.reported("arpu?from=2025-01-01&through=2025-02-28")("earned_arpu", 2))
 
 	user := w.User("dates", access.Analyst)
 	const dates = "/console/reports/revenue?from=2025-01-01&through=2025-01-31"
