@@ -5,7 +5,6 @@ import (
 	"context"
 	"maps"
 	"math"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
