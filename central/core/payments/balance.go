@@ -22,6 +22,7 @@ type Balance struct {
 	Limit     money.Amount
 	Promised  money.Amount // a running promised payment
 	Available money.Amount // what can still be spent; never negative
+	Shortfall money.Amount // what must come in before anything is available
 	Postpaid  bool
 
 	UsageOnly     bool         // the limit is on usage only
@@ -75,7 +76,8 @@ func (s *Service) BalancesTx(ctx context.Context, tx store.Tx, owners []string) 
 		available := balance + b.Terms.Total() + b.UncountedFees() + sums[sumKey{journal.RestoreExcess + b.Account, b.Unit}]
 		out[b.Account] = Balance{Account: b.Account, Currency: money.Currency(b.Unit), Balance: money.Amount(balance), Limit: money.Amount(b.Terms.Limit),
 			Promised: money.Amount(b.Terms.Promised), Available: money.Amount(max(available, 0)), Postpaid: b.Terms.Postpaid,
-			UsageOnly: b.Terms.UsageOnly, UncountedFees: money.Amount(b.UncountedFees())}
+			UsageOnly: b.Terms.UsageOnly, UncountedFees: money.Amount(b.UncountedFees()),
+			Shortfall: money.Amount(max(-available, 0))}
 	}
 	return out, nil
 }

@@ -98,3 +98,39 @@ func TestGoodwillThatPaidAChargeComesBackAsGoodwill(t *testing.T) {
 	}
 	w.verify()
 }
+
+// Goodwill of 50.00 exceeds May's fee of 36.00, so May's bill is a credit note. The fee can still be given back: for ten
+// days of outage, after an end in April, by a clerk, or by the region for the 27 days after 4 May.
+func TestAFeeOnACreditNoteCanBeGivenBack(t *testing.T) {
+	t.Parallel()
+	w := newOutageWorld(t)
+	w.post("/v1/offerings", outagePlan("refundable", monthlyFee+", cancel: unused"))
+	all := map[string]*customer{}
+	for _, id := range []string{"outage", "ended", "clerk", "refund"} {
+		c := &customer{client: w.client(), site: w.sandbox, t: t, id: id}
+		c.open("refundable")
+		c.bill()
+		c.pay((-c.balance(id)).String(), "")
+		c.adjust("manual_credit", "50.00")
+		all[id] = c
+	}
+	w.moveTo(april(34, 12, 0))
+	bills := map[string]string{}
+	for id, c := range all {
+		c.try("/v1/accounts/"+id+"/invoices", object{}, nil)
+		c.want("May's bill", c.credited(), "[14.00]")
+		bills[id] = c.newest("credit_note").ID
+	}
+	all["ended"].changeService(object{"process": "termination", "reason": "moving", "date": "2028-04-30"})
+	all["refund"].changeService(object{"process": "termination", "reason": "moving"})
+	line := object{"reason": "a slip", "lines": []object{{"line": 1}}}
+	all["clerk"].do("/v1/invoices/"+bills["clerk"]+"/credit-notes", line, nil)
+	again := all["clerk"].try("/v1/invoices/"+bills["clerk"]+"/credit-notes", line, nil)
+	all["clerk"].want("a second credit of the fee is accepted", again, "false")
+	w.moveTo(april(46, 12, 0))
+	all["outage"].lose(april(35, 0, 0), april(45, 0, 0))
+	for id, balance := range map[string]string{"outage": "25.61", "ended": "50.00", "clerk": "50.00", "refund": "45.35"} {
+		all[id].wantMoney(balance, "0.00")
+	}
+	w.verify()
+}

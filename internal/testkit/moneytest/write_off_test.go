@@ -32,3 +32,19 @@ func TestAWriteOffLeavesAServiceOverItsLimitOff(t *testing.T) {
 	s.wantNoWrongFees()
 	s.verify()
 }
+
+// The limit is still used up after a write-off of 5.00, so nothing but the limit keeps the service off.
+func TestASmallWriteOffSuspendsNothing(t *testing.T) {
+	t.Parallel()
+	s := newSandbox(t, april(1, 6, 0))
+	s.post("/v1/billing/tax/default", object{"country": "DE", "percent": "19", "code": "STD", "scheduled": false})
+	s.post("/v1/offerings", outagePlan("home", "price: 60.00, every: month"))
+	c := s.subscribers("home", "small")["small"]
+	s.post("/v1/accounts/small/credit-limit", object{"amount": "100", "kind": "fixed"})
+	s.advance(object{"to": "2028-05-03"})
+	c.adjust("write_off", "5.00")
+	c.want("after the write-off", []any{c.state(), c.balance(c.id)}, "[[{unpaid}] -115.00]")
+	c.do("/v1/accounts/small/credit-limit", object{"amount": "200", "kind": "fixed"}, nil)
+	c.want("under a higher limit", c.state(), "[{active}]")
+	s.verify()
+}

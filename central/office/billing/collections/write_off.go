@@ -8,17 +8,21 @@ import (
 	"meridian/central/core/orders"
 	"meridian/central/database/db"
 	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 )
 
-// keepStopped suspends the services that an account's credit limit has stopped. A write-off frees the limit, so they
-// would resume and run up new fees. The order must reach the region before that money does.
-func (s *Service) keepStopped(ctx context.Context, tx store.Tx, payer, account string) error {
+// keepStopped suspends the services that an account's credit limit has stopped, if a write-off of the amount frees
+// the limit. They would resume and run up new fees. The order must reach the region before that money does.
+func (s *Service) keepStopped(ctx context.Context, tx store.Tx, payer, account string, amount money.Amount) error {
 	if ctx.Value(collecting{}) != nil { // a policy writes off only after it has terminated
 		return nil
 	}
 	b, err := s.env.Core.Payments.BalanceTx(ctx, tx, account)
 	if err != nil || !b.Postpaid || b.Available > 0 { // a region's report of a stop may be older than a payment
 		return err
+	}
+	if amount < b.Shortfall {
+		return nil
 	}
 	ids, err := db.Values[string](ctx, tx, "find stopped services", `SELECT s.id FROM published.subscriptions AS s
 		JOIN published.subscription_status AS u ON u.subscription = s.id

@@ -121,7 +121,7 @@ func (p *plan) readCorrected(ctx context.Context, tx store.Tx, docs []*Invoice) 
 			continue
 		}
 		c := p.docs[v.Corrects]
-		if c == nil || !c.isDebt() || c.Currency != v.Currency {
+		if c == nil || !c.isCorrectable() || c.Currency != v.Currency {
 			return fault.Bad("corrects", v.Corrects, "a note cannot refer to this document", "name an issued invoice or debit note in the same currency")
 		}
 		v.CorrectsNumber, v.CorrectsDate = c.Number, c.Date

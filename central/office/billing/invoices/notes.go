@@ -28,9 +28,15 @@ type LineCredit struct {
 	Amount money.Amount // 0 for all that is left of it
 }
 
+// isCorrectable reports whether a note may refer to it. A bill whose credits exceed its charges is a credit note, and
+// those charges can be given back like any others.
+func (v *Invoice) isCorrectable() bool {
+	return v.isDebt() || v.State != Draft && v.Booked && v.Corrects == ""
+}
+
 // Creditable is how much of a document can still be credited.
 func (v *Invoice) Creditable() money.Amount {
-	if !v.isDebt() || !v.Kind.IsDocument() {
+	if !v.isCorrectable() || !v.Kind.IsDocument() {
 		return 0
 	}
 	return max(v.Total-v.Credited-v.WrittenOff, 0)
@@ -60,7 +66,7 @@ func CreditNote(ctx context.Context, tx store.Tx, v *Invoice, c Credit) (*Invoic
 }
 
 func (v *Invoice) creditNote(rest remainders, c Credit) (*Invoice, error) {
-	if !v.isDebt() || !v.Kind.IsDocument() {
+	if !v.isCorrectable() || !v.Kind.IsDocument() {
 		return nil, errNoDebt(v)
 	}
 	left := db.Column(rest, remainder.gross)
@@ -96,7 +102,8 @@ func (s *Service) CreditFees(ctx context.Context, tx store.Tx, account string, a
 		Invoice string
 		N       int
 	}](ctx, tx, "find invoiced fees", `SELECT l.invoice, l.n FROM invoice_shares AS s JOIN invoice_lines AS l ON l.invoice = s.invoice AND l.account = s.account
-		WHERE s.account = $1 AND s.kind = 'invoice' AND s.issued_at IS NOT NULL AND l.kind = 'fee' AND $2::DATE BETWEEN l.period_from AND l.period_to
+		WHERE s.account = $1 AND s.kind IN ('invoice', 'credit_note') AND s.issued_at IS NOT NULL
+			AND l.kind = 'fee' AND l.amount > 0 AND $2::DATE BETWEEN l.period_from AND l.period_to
 		ORDER BY s.issued_at DESC, l.amount DESC, l.n`, account, Day(at.In(s.zone)))
 	if err != nil {
 		return 0, err
@@ -204,7 +211,7 @@ type Debit struct {
 
 // DebitNote builds a debit note for a loaded invoice. Pass it to Issue.
 func DebitNote(v *Invoice, d Debit) (*Invoice, error) {
-	if !v.isDebt() {
+	if !v.isCorrectable() {
 		return nil, errNoDebt(v)
 	}
 	if err := v.checkAmount("amount", d.Amount, MaxAmount); err != nil {
@@ -273,7 +280,7 @@ func (s *Service) WriteOff(ctx context.Context, tx store.Tx, v *Invoice, amount 
 	for i := range v.Shares {
 		if part := min(rest, owed[i]); part > 0 {
 			account := v.Shares[i].Account
-			if err := s.env.BeforeWriteOff(ctx, tx, v.Account, account); err != nil {
+			if err := s.env.BeforeWriteOff(ctx, tx, v.Account, account, part); err != nil {
 				return 0, err
 			}
 			list = append(list, payments.Adjustment{

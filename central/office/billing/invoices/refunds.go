@@ -150,9 +150,6 @@ func (s *Service) planRefunds(ctx context.Context, tx store.Tx, accounts []strin
 	for _, v := range docs {
 		note := v.note(KindCreditNote, "")
 		note.ID, note.Booked = s.env.NewID(), true
-		if !v.isDebt() { // its refunds had exceeded its charges
-			note.Corrects = ""
-		}
 		for i := range due {
 			if due[i].Of == v.ID {
 				p.add(note, v, left[v.ID], &due[i], due[i].pausedPart(), describe)

@@ -85,7 +85,7 @@ func (s service) adjust(ctx context.Context, tx store.Tx, c *api.Call, in Adjust
 	amount, err := in.check(b)
 	if err == nil && in.Kind == string(payments.WriteOff) {
 		if err = in.checkDeposits(ctx, tx, b, amount); err == nil {
-			err = s.BeforeWriteOff(ctx, tx, in.Account, in.Account)
+			err = s.BeforeWriteOff(ctx, tx, in.Account, in.Account, amount)
 		}
 	}
 	if err != nil {

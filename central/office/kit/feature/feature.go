@@ -124,7 +124,7 @@ type Env struct {
 
 	// BeforeWriteOff keeps off the services of an account that its credit limit has stopped, until its payer pays.
 	// Collections set it.
-	BeforeWriteOff func(ctx context.Context, tx store.Tx, payer, account string) error
+	BeforeWriteOff func(ctx context.Context, tx store.Tx, payer, account string, amount money.Amount) error
 
 	API     *api.API
 	Console *console.Console
