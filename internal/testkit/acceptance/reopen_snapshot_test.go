@@ -294,6 +294,7 @@ var correctedIn060 = regexp.MustCompile(strings.Join([]string{
 	`^/v1/notification-topics \.items\[0\]\.placeholders had 7 items and has 8$`, // {earlier}
 	`^/v1/notification-topics \.items had \d+ items and has 36$`,                 // service.corrected and card.stopped
 	`^/v1/books/accounts \.items\[\d+\]\.name was "Manual charges" and is "Manual charges and exit fees"$`,
+	`^/v1/dashboard/home \.panels\.arpu\.result\.definition was `, // the running month has none
 
 	// A rise of a price always sends its notice. The demo has just published one.
 	`^/v1/offerings/prepaid-volume/launch \.notice\.state was "not_sent" and is "sent"$`,

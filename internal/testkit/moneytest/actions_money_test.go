@@ -212,13 +212,23 @@ func debitInvoice(t *turn) string {
 
 func writeOffInvoice(t *turn) string {
 	d := t.document(func(d *debt) bool { return d.open > 0 })
-	if d == nil {
+	if d == nil || t.withinShortfall(d.open) <= 0 {
 		return ""
 	}
-	sum := t.upTo(d.open)
+	sum := t.upTo(t.withinShortfall(d.open))
 	t.post("/v1/invoices/"+d.id+"/write-off", object{"amount": sum, "reason": "hopeless"}, nil)
 	t.writeOff(d, sum)
 	return fmt.Sprintf("write off %s of %s", sum, d)
+}
+
+// withinShortfall cuts a write-off so that it frees no credit limit that is used up. That would suspend the services
+// until a payment, which the model does not follow: see TestAWriteOffLeavesAServiceOverItsLimitOff.
+func (a *account) withinShortfall(most amount) amount {
+	shortfall := -a.balance - a.limit.sum - a.limit.leftOut()
+	if a.prepaid || len(a.services) == 0 || shortfall < 0 {
+		return most
+	}
+	return min(most, a.floor(shortfall)-a.coin)
 }
 
 // writeOffAccount writes off open items in their order, and never a deposit.
@@ -227,7 +237,7 @@ func writeOffAccount(t *turn) string {
 	if t.deposit != nil {
 		most = min(most-t.deposit.open, -t.floor(t.account.balance)-t.deposit.total)
 	}
-	if most <= 0 {
+	if most = t.withinShortfall(most); most <= 0 {
 		return ""
 	}
 	sum := t.upTo(most)
