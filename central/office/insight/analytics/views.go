@@ -184,7 +184,7 @@ func moneyViews() []view {
 			}},
 		{name: "invoices", blank: "invoice entity",
 			about: "One row for each issued invoice or note, and for each other open item. Other items were never " +
-				"invoiced, so they have only unpaid, and their net and total are 0.",
+				"invoiced, so their net and total are 0. Their amount is in claimed.",
 			columns: comments{
 				"invoice":        "Its id. NULL if it was imported.",
 				"number":         "The document's number.",
@@ -199,6 +199,8 @@ func moneyViews() []view {
 				"total":          "The total with tax. It is negative on a credit note.",
 				"unpaid":         "What is open now.",
 				"imported_total": "The total of an imported document, whose other amounts are 0.",
+				"claimed":        "What it asked for, also if it is a debt that was taken over. 0 on a credit note.",
+				"paid":           "The part of claimed that is neither open, credited nor written off.",
 				"settled_on": "The day on which the last of it was paid, credited or written off, and not before its date. " +
 					"NULL while it is open, and on credit notes and imported documents.",
 			}},
