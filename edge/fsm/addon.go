@@ -54,7 +54,7 @@ func (s *State) isAddOn(sub *Subscription) bool {
 	}
 	_, suspended := sub.suspension()
 	o := s.inForce(sub, s.seconds())
-	return o != nil && (suspended || len(o.Requires) > 0)
+	return o != nil && (suspended || o.IsAddOn())
 }
 
 // servicesOf lists an account's running services by id.
@@ -106,7 +106,7 @@ func (s *State) renewAccount(account string, chosen func(*Subscription) bool) {
 	if s.seconds() == 0 || s.Gathering || !slices.ContainsFunc(s.subscriptionsOf(account), s.isAddOn) {
 		return
 	}
-	held := map[string]int64{} // until when a renewal is postponed, by the requirement that its subscription satisfies
+	held := map[string]int64{} // until when a renewal is postponed, by the names that its subscription provides
 	for _, tier := range addon.Tiers(s.servicesOf(account)) {
 		wanted := s.suspensions(account)
 		for _, x := range tier {
@@ -117,7 +117,9 @@ func (s *State) renewAccount(account string, chosen func(*Subscription) bool) {
 				s.renewWith(sub, s.renewFees)
 			}
 			if s.renewalDue(sub) {
-				held[x.Offering.ID], held[x.Offering.PriceOf] = sub.wake, sub.wake
+				for _, name := range x.Offering.Satisfies() {
+					held[name] = sub.wake
+				}
 			}
 		}
 	}
@@ -134,8 +136,8 @@ func (s *State) renewalDue(sub *Subscription) bool {
 
 // awaitsPlan postpones an add-on's renewal for as long as that of a plan is postponed.
 func (s *State) awaitsPlan(sub *Subscription, o *tariff.Offering, held map[string]int64) bool {
-	for _, requirement := range o.Requires {
-		if until, ok := held[requirement]; ok && s.renewalDue(sub) {
+	for _, name := range slices.Concat(o.Requirements()...) {
+		if until, ok := held[name]; ok && s.renewalDue(sub) {
 			s.wakeRenewal(sub, max(until, s.seconds()+1))
 			return true
 		}

@@ -230,3 +230,32 @@ func TestOlderLevelIgnoresAddOns(t *testing.T) {
 	r.passToDay("2027-08-02")
 	r.want("charged", r.netOf("extra"), 62*eur)
 }
+
+// The plan changes on 11 July, and the add-on costs 31.00 a month.
+func TestAddOnOfAnyOfSeveralPlans(t *testing.T) {
+	for _, c := range []struct {
+		name, kind, target string
+		oneOf              []string
+		charged            money.Amount
+	}{
+		{name: "to a listed plan", oneOf: []string{"home", "other"}, target: "other", charged: 62 * eur},
+		{name: "to another plan", oneOf: []string{"home", "other"}, target: "third", charged: 10 * eur},
+		{name: "within the kind", kind: "internet", target: "third", charged: 62 * eur},
+		{name: "to an add-on of the kind", kind: "internet", target: "boost", charged: 10 * eur},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r := regionAt(t, instant(t, "UTC", "2027-07-01"), feed.Lease{Granted: int64(1000 * eur)}, monthlyPlan("home", 62*eur))
+			tv := monthlyPlan("tv", 31*eur)
+			tv.RequiresOneOf, tv.RequiresService = c.oneOf, c.kind
+			r.addService("extra", tv)
+			for _, o := range []*tariff.Offering{
+				monthlyPlan("other", 62*eur), monthlyPlan("third", 62*eur), monthlyPlan("boost", 62*eur, "other"),
+			} {
+				r.feed(feed.KindOffering, feed.OfferingKey(o.ID, o.Version), o)
+			}
+			r.order("go", feed.Order{Action: feed.ActionChange, Offering: c.target, NotBefore: instant(t, "UTC", "2027-07-11")})
+			r.passToDay("2027-08-02")
+			r.want("charged for the add-on", r.netOf("extra"), c.charged)
+		})
+	}
+}

@@ -85,11 +85,8 @@ func Eligible(c *fault.Collector, field string, o *tariff.Offering, b *Buyer, no
 	} else {
 		among(e.Channels, channel, "the offering is not sold in channel "+channel, "set channel to one of ")
 	}
-	holds := func(id string) bool {
-		return slices.ContainsFunc(b.Holds, func(h tariff.Offering) bool { return h.Is(id) })
-	}
-	for _, id := range o.Requires {
-		c.Need(holds(id), field, o.ID, "the offering requires offering "+id, "subscribe the account to "+id+" first")
+	for _, r := range o.Requirements() {
+		c.Need(r.MetBy(b.Holds), field, o.ID, "the offering requires "+r.String(), "subscribe the account to it first")
 	}
 	for i := range b.Holds {
 		h := &b.Holds[i]

@@ -51,6 +51,7 @@ func reprices(draft *tariff.Offering, versions []tariff.Offering, now int64) boo
 func prices(o tariff.Offering) [32]byte {
 	o.Version, o.Name, o.ValidFrom, o.ValidUntil, o.Grandfathered, o.TZData = 0, "", 0, 0, false, ""
 	o.Profile, o.Profiles, o.Switches, o.Reservation = tariff.Profile{}, nil, nil, tariff.Reservation{}
-	o.Eligibility, o.Requires, o.Excludes = tariff.Eligibility{}, nil, nil
+	o.Eligibility, o.Excludes = tariff.Eligibility{}, nil
+	o.DropRequirements()
 	return o.Hash()
 }

@@ -54,6 +54,7 @@ type Service struct {
 	leadTime *atomic.Int64 // a time.Duration
 
 	staffPlans func(ctx context.Context, tx store.Tx) ([]string, error)
+	lagging    func(ctx context.Context, tx store.Tx, level uint64) ([]string, error)
 	onPublish  func(ctx context.Context, tx store.Tx, published []tariff.Offering) error
 }
 
@@ -148,6 +149,9 @@ func (s *Service) numberTx(ctx context.Context, tx store.Tx, drafts []tariff.Off
 	published, versions, err := number(drafts, known, tables, s.now())
 	if err == nil {
 		err = s.taxes.CheckTaxesTx(ctx, tx, published)
+	}
+	if err == nil {
+		err = s.checkLevels(ctx, tx, published)
 	}
 	return published, versions, err
 }

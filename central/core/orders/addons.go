@@ -120,7 +120,7 @@ func (s *Service) services(ctx context.Context, tx store.Tx, subs []accounts.Sub
 				return nil, err
 			}
 			if o.ID = sub.Offering; o.ValidFrom > s.Now().Unix() {
-				o.Requires = nil
+				o.DropRequirements()
 			}
 			offerings[sub.Offering] = &o
 		}

@@ -65,6 +65,23 @@ func LongestMonths(o *tariff.Offering) int64 {
 	return months
 }
 
+// LongerPeriod reports whether to asks for payment for a longer time at once than from. Four weeks count as a month.
+func LongerPeriod(from, to *tariff.Offering) bool {
+	const fourWeeks = 4 * daysPerWeek
+	if was := longestDays(from); was > 0 && was < fourWeeks {
+		return longestDays(to) > was
+	}
+	return LongestMonths(to) > LongestMonths(from)
+}
+
+// longestDays returns the longest period of an offering's fees in whole days, or 0 without a fee.
+func longestDays(o *tariff.Offering) (days int64) {
+	for i := range o.Recurring {
+		days = max(days, int64(o.Recurring[i].Every.NominalDays()))
+	}
+	return days
+}
+
 // monthsOf rounds a fee's period to whole months.
 func monthsOf(r *tariff.Recurring) int64 {
 	periods := periodsPerYear(r)

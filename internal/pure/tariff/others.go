@@ -10,6 +10,9 @@ func (o *Offering) Others() (out []Reference) {
 	for i, id := range o.Requires {
 		out = append(out, Reference{fmt.Sprintf("requires[%d]", i), id})
 	}
+	for i, id := range o.RequiresOneOf {
+		out = append(out, Reference{fmt.Sprintf("requires_one_of[%d]", i), id})
+	}
 	for i, id := range o.Excludes {
 		out = append(out, Reference{fmt.Sprintf("excludes[%d]", i), id})
 	}

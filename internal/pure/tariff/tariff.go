@@ -98,6 +98,9 @@ type Offering struct {
 	Eligibility Eligibility `json:"eligibility,omitzero"`
 	Requires    []string    `json:"requires,omitempty"` // offerings that must be held
 	Excludes    []string    `json:"excludes,omitempty"` // offerings that must not be held
+	// RequiresOneOf has offerings of which one must be held, and RequiresService the kind of a plan that must be.
+	RequiresOneOf   []string `json:"requires_one_of,omitempty"`
+	RequiresService string   `json:"requires_service,omitempty"`
 	// PriceOf makes this the price of another offering for one company alone.
 	PriceOf string `json:"price_of,omitempty"`
 	Company string `json:"company,omitempty"` // account

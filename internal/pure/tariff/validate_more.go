@@ -90,7 +90,7 @@ func (o *Offering) marketing(c check, k known) {
 	for _, l := range []struct {
 		field string
 		names []string
-	}{{"requires", o.Requires}, {"excludes", o.Excludes}} {
+	}{{"requires", o.Requires}, {"requires_one_of", o.RequiresOneOf}, {"excludes", o.Excludes}} {
 		for _, id := range l.names {
 			c.need(id != "" && id != o.ID, l.field, id, "name another offering")
 		}

@@ -204,7 +204,8 @@ func (s *story) eachPlan(do func(plan int, equal bool)) {
 func (s *story) catalog() (files []string) {
 	s.eachPlan(func(plan int, equal bool) { files = append(files, s.planFile(plan, equal, false)) })
 	if s.does("add-on") {
-		files = append(files, feePlan(s.id+"-tv", planKinds()[0].fees(whole))+"requires: ["+s.planID(s.sold, false)+"]\n")
+		field := []string{"requires", "requires_one_of"}[s.seed%2] // with one plan they mean the same
+		files = append(files, feePlan(s.id+"-tv", planKinds()[0].fees(whole))+field+": ["+s.planID(s.sold, false)+"]\n")
 	}
 	return files
 }

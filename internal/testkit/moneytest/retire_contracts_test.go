@@ -92,7 +92,8 @@ func TestARetirementKeepsToEachContract(t *testing.T) {
 	s.wantMail("cut", "download speed falls to 100", "without a fee until 31 Jan 2028")
 
 	f := c.forecast(forecasts, object{"plans": strings.Fields("fibre dsl fast bound late mid year box box15"),
-		"targets": []string{"home", "giga", "tv"}, "max_rise": "10", "taper_months": 1, "notice_days": 1, "day": "2028-01-01"})
+		"targets": []string{"home", "giga", "tv"}, "table": []string{"box=tv", "box15=tv"},
+		"max_rise": "10", "taper_months": 1, "notice_days": 1, "day": "2028-01-01"})
 	route := forecasts + "/" + f.ID
 	c.post(route+"/overrule", object{"subscription": "spared-tv", "stay": true}, nil)
 	c.wantBoughtForecast(f.ID)

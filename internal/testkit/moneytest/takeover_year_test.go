@@ -113,7 +113,18 @@ func (c *customer) retireOldTables() {
 	c.site.run("ctl", "tax", "set", "--code", "TV8", "--percent", "8%")
 	c.post("/v1/offerings", string(catalog), nil)
 	c.post("/v1/mass-changes/settings", object{"approval_above": 200}, nil)
-	f := c.forecast(forecasts, object{"plans": plans, "targets": strings.Fields("home-100 home-300 home-600 biz-1000 tv")})
+	var old struct {
+		Items []struct{ Service, Offering string }
+	}
+	c.get("/v1/branches/lake/plans", &old)
+	var table []string
+	for _, p := range old.Items {
+		if p.Service == "tv" && p.Offering != "" {
+			table = append(table, p.Offering+"=tv")
+		}
+	}
+	targets := strings.Fields("home-100 home-300 home-600 biz-1000 tv")
+	f := c.forecast(forecasts, object{"plans": plans, "targets": targets, "table": table})
 	c.want("the forecast for 153 services, of which two have ended", f.States, "map[planned:151]")
 	c.want("the services that the wave skips", c.wave(f.ID, 0).Rows["skipped"], "0")
 	c.site.advance(object{"to": "2027-12-03"})

@@ -72,7 +72,7 @@ func (s *Service) PrepareMigrationTx(ctx context.Context, tx store.Tx, m Migrati
 		if o, err := b.offering(ctx, row.Offering); err != nil {
 			return nil, nil, err
 		} else if o != nil {
-			o.Requires = nil
+			o.DropRequirements()
 		}
 	}
 	var all []Refusal

@@ -28,7 +28,7 @@ func (s *Service) spentRefunds(
 	if err != nil {
 		return nil, err
 	}
-	if plan := plans[sub.Offering]; plan == nil || len(plan.Requires) == 0 {
+	if plan := plans[sub.Offering]; plan == nil || !plan.IsAddOn() {
 		return nil, nil
 	}
 	ids, err := db.Values[string](ctx, tx, "list an account's services",

@@ -51,7 +51,7 @@ func Of(ctx context.Context, tx store.Tx, env *feature.Env, subs []accounts.Subs
 		out.subs[sub.ID] = *sub
 		out.services = append(out.services, addon.Service{ID: sub.ID, Offering: offerings[sub.Offering]})
 	}
-	if !slices.ContainsFunc(out.services, func(s addon.Service) bool { return len(s.Offering.Requires) > 0 }) {
+	if !slices.ContainsFunc(out.services, func(s addon.Service) bool { return s.Offering.IsAddOn() }) {
 		return Account{}, nil
 	}
 	return out, nil

@@ -19,6 +19,7 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/customers/care/fixedlimit"
 	"meridian/central/office/kit/feature"
+	"meridian/central/office/kit/regionlevel"
 	"meridian/internal/format/sheet"
 	"meridian/internal/pure/tariff"
 )
@@ -38,6 +39,9 @@ func Register(env *feature.Env, taxCode func(context.Context, store.Tx) (string,
 	s.routes()
 	env.API.VersionEffects = s.effectSentences
 	env.API.OwnPrice, env.API.Published = s.giveOwnPrice, s.namePromotions
+	env.Core.Catalog.FindLaggingRegions(func(ctx context.Context, tx store.Tx, level uint64) ([]string, error) {
+		return regionlevel.Lagging(ctx, tx, env, level)
+	})
 	registerPages(env.Console.Pages(textContext))
 }
 

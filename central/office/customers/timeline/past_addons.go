@@ -15,7 +15,7 @@ import (
 // unpaid. account has the periods of all the account's services, and end is when the add-on ended.
 func SpentRefunds(addOn []*Period, account map[string][]*Period, end time.Time) (out []Overcharge) {
 	for i, p := range addOn {
-		if len(p.Plan.Requires) == 0 || contract.Refundable(p.Fee) || end.Sub(p.From) > time.Minute {
+		if !p.Plan.IsAddOn() || contract.Refundable(p.Fee) || end.Sub(p.From) > time.Minute {
 			continue
 		}
 		var refund feed.Cut

@@ -26,7 +26,7 @@ func (c *Catalog) ChargesOfSale(
 ) (lines []change.Line, waits bool, _ error) {
 	s := &Schedule{Catalog: c, bought: x.Plan.Version}
 	s.ID, s.Offering = sold, x.Plan.ID
-	if account != "" && len(x.Plan.Requires) > 0 {
+	if account != "" && x.Plan.IsAddOn() {
 		subs, err := env.DB.Accounts(tx).SubscriptionsOf(ctx, account)
 		if err != nil {
 			return nil, false, fmt.Errorf("list the services of account %s: %w", account, err)
@@ -62,7 +62,7 @@ func (c *Catalog) ChargesOfSale(
 func DueBeforeAddOn(
 	ctx context.Context, tx store.Tx, env *feature.Env, account string, addOn *tariff.Offering,
 ) (sum money.Amount, _ error) {
-	if account == "" || len(addOn.Requires) == 0 {
+	if account == "" || !addOn.IsAddOn() {
 		return 0, nil
 	}
 	subs, err := env.DB.Accounts(tx).SubscriptionsOf(ctx, account)

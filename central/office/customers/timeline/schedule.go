@@ -182,7 +182,7 @@ func (s *Schedule) anyVersion(test func(*tariff.Offering) bool) bool {
 // Ahead returns the service's orders by time, and its running and scheduled pauses. An add-on also pauses and ends
 // with its plans.
 func (s *Schedule) Ahead() (orders []Order, pauses []contract.Pause) {
-	if !s.anyVersion(func(o *tariff.Offering) bool { return len(o.Requires) > 0 }) {
+	if !s.anyVersion(func(o *tariff.Offering) bool { return o.IsAddOn() }) {
 		return s.orders, s.pauses
 	}
 	orders, pauses = s.orders, slices.Clone(s.pauses)

@@ -58,12 +58,12 @@ func FreeExit(ctx context.Context, tx store.Tx, subscription string, signed, at 
 		if end.After(until) {
 			until = end
 		}
-		for _, required := range version.Requires {
+		for _, required := range version.Requirements() {
 			plan, err := requiredPlan(ctx, tx, &catalog, subscription, required, own.Since)
 			if err != nil {
 				return until, err
 			}
-			if !slices.Contains(plans, plan) {
+			if plan.Offering != "" && !slices.Contains(plans, plan) {
 				plans = append(plans, plan)
 			}
 		}
@@ -73,8 +73,9 @@ func FreeExit(ctx context.Context, tx store.Tx, subscription string, signed, at 
 
 // requiredPlan finds how an add-on's account holds a plan, or its own price of that plan. The add-on's fee is charged
 // after the plan has ended or changed, so it falls back on an ended service, and then on the plan as of since.
+// That is none if several plans would do.
 func requiredPlan(
-	ctx context.Context, tx store.Tx, catalog *timeline.Catalog, addOn, required string, since int64,
+	ctx context.Context, tx store.Tx, catalog *timeline.Catalog, addOn string, required tariff.Requirement, since int64,
 ) (none corerows.HeldPlan, _ error) {
 	others, err := db.Rows[struct{ ID, Offering string }](ctx, tx, "list the services beside an add-on", `SELECT s.id, s.offering
 		FROM published.subscriptions AS a JOIN published.subscriptions AS s ON s.account = a.account AND s.id <> a.id
@@ -86,11 +87,11 @@ func requiredPlan(
 		if err := catalog.Read(ctx, tx, s.Offering); err != nil {
 			return none, err
 		}
-		if s.Offering == required || catalog.Versions(s.Offering)[0].PriceOf == required {
+		if catalog.Versions(s.Offering)[0].Meets(required) {
 			return timeline.HeldPlan(ctx, tx, s.ID)
 		}
 	}
-	return corerows.HeldPlan{Offering: required, Since: since}, nil
+	return corerows.HeldPlan{Offering: required.Only(), Since: since}, nil
 }
 
 func freeExitOf(

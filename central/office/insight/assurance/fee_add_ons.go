@@ -71,7 +71,7 @@ func (c *feeCheck) unpaidAt(h *history, t int64) (lapsed bool) {
 	prepaid := func(r tariff.Recurring) bool { return r.Price > 0 && r.Due != tariff.Arrears }
 	all := c.versions[h.offeringAt(t)]
 	if h.late || len(all) == 0 || slices.ContainsFunc(all, func(v version) bool {
-		return len(v.Requires) > 0 || !slices.ContainsFunc(v.Recurring, prepaid)
+		return v.IsAddOn() || !slices.ContainsFunc(v.Recurring, prepaid)
 	}) {
 		return false
 	}
@@ -87,14 +87,14 @@ func (c *feeCheck) unpaidAt(h *history, t int64) (lapsed bool) {
 }
 
 // provides reports whether a subscription may have satisfied a requirement at an instant.
-func (c *feeCheck) provides(h *history, requirement string, t int64) bool {
+func (c *feeCheck) provides(h *history, requirement tariff.Requirement, t int64) bool {
 	o := c.at(h.offeringAt(t), t)
-	return o == nil || o.Is(requirement)
+	return o == nil || o.Meets(requirement)
 }
 
 // planState returns the state of an add-on's worst requirement, by the best service that satisfies it. A requirement
 // that no service has ever satisfied is left out.
-func (c *feeCheck) planState(addOn *history, requires []string, t int64) serviceState {
+func (c *feeCheck) planState(addOn *history, requires []tariff.Requirement, t int64) serviceState {
 	worst := served
 	for _, requirement := range requires {
 		best, known := ended, false
@@ -119,7 +119,7 @@ func (c *feeCheck) planState(addOn *history, requires []string, t int64) service
 // addOn finds the days for which an add-on was charged although it had no plan that was served.
 func (c *feeCheck) addOn(h *history) {
 	for _, f := range h.review.Fees {
-		if len(f.Offering.Requires) == 0 || f.Value() == 0 {
+		if !f.Offering.IsAddOn() || f.Value() == 0 {
 			continue
 		}
 		var since int64
@@ -132,7 +132,7 @@ func (c *feeCheck) addOn(h *history) {
 // been free, and notes the start of the first such day.
 func (c *feeCheck) withoutPlan(h *history, f *verify.Fee, since *int64) func(end int64) bool {
 	const lag = 2 * 3600 // an add-on follows its plan a little later, when renewals are spread
-	state := func(t int64) serviceState { return c.planState(h, f.Offering.Requires, t) }
+	state := func(t int64) serviceState { return c.planState(h, f.Offering.Requirements(), t) }
 	orphan := state(f.From-1) == ended
 	prorates := f.Terms.Proration == tariff.ActualDays || f.Terms.Proration == tariff.Fixed30
 	refunds := f.Terms.Due == tariff.Arrears && prorates || f.Terms.Due != tariff.Arrears && refundable(f.Terms)

@@ -75,7 +75,7 @@ func (c *feeCheck) droppedFee(h *history, name string, from int64) {
 	}
 	old, v := all[i-1], all[i]
 	r := feeNamed(old.Offering, name)
-	if r == nil || r.Due != tariff.Arrears || old.Grandfathered || len(old.Requires) > 0 {
+	if r == nil || r.Due != tariff.Arrears || old.Grandfathered || old.IsAddOn() {
 		return
 	}
 	continues := slices.ContainsFunc(v.Recurring, func(x tariff.Recurring) bool {

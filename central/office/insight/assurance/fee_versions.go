@@ -67,7 +67,7 @@ func (all versions) atRisk() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(id string) bool {
 		first := all[id][0]
 		return !slices.ContainsFunc(all[id], func(v version) bool {
-			return len(v.Requires) > 0 || len(v.OneTime) != len(first.OneTime) || !slices.EqualFunc(v.Recurring,
+			return v.IsAddOn() || len(v.OneTime) != len(first.OneTime) || !slices.EqualFunc(v.Recurring,
 				first.Recurring, alike)
 		})
 	})

@@ -55,7 +55,7 @@ func (p *plan) add(o *tariff.Offering) {
 // cheapest is the lowest monthly fee of a public plan like p that has a speed, or 0 if there is none.
 func (s *scan) cheapest(p *plan, down int64) (fee money.Amount) {
 	for _, o := range s.plans {
-		if o.Currency == p.Currency && o.Service == p.Service && o.PriceOf == "" && len(o.Requires) == 0 &&
+		if o.Currency == p.Currency && o.Service == p.Service && o.PriceOf == "" && !o.IsAddOn() &&
 			o.down >= down && o.fee > 0 && (fee == 0 || o.fee < fee) {
 			fee = o.fee
 		}
@@ -112,7 +112,7 @@ func (s *scan) ofLines(ctx context.Context, keep func(*lineFinding) bool, sql st
 		db.Column(s.plans, func(p *plan) string { return p.ID }), db.Column(s.plans, func(p *plan) string { return p.Service }),
 		db.Column(s.plans, func(p *plan) int64 { return int64(p.fee) }), db.Column(s.plans, func(p *plan) int64 { return p.sessions }),
 		db.Column(s.plans, func(p *plan) int64 { return p.down }), db.Column(s.plans, func(p *plan) bool { return p.prepaid }),
-		db.Column(s.plans, (*plan).Switched), db.Column(s.plans, func(p *plan) bool { return len(p.Requires) > 0 }))...)
+		db.Column(s.plans, (*plan).Switched), db.Column(s.plans, func(p *plan) bool { return p.IsAddOn() }))...)
 	for i := range rows {
 		if keep == nil || keep(&rows[i]) {
 			out = append(out, rows[i].finding)

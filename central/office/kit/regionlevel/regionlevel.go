@@ -9,6 +9,7 @@ import (
 	"meridian/central/base/readahead"
 	"meridian/central/base/store"
 	"meridian/central/database/corerows"
+	"meridian/central/database/db"
 	"meridian/central/office/kit/feature"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
@@ -45,6 +46,25 @@ func Reached(ctx context.Context, tx store.Tx, env *feature.Env, region string, 
 func Lacks(ctx context.Context, tx store.Tx, env *feature.Env, region string, level uint64) (bool, error) {
 	found, err := find(ctx, tx, env, question{region, level, wait})
 	return found == below, err
+}
+
+// Lagging lists the regions that lack a level, apart from closed ones.
+func Lagging(ctx context.Context, tx store.Tx, env *feature.Env, level uint64) (lagging []string, _ error) {
+	regions, err := db.Values[string](ctx, tx, "list open regions",
+		`SELECT name FROM published.regions WHERE name > '' AND NOT revoked ORDER BY name`)
+	if err != nil {
+		return nil, err
+	}
+	for _, region := range regions {
+		lacks, err := Lacks(ctx, tx, env, region, level)
+		if err != nil {
+			return nil, err
+		}
+		if lacks {
+			lagging = append(lagging, region)
+		}
+	}
+	return lagging, nil
 }
 
 // SeemsToLack is Lacks for estimates. It hardly waits for a region that is offline.

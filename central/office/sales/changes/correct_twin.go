@@ -158,7 +158,7 @@ func (s *service) correctAddOns(ctx context.Context, tx store.Tx, c *correction,
 		}
 		if !sub.Terminated {
 			held = append(held, plans[sub.ID])
-		} else if len(plans[sub.ID].Requires) > 0 {
+		} else if plans[sub.ID].IsAddOn() {
 			ended = append(ended, sub)
 		}
 	}
@@ -186,8 +186,8 @@ func (s *service) correctAddOns(ctx context.Context, tx store.Tx, c *correction,
 
 // satisfied reports whether some plans include all that another requires.
 func satisfied(plan *tariff.Offering, held []*tariff.Offering) bool {
-	return !slices.ContainsFunc(plan.Requires, func(id string) bool {
-		return !slices.ContainsFunc(held, func(o *tariff.Offering) bool { return o.Is(id) })
+	return !slices.ContainsFunc(plan.Requirements(), func(r tariff.Requirement) bool {
+		return !slices.ContainsFunc(held, func(o *tariff.Offering) bool { return o.Meets(r) })
 	})
 }
 

@@ -32,7 +32,7 @@ func (s *service) sendAddOnsFirst(ctx context.Context, tx store.Tx, o *record, d
 	ending := account.Ending(target, o.Subscription)
 	for i := range ending {
 		id := ending[i].ID
-		if id == o.Subscription || !slices.ContainsFunc(account.Offering(id).Requires, account.Offering(o.Subscription).Is) {
+		if id == o.Subscription || !account.Offering(id).Needs(account.Offering(o.Subscription)) {
 			continue // it depends on another add-on
 		}
 		if err := s.sendDueOf(ctx, tx, id, due); err != nil {

@@ -127,3 +127,40 @@ func TestPlanChangesOfACrowdedHourGoAhead(t *testing.T) {
 	w.Want(fmt.Sprintf("[%d] 1000", made.ScheduledAt.Unix()), w.Texts(commands),
 		w.Number(`SELECT count(*) FROM sales_orders WHERE state = 'open'`))
 }
+
+func TestARetirementGuessesNoAddOnAndNoLongerPeriod(t *testing.T) {
+	t.Parallel()
+	w := massWorld{testkit.Start(t)}
+	w.publishFlat("old", "20", "")
+	w.Post("/v1/offerings", `
+- {id: old-ip, name: Static IP, currency: EUR, service: partner, requires_service: internet,
+   recurring: [{name: fee, every: month, price: 5}]}
+- {id: old-box, name: Box, currency: EUR, service: partner, requires_one_of: [old],
+   recurring: [{name: fee, every: month, price: 3}]}
+- {id: ip, name: static ip, currency: EUR, service: partner, recurring: [{name: fee, every: month, price: 3}]}
+- {id: router, name: Router, currency: EUR, service: partner, recurring: [{name: fee, every: month, price: 5}]}
+- {id: daily, name: Daily, currency: EUR, recurring: [{name: fee, every: day, price: 1}]}
+`, nil)
+	w.flatSubscriber("anna")
+	w.flatSubscriberOn("omar", "daily")
+	for _, plan := range []string{"old-ip", "old-box"} {
+		w.Post("/v1/subscriptions", body{"id": plan, "account": "anna", "home": "north", "login": plan,
+			"password": "secret", "offering": plan}, nil)
+	}
+	for _, x := range []struct{ name, plan, table, want string }{
+		{"the same name, not the same price", "old-ip", "", "ip"},
+		{"no plan of its name", "old-box", "", retire.NoLike},
+		{"a pair", "old-box", "old-box=router", "router"},
+		{"a pair before the name", "old-ip", "old-ip=router", "router"},
+		{"from days to months", "daily", "", retire.OtherTerms},
+		{"the same as a pair", "daily", "daily=old", "old"},
+	} {
+		f := forecastPlans(t, w.Client, body{"plans": []string{x.plan}, "targets": []string{"ip", "router", "old"},
+			"table": strings.Fields(x.table)})
+		w.Equal(x.name, f.Moves[0].Target+f.Moves[0].Reason, x.want)
+	}
+	for _, table := range []string{"old-ip", "old=ip", "old-ip=old", "old-ip=ip old-ip=router"} {
+		terms := body{"name": "x", "plans": []string{"old-ip"}, "targets": []string{"ip", "router"}, "table": strings.Fields(table)}
+		w.Contains(fmt.Sprint(w.Refused(http.StatusBadRequest, http.MethodPost, retire.Route, terms)), "table")
+	}
+}

@@ -189,8 +189,8 @@ func (s *service) offers(ctx context.Context, tx store.Tx, l *line, ids ...strin
 // services keep what they require.
 func replaces(to, from *tariff.Offering, others []tariff.Offering) bool {
 	for i := range others {
-		for _, id := range others[i].Requires {
-			if from.Is(id) && !to.Is(id) && !slices.ContainsFunc(others, func(o tariff.Offering) bool { return o.Is(id) }) {
+		for _, r := range others[i].Requirements() {
+			if from.Meets(r) && !to.Meets(r) && !r.MetBy(others) {
 				return false
 			}
 		}

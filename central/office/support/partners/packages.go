@@ -71,7 +71,8 @@ func readGrants(ctx context.Context, tx store.Tx) (map[string]map[string]entitle
 func packagesOf(o *tariff.Offering, p *platform, grants map[string]entitlement.Grant) PartnerPackages {
 	g, ok := grants[o.ID]
 	if !ok {
-		g.AddOn = slices.ContainsFunc(o.Requires, func(id string) bool { _, ok := grants[id]; return ok })
+		granted := func(id string) bool { _, ok := grants[id]; return ok }
+		g.AddOn = slices.ContainsFunc(slices.Concat(o.Requires, o.RequiresOneOf), granted)
 	}
 	return PartnerPackages{Platform: p.ID, PlatformName: p.Name, Packages: append([]string{}, g.Packages...), Devices: g.Devices, AddOn: g.AddOn}
 }

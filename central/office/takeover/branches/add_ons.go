@@ -58,20 +58,20 @@ func (l *loader) keepKind(u *unit, sub *oldSubscription, out *imports.MigratedSu
 	if sub.Login == "" && !sub.Terms.NeedsLogin() {
 		out.Login, out.Password, out.PasswordType = out.ID, rand.Text(), ""
 	}
-	if !sub.Terms.AddOn && len(o.Requires) == 0 {
+	if !sub.Terms.AddOn && !o.IsAddOn() {
 		return
 	}
-	held := slices.DeleteFunc(slices.Clone(o.Requires), func(id string) bool {
+	held := slices.DeleteFunc(o.Requirements(), func(r tariff.Requirement) bool {
 		return !slices.ContainsFunc(u.subscriptions, func(other oldSubscription) bool {
-			return l.offeringOf[other.Key] != nil && l.offeringOf[other.Key].Is(id)
+			return l.offeringOf[other.Key] != nil && l.offeringOf[other.Key].Meets(r)
 		})
 	})
 	switch {
 	case len(held) == 0:
 		u.note(Warning, sub.Origin, "the add-on requires none of the account's plans, so it does not pause or end with them", "")
-	case len(held) > 1 && sub.Terms.AddOn && o.Grandfathered:
+	case len(held) > 1 && sub.Terms.AddOn && o.Grandfathered: // 0.5.0 has published it
 		u.note(Error, sub.Origin, "the add-on is held with several plans, and would pause or end with any one of them",
-			"give it a plan of its own in the package, and map that to an offering that requires only its main plan")
+			"map it to an offering with requires_one_of or requires_service")
 	case len(held) > 1:
 		u.note(Warning, sub.Origin, "the add-on requires several of the account's plans, and pauses or ends with any of them", "")
 	}

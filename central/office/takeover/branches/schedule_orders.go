@@ -26,7 +26,7 @@ func (s *steps) stopped() bool { return s.Pause || s.Suspend }
 
 // follows reports whether an account's i-th service is an add-on whose plans all meet a condition.
 func (l *loader) follows(u *unit, i int, meets func(*steps) bool) bool {
-	if len(l.offeringOf[u.subscriptions[i].Key].Requires) == 0 {
+	if !l.offeringOf[u.subscriptions[i].Key].IsAddOn() {
 		return false
 	}
 	services := make([]addon.Service, len(u.subscriptions))

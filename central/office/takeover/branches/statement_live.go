@@ -204,7 +204,7 @@ func (r *liveReader) termsOf(ctx context.Context, tx store.Tx, id string) (liveT
 		s.monthly += contract.PerMonth(fee.Price, fee.Every)
 	}
 	s.List, s.Metered = s.Price, o.Metered()
-	s.AddOn, s.NoLogin, s.offering = len(o.Requires) > 0, !o.Access(), o
+	s.AddOn, s.NoLogin, s.offering = o.IsAddOn(), !o.Access(), o
 	if r.ownRates {
 		s.TaxPercent = strings.TrimSuffix(r.taxes.rateOf(&o).Text(), "%")
 	}

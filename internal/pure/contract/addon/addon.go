@@ -1,6 +1,6 @@
 // Package addon decides which of an account's services end or stop with another one.
 //
-// An add-on is a service whose offering has `requires`. Its plans are the account's other services that satisfy one
+// An add-on is a service whose offering has requirements. Its plans are the account's other services that satisfy one
 // of those requirements, and may be add-ons themselves. The regions act on these rules, and the centre previews them.
 package addon
 
@@ -17,23 +17,15 @@ type Service struct {
 	Stopped  bool // for a cause of its own
 }
 
-// provides lists the requirements that the service satisfies.
-func (s *Service) provides() []string {
-	if s.Offering.PriceOf == "" {
-		return []string{s.Offering.ID}
-	}
-	return []string{s.Offering.ID, s.Offering.PriceOf}
-}
-
-// providers lists services by the requirement that they satisfy.
+// providers lists services by the names that they provide.
 type providers map[string][]string
 
 func providersOf(services []Service, include func(*Service) bool) providers {
 	out := providers{}
 	for i := range services {
 		if s := &services[i]; include(s) {
-			for _, requirement := range s.provides() {
-				out[requirement] = append(out[requirement], s.ID)
+			for _, name := range s.Offering.Satisfies() {
+				out[name] = append(out[name], s.ID)
 			}
 		}
 	}
@@ -41,10 +33,12 @@ func providersOf(services []Service, include func(*Service) bool) providers {
 }
 
 // other returns the first provider of a requirement that is not the service itself, or "".
-func (p providers) other(requirement, self string) string {
-	for _, id := range p[requirement] {
-		if id != self {
-			return id
+func (p providers) other(requirement tariff.Requirement, self string) string {
+	for _, name := range requirement {
+		for _, id := range p[name] {
+			if id != self {
+				return id
+			}
 		}
 	}
 	return ""
@@ -65,7 +59,7 @@ func cascade(all providers, services []Service, out func(*Service) bool) (list [
 		left := providersOf(services, func(s *Service) bool { return !listed[s.ID] && !out(s) })
 		for i := range services {
 			s := &services[i]
-			for _, requirement := range s.Offering.Requires {
+			for _, requirement := range s.Offering.Requirements() {
 				if plan := all.other(requirement, s.ID); plan != "" && !listed[s.ID] && left.other(requirement, s.ID) == "" {
 					list, listed[s.ID] = append(list, Dependent{s.ID, plan}), true
 				}
@@ -108,7 +102,8 @@ func Tiers(services []Service) (tiers [][]Service) {
 		var tier, later []Service
 		left := providersOf(services, every)
 		for _, s := range services {
-			if slices.ContainsFunc(s.Offering.Requires, func(id string) bool { return left.other(id, s.ID) != "" }) {
+			provided := func(r tariff.Requirement) bool { return left.other(r, s.ID) != "" }
+			if slices.ContainsFunc(s.Offering.Requirements(), provided) {
 				later = append(later, s)
 			} else {
 				tier = append(tier, s)

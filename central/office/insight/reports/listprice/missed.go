@@ -55,7 +55,7 @@ func (b *batch) missedFees(s *service) (out []*timeline.Period, _ error) {
 		return nil, err
 	}
 	for _, p := range starts {
-		if len(p.Plan.Requires) > 0 { // an add-on that is bought while its plan is stopped begins later
+		if p.Plan.IsAddOn() { // an add-on that is bought while its plan is stopped begins later
 			break
 		}
 		missed, err := b.missedBetween(s, p, next[fee{p.Plan.ID, p.Component}])
@@ -112,7 +112,7 @@ func (b *batch) ran(s *service, p *timeline.Period, from, until int64) bool {
 		return false
 	}
 	for _, t := range b.turns[s.Account] {
-		if t.At < from || t.Subscription != s.ID && len(p.Plan.Requires) == 0 {
+		if t.At < from || t.Subscription != s.ID && !p.Plan.IsAddOn() {
 			continue
 		}
 		if t.At > until { // a start means that it was stopped before

@@ -65,7 +65,7 @@ func (a *Arrival) Effects() (e Effects) {
 		i := slices.IndexFunc(a.account, func(s addon.Service) bool { return s.ID == d.ID })
 		e.AddOns = append(e.AddOns, a.account[i].Offering.Name)
 	}
-	e.Detached = len(from.Requires) > 0 && len(to.Requires) == 0
+	e.Detached = from.IsAddOn() && !to.IsAddOn()
 	e.InAdvance = inArrears(from) && !inArrears(to) && len(to.Recurring) > 0
 	return e
 }

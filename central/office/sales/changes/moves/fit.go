@@ -28,13 +28,13 @@ func (a *Arrival) SameKind() bool {
 	switch {
 	case from.Service != to.Service:
 		return false
-	case len(from.Requires) == 0:
-		return len(to.Requires) == 0
-	case len(to.Requires) > 0:
+	case !from.IsAddOn():
+		return !to.IsAddOn()
+	case to.IsAddOn():
 		return true
 	}
 	extends := func(s addon.Service) bool {
-		return s.Offering.Service == from.Service && slices.ContainsFunc(from.Requires, s.Offering.Is)
+		return s.Offering.Service == from.Service && from.Needs(s.Offering)
 	}
 	return from.Service != defaultService && !slices.ContainsFunc(a.account, extends)
 }

@@ -316,6 +316,11 @@ func (f *Form) addOns() {
 				p.setTexts("requires", slices.DeleteFunc(v, func(id string) bool { return id == "" })...)
 			}).offer(append(options("", web.T(ctx, "No other plan")), f.options.Plans...)).moreIfEmpty()
 	}
+	if p := f.top(); len(f.options.Plans) > 0 {
+		g, kinds := s.group(""), append(options("", web.None), f.services()...)
+		g.choice(p, "requires_service", web.T(ctx, "It is an add-on to any plan of this kind"), kinds).moreIfEmpty()
+		g.boxes(p, "requires_one_of", web.T(ctx, "It is an add-on to any of these plans"), f.options.Plans).moreIfEmpty()
+	}
 }
 
 // addPack adds a pack. It lifts the slowdowns that follow an allowance of its unit.

@@ -64,6 +64,7 @@ func termsPage(r *console.Request, kind string) error {
 	var made retire.PlanForecast
 	if !r.Submitted() {
 		r.Form.Fill(v.terms)
+		r.Form.Set("table", strings.Join(v.terms.Table, "\n"))
 	} else if v.complete() && r.Submit(v.route, web.Bind(r, r.Form, retire.ForecastTerms{YAML: v.terms.YAML}), &made) {
 		return r.Redirect(web.Path(forecastsPath, made.ID), "")
 	}

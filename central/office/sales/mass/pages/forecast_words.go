@@ -49,6 +49,7 @@ func ruleTexts(ctx context.Context, t *retire.ForecastTerms) (texts []string) {
 
 var reasons = map[string]string{
 	retire.NotSold:     web.Mark("No new plan is sold to them"),
+	retire.NoLike:      web.Mark("No new plan has this add-on's name: pair it with one"),
 	retire.AddOns:      web.Mark("An add-on needs the old plan"),
 	retire.OtherTerms:  web.Mark("The new plans lack a service or session, or have longer periods"),
 	retire.Attributes:  web.Mark("The new plans lack RADIUS reply attributes of the old one"),

@@ -49,7 +49,7 @@ func (e *engine) movingAddOns(
 func (e *engine) followAddOn(ctx context.Context, tx store.Tx, f *PlanForecast, x *subject) error {
 	var required []string
 	for _, s := range x.line.AccountAt(e.now.Unix()) {
-		if slices.ContainsFunc(x.held.Requires, s.Offering.Is) && slices.Contains(e.Plans, s.Offering.ID) {
+		if x.held.Needs(s.Offering) && slices.Contains(e.Plans, s.Offering.ID) {
 			required = append(required, s.ID)
 		}
 	}

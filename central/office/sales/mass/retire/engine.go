@@ -22,7 +22,8 @@ type engine struct {
 	ForecastTerms
 	now      time.Time
 	catalog  map[string]offerings.Versioned
-	ordered  []string // see addOnsFirst
+	ordered  []string          // see addOnsFirst
+	named    map[string]string // see ForecastTerms.table
 	draft    *tariff.Offering
 	tables   map[string]*rating.Prefixes
 	billing  *runs.Forecaster
@@ -55,7 +56,7 @@ func (s *service) newEngine(ctx context.Context, tx store.Tx, terms ForecastTerm
 			used = append(used, e.catalog[id])
 		}
 	}
-	e.ordered = e.addOnsFirst()
+	e.ordered, e.named = e.addOnsFirst(), terms.table()
 	if terms.YAML != "" {
 		review, err := s.API.ReviewPublishing(ctx, tx, []byte(terms.YAML))
 		if err != nil {

@@ -40,6 +40,7 @@ const (
 // Why a service stays. Where each target has another obstacle, the last of these is named.
 const (
 	NotSold     = "not_sold"
+	NoLike      = "no_like" // an add-on that no new plan is named like
 	AddOns      = "add_ons"
 	OtherTerms  = "other_terms"
 	Attributes  = "reply_attributes"
@@ -55,7 +56,10 @@ const (
 
 // Reasons lists them in that order.
 func Reasons() []string {
-	return []string{NotSold, AddOns, OtherTerms, Attributes, Slower, NotRated, NoUsage, Dearer, MinimumTerm, Refused, Leaving, Overruled}
+	return []string{
+		NotSold, NoLike, AddOns, OtherTerms, Attributes, Slower, NotRated, NoUsage, Dearer, MinimumTerm, Refused, Leaving,
+		Overruled,
+	}
 }
 
 // PlanForecast is a retirement of plans, or a question about a price.

@@ -33,7 +33,7 @@ func (e *engine) decide(ctx context.Context, x *subject) {
 	case e.kind() == WhatIf:
 		e.imagine(ctx, x)
 	default:
-		e.rank(ctx, x, old, e.Targets...)
+		e.rank(ctx, x, old, e.targetsOf(x)...)
 	}
 }
 
@@ -125,12 +125,15 @@ func (e *engine) consider(ctx context.Context, x *subject, old bill, id string) 
 		return c, NotSold
 	}
 	o, effects := arrival.Target(), arrival.Effects()
+	unasked := ruled && e.named[x.Offering] == ""
 	switch {
 	case !arrival.SameKind() || !e.sells(x, o):
 		return c, NotSold
+	case unasked && !alike(x.held, o):
+		return c, NoLike
 	case len(effects.AddOns) > 0:
 		return c, AddOns
-	case ruled && !sameTerms(x.held, o):
+	case ruled && !sameTerms(x.held, o), unasked && contract.LongerPeriod(x.held, o):
 		return c, OtherTerms
 	case e.attributes.Drops(x.held.ID, id, x.line.Home):
 		return c, Attributes
@@ -179,9 +182,8 @@ func (e *engine) sells(x *subject, o *tariff.Offering) bool {
 	return faults.Err() == nil && runs.MayBuy(x.billing.Net(o.ID), x.postpaid)
 }
 
-// sameTerms reports whether a plan has all services and sessions of the old one, and asks for no longer payment.
+// sameTerms reports whether a plan has all services and sessions of the old one.
 func sameTerms(old, next *tariff.Offering) bool {
 	lacks := func(service string) bool { return !slices.Contains(next.Services, service) }
-	return !slices.ContainsFunc(old.Services, lacks) && next.Profile.SessionLimit >= old.Profile.SessionLimit &&
-		contract.LongestMonths(next) <= contract.LongestMonths(old)
+	return !slices.ContainsFunc(old.Services, lacks) && next.Profile.SessionLimit >= old.Profile.SessionLimit
 }

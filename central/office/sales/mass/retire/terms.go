@@ -22,6 +22,7 @@ type ForecastTerms struct {
 	Day    string   `doc:"Each service changes at its first renewal from this day on." help:"the first {day} of the moves (default: a week after the notice period)" json:"day,omitempty" maxLength:"20"`
 
 	Targets     []string `doc:"The plans that may replace them." flag:",required" help:"the {ids} of the plans that may replace them; * matches any text" json:"targets,omitempty" maxItems:"50"`
+	Table       []string `doc:"Pairs OLD=NEW. Such an old plan can move only to its new one." help:"{pairs} OLD=NEW of old plans and the only plans that may replace them" json:"table,omitempty" maxItems:"1000"`
 	Prefer      string   `default:"closest" doc:"Default: closest in price." enum:"closest,cheapest" help:"the {choice} among the plans that fit: closest in price, or cheapest" json:"prefer,omitempty"`
 	MaxRise     string   `doc:"Percent of the monthly bill. Default: no limit." form:"decimal" help:"the highest rise of a bill, in {percent}; empty for no limit" json:"max_rise,omitempty"`
 	AllowSlower bool     `help:"allow a slower plan" json:"allow_slower,omitempty"`
@@ -82,6 +83,7 @@ func (s *service) checkTerms(t *ForecastTerms) error {
 	}
 	percent("max_rise", &t.MaxRise, 0, "write a number from 0 to 1000")
 	percent("fee_change", &t.FeeChange, -hundred, "write a number from -100 to 1000")
+	t.checkTable(&faults)
 	if t.kind() == Retirement {
 		t.Prefer, t.NoticeDays = cmp.Or(t.Prefer, "closest"), cmp.Or(t.NoticeDays, 30)
 		t.Day = cmp.Or(t.Day, s.dayIn(t.NoticeDays+daysToStart))

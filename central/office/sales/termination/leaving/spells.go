@@ -135,7 +135,7 @@ func (l *line) ownLapses(limit int64) (out []span) {
 
 // passToAddOns extends each add-on's spans of one kind by the times in which all its plans had such a span.
 func passToAddOns(lines []*line, kind func(*line) *[]span) {
-	if !slices.ContainsFunc(lines, func(l *line) bool { return l.offering != nil && len(l.offering.Requires) > 0 }) {
+	if !slices.ContainsFunc(lines, func(l *line) bool { return l.offering != nil && l.offering.IsAddOn() }) {
 		return
 	}
 	var times []int64
