@@ -41,6 +41,7 @@ SELECT id, price,                         -- required
        'internet'  AS service,            -- or another kind, such as tv
        false       AS add_on,
        false       AS in_arrears,
+       false       AS calendar,           -- true if the fee is for calendar months, also after a late payment
        down_kbps, up_kbps
 FROM tariffs ORDER BY id;
 

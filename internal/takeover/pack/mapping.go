@@ -112,7 +112,7 @@ func Choices(field string) []string {
 	case "vendor":
 		return []string{"mikrotik", "accel-ppp", "cisco", "juniper", "huawei", "nokia", "coovachilli", "pppd", "generic"}
 	case "company", "postpaid", "closed", "unlimited_credit", "speed_unknown", "tax_included",
-		"add_on", "net_price", "in_arrears", "exit_fee_declines":
+		"add_on", "net_price", "in_arrears", "calendar", "exit_fee_declines":
 		return []string{"yes", "no"}
 	}
 	return nil

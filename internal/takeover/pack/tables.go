@@ -102,6 +102,7 @@ type Plan struct {
 	TaxRate  string `csv:"tax_rate" json:",omitempty"`   // per cent; empty is the default tax
 	NetPrice bool   `csv:"net_price" json:",omitempty"`  // its prices and discounts are without tax
 	Arrears  bool   `csv:"in_arrears" json:",omitempty"` // the fee is due at the end of its period
+	Calendar bool   `csv:"calendar" json:",omitempty"`   // its periods begin on the 1st, whenever the customer pays
 }
 
 // NoSessionLimit is the max_sessions of a login that has no limit.

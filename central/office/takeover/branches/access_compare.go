@@ -154,6 +154,12 @@ func (l *loader) compareAccess(u *unit) error {
 		if old.Login != "" {
 			l.carryReply(old, &services[i])
 		}
+		if logsInByMAC(&old.Subscription) {
+			services[i].NoPassword = false
+			if !l.network.admitsByMAC {
+				services[i].Known = append(services[i].Known, parity.Difference{Cause: parity.ByMAC, Old: parity.Accept, New: parity.Reject})
+			}
+		}
 		if i == 0 && u.numberTaken {
 			services[i].Known = append(services[i].Known, parity.Difference{Cause: parity.Number, Old: u.Number})
 		}

@@ -231,6 +231,7 @@ type Plan struct {
 	NetPrice bool   `doc:"The prices are without tax." json:"net_price,omitempty"`
 	Prepaid  bool   `doc:"A prepaid account has this net price, so a grandfathered offering includes the tax." json:"prepaid,omitempty"`
 	Arrears  bool   `doc:"The fee is due at the end of its period." json:"in_arrears,omitempty"`
+	Calendar bool   `doc:"Its periods begin on the 1st, also after a late payment." json:"calendar,omitempty"`
 
 	terms pack.Plan // while its package is read
 }
@@ -273,13 +274,14 @@ type DecideRequest struct {
 	Decision string   `enum:"same,different" json:"decision"`
 }
 
-// Collision is a login or a contract number of the branch that exists in Meridian.
+// Collision is a login or a contract number of the branch that exists in Meridian, or in another branch's package.
 type Collision struct {
 	Subscription string `doc:"The old subscription id." json:"subscription"`
 	Login        string `json:"login" needs:"personal:read"`
 	NewLogin     string `doc:"The login in Meridian. The old one becomes its alias in the region." json:"new_login,omitempty" needs:"personal:read"`
 	Number       string `doc:"In place of a login: a contract number by which terminals find another account." json:"number,omitempty"`
 	Blocked      bool   `doc:"The login is in use in the same region, where no alias can help." json:"blocked"`
+	Branch       string `doc:"The other branch whose package has it. The login changes only for the one that moves later." json:"other_branch,omitempty"`
 }
 
 // Finding is a result of the check.

@@ -61,7 +61,7 @@ func (w *worker) takenLogins(ctx context.Context, tx store.Tx, logins []string) 
 // uniqueLogin is the login of a subscriber whose own is taken. It has no @, which would name a realm.
 func (b *Branch) uniqueLogin(login string) string { return login + "." + b.ID }
 
-func (w *worker) findCollisions(ctx context.Context, rows []pack.Subscription) error {
+func (w *worker) findCollisions(ctx context.Context, rows []pack.Subscription, others *otherPackages) error {
 	taken, err := store.Read(ctx, w.DB, "branches.logins", func(ctx context.Context, tx store.Tx) (map[string]bool, error) {
 		return w.takenLogins(ctx, tx, db.Column(rows, func(s pack.Subscription) string { return s.Login }))
 	})
@@ -70,13 +70,18 @@ func (w *worker) findCollisions(ctx context.Context, rows []pack.Subscription) e
 	}
 	var lines []line
 	for _, sub := range rows {
-		if here, is := taken[sub.Login]; is {
-			c := Collision{Subscription: sub.ID, Login: sub.Login, Blocked: here}
-			if !here {
-				c.NewLogin = w.branch.uniqueLogin(sub.Login)
-			}
-			lines = append(lines, line{list: collisionList, subjects: subject("account", sub.Account), value: c})
+		here, stored := taken[sub.Login]
+		c := Collision{Subscription: sub.ID, Login: sub.Login, Blocked: here}
+		if other, near := others.login(sub.Login); !stored || near && !here {
+			c.Branch, c.Blocked = other, near
 		}
+		if !stored && c.Branch == "" {
+			continue
+		}
+		if !c.Blocked {
+			c.NewLogin = w.branch.uniqueLogin(sub.Login)
+		}
+		lines = append(lines, line{list: collisionList, subjects: subject("account", sub.Account), value: c})
 	}
 	w.run.Result.count(collisionList, len(lines))
 	return w.emit(ctx, lines...)
@@ -102,7 +107,7 @@ func (w *worker) takenNumbers(ctx context.Context, numbers []string) (map[string
 	return setOf(taken), err
 }
 
-func (w *worker) findNumberCollisions(ctx context.Context, past *past) error {
+func (w *worker) findNumberCollisions(ctx context.Context, past *past, others *otherPackages) error {
 	seen := map[string]bool{}
 	return inBatches(ctx, w.pack, func(rows []pack.Account) error {
 		taken, err := w.takenNumbers(ctx, db.Column(rows, func(a pack.Account) string { return a.Number }))
@@ -111,9 +116,10 @@ func (w *worker) findNumberCollisions(ctx context.Context, past *past) error {
 		}
 		var lines []line
 		for _, a := range rows {
-			if past.moved[a.ID] == "" && (taken[a.Number] || seen[a.Number]) {
+			other := others.numbers[a.Number]
+			if past.moved[a.ID] == "" && (taken[a.Number] || seen[a.Number] || other != "") {
 				lines = append(lines, line{list: collisionList, subjects: subject("account", a.ID),
-					value: Collision{Number: a.Number, Blocked: true}})
+					value: Collision{Number: a.Number, Blocked: true, Branch: other}})
 			}
 			seen[strings.Clone(a.Number)] = a.Number != ""
 		}

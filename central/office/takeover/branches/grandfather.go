@@ -34,7 +34,7 @@ func (p *Plan) draft(prefix string, b *pack.Branch) (tariff.Offering, error) {
 	row := pack.Plan{
 		ID: p.ID, Name: p.Name, Period: p.Period, DownKbps: p.DownKbps, UpKbps: p.UpKbps, IncludedMB: p.IncludedMB,
 		Service: p.Service, Arrears: p.Arrears, TaxRate: p.TaxRate, NetPrice: p.NetPrice && p.Prepaid,
-		Price: price, PricePerMB: perMB,
+		Price: price, PricePerMB: perMB, Calendar: p.Calendar,
 	}
 	o, err := parallel.Draft(prefix+p.Key, row, currency, b.Zone)
 	o.Profile.SessionLimit = int(min(max(p.Sessions, 1), tariff.MaxSessions))
@@ -148,8 +148,8 @@ func (s *service) publish(ctx context.Context, c *call, drafts []drafted) (propo
 	return proposals, nil
 }
 
-// linkAddOns makes each add-on require the offerings of the plans that it is held with. A service follows only those
-// requirements that its account satisfies.
+// linkAddOns makes each add-on require the kind of the plans that it is held with, so that it outlasts a plan change.
+// If they are of several kinds, or one is mapped to an add-on, it requires one of those plans.
 func (s *service) linkAddOns(ctx context.Context, c *call, drafts []drafted) error {
 	offeringOf, err := s.offerings(ctx, c.tx, c.branch.ID)
 	if err != nil {
@@ -160,10 +160,18 @@ func (s *service) linkAddOns(ctx context.Context, c *call, drafts []drafted) err
 	}
 	for i := range drafts {
 		d := &drafts[i]
+		var ids, kinds []string
+		chained := false
 		for key := range strings.FieldsSeq(d.plan.AddOnOf) {
-			if o := offeringOf[key]; o != nil && !slices.Contains(d.Requires, o.ID) {
-				d.Requires = append(d.Requires, o.ID)
+			if o := offeringOf[key]; o != nil && !slices.Contains(ids, o.ID) {
+				ids, kinds = append(ids, o.ID), append(kinds, o.Service)
+				chained = chained || o.IsAddOn()
 			}
+		}
+		if len(slices.Compact(kinds)) == 1 && !chained {
+			d.RequiresService = kinds[0]
+		} else {
+			d.RequiresOneOf = ids
 		}
 	}
 	return nil

@@ -61,12 +61,18 @@ func (w *worker) mapPackage(ctx context.Context) error {
 	}); err != nil {
 		return err
 	}
-	if err := w.findNumberCollisions(ctx, past); err != nil {
-		return err
-	}
+	result.Notes = nil
 	if err := w.readSpellings(ctx); err != nil {
 		return err
 	}
+	others, err := w.readOtherPackages(ctx)
+	if err != nil {
+		return err
+	}
+	if err := w.findNumberCollisions(ctx, past, others); err != nil {
+		return err
+	}
+	byMAC := false
 	common := map[*Plan]*parity.Common{}
 	if err := inBatches(ctx, w.pack, func(rows []pack.Subscription) error {
 		rows = slices.DeleteFunc(rows, func(sub pack.Subscription) bool { return statusOf(&sub) == statusClosed || closed[sub.Account] })
@@ -82,7 +88,9 @@ func (w *worker) mapPackage(ctx context.Context) error {
 				common[p].Add(oldreply.Templates(rows[i].Reply, p.DownKbps, p.UpKbps), statusOf(&rows[i]) == "blocked")
 			}
 		}
-		return w.findCollisions(ctx, slices.DeleteFunc(rows, func(sub pack.Subscription) bool { return past.moved[sub.Account] != "" }))
+		rows = slices.DeleteFunc(rows, func(sub pack.Subscription) bool { return past.moved[sub.Account] != "" })
+		byMAC = byMAC || slices.ContainsFunc(rows, func(sub pack.Subscription) bool { return logsInByMAC(&sub) })
+		return w.findCollisions(ctx, rows, others)
 	}); err != nil {
 		return err
 	}
@@ -95,8 +103,13 @@ func (w *worker) mapPackage(ctx context.Context) error {
 	}
 	result.count(planList, len(plans.list))
 	result.NoMoney = w.pack.Branch.NoMoney
+	if byMAC {
+		if err := w.proposeMACRule(ctx); err != nil {
+			return err
+		}
+	}
 	err = w.findDuplicates(ctx, past)
-	result.Groups, result.Passed, result.Notes = groups, true, w.pack.Warnings()
+	result.Groups, result.Passed, result.Notes = groups, true, slices.Concat(w.pack.Warnings(), result.Notes)
 	return err
 }
 

@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/platform/regionsettings"
 	"meridian/central/office/takeover/branches/internal/parity"
 	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/pure/region/pool"
 	"meridian/internal/setting/reply"
 	"meridian/internal/takeover/oldreply"
@@ -31,6 +32,8 @@ type network struct {
 	branch string
 	own    map[string]bool // the ids of the package's NAS
 	others []string        // the region's other branches that are being taken over
+
+	admitsByMAC bool // each of the branch's NAS needs no password from a known MAC address
 }
 
 // inForce reads the settings of a kind that apply in a region, by key.
@@ -119,6 +122,13 @@ func (n *network) readRouters(ctx context.Context, tx store.Tx, region string, l
 	if err != nil {
 		return err
 	}
+	rules, err := inForce[loginrule.Rules](ctx, tx, loginrule.KindRules, region)
+	if err != nil {
+		return err
+	}
+	n.admitsByMAC = !slices.ContainsFunc(all, func(nas accounts.NewNAS) bool {
+		return (n.own[nas.ID] || len(n.own) == 0) && !admitsByMAC(rules, nas.ID)
+	})
 	specs, err := inForce[nasprofile.Spec](ctx, tx, reply.KindProfile, region)
 	alike := map[string]*parity.Router{}
 	n.ByNAS = map[string]*parity.Router{}

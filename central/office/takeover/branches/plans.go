@@ -71,13 +71,16 @@ func (o *oldPlans) of(sub *pack.Subscription) *Plan {
 		v := &Plan{ID: p.ID, Name: cmp.Or(p.Name, p.ID), Price: p.Price.String(), Period: cmp.Or(p.Period, "1 month"), DownKbps: p.DownKbps, UpKbps: p.UpKbps,
 			IncludedMB: p.IncludedMB, PricePerMB: p.PricePerMB.String(), Sessions: p.Sessions,
 			SpeedUnknown: p.SpeedUnknown, Variant: p != base, terms: p,
-			Service: p.Service, TaxRate: p.TaxRate, NetPrice: p.NetPrice, Arrears: p.Arrears}
+			Service: p.Service, TaxRate: p.TaxRate, NetPrice: p.NetPrice, Arrears: p.Arrears, Calendar: p.Calendar}
 		parts := []any{sub.Plan, v.Price, v.Period, v.DownKbps, v.UpKbps, v.IncludedMB, v.PricePerMB}
 		if v.Sessions != 0 || v.SpeedUnknown { // other plans keep the keys of earlier releases
 			parts = append(parts, v.Sessions, v.SpeedUnknown)
 		}
 		if p.Service != "" || p.TaxRate != "" || p.AddOn || p.Arrears {
 			parts = append(parts, p.Service, p.TaxRate, p.AddOn, p.NetPrice, p.Arrears)
+		}
+		if p.Calendar {
+			parts = append(parts, "calendar")
 		}
 		v.Key = slug(p.ID) + digest(parts...)[:10]
 		o.variants[p], o.list = v, append(o.list, v)

@@ -133,7 +133,7 @@ func TestADryRunForecastsBillsOrRefuses(t *testing.T) {
 			t.Errorf("case %d: got %q, want %q", i, text, c.want)
 		}
 	}
-	f.Contains(got["two"], "held with several plans")
+	f.Contains(got["two"], "04-01 197.00") // 20.00, 123.00 and 54.00 for an add-on that follows either plan
 	f.Want("stopped stopped", got["dormant"], got["settled"])
 
 	f.Post("/v1/billing/settings", `{"scheduled":true}`, nil)

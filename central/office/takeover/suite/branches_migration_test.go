@@ -182,7 +182,7 @@ func duplicatesAndCollisions(f *branch) {
 		rows = append(rows, append(subscriber(c.ID, 0)[1:], c))
 	}
 	f.take(time.Now(), rows...)
-	f.Equal("collisions", list[branches.Collision](f, f.path+"/collisions"), "[{far far far.twins  false} {near near   true}]")
+	f.Equal("collisions", list[branches.Collision](f, f.path+"/collisions"), "[{far far far.twins  false } {near near   true }]")
 	f.Equal("blocked", f.run("/dry-runs", "{}").Result.Counts[branches.Blocked], 3)
 	for _, d := range list[branches.Duplicate](f, f.path+"/duplicates") {
 		f.Post(f.path+"/duplicates", branches.DecideRequest{Keys: []string{d.Key}, Decision: branches.Same}, nil)

@@ -49,6 +49,9 @@ func (v *view) planColumns() []web.Column[branches.Plan] {
 			if p.Arrears {
 				c.Note = web.Join(v, c.Note, web.T(v, "in arrears"))
 			}
+			if p.Calendar {
+				c.Note = web.Join(v, c.Note, web.T(v, "from the 1st"))
+			}
 			if p.PricePerMB != "" && p.PricePerMB != "0.00" {
 				c.Note = web.Join(v, c.Note, web.T(v, "{price} per MB after {count} MB", web.Decimal(v, p.PricePerMB), web.Number(v, p.IncludedMB)))
 			}
@@ -180,6 +183,7 @@ func (v *view) collisions() error {
 		Empty: web.T(v, "Every subscriber can keep their login."), Columns: []web.Column[row]{
 			{Title: web.T(v, "Old login or contract number"),
 				Cell: func(c row) web.Cell { return web.ID(cmp.Or(c.Login, c.Number)) }},
+			{Title: web.T(v, "Also in the package of"), Cell: func(c row) web.Cell { return web.ID(c.Branch) }},
 			{Title: web.T(v, "Login in Meridian"), Cell: func(c row) web.Cell { return web.ID(c.NewLogin) }},
 			{Title: web.T(v, "What to do"), Cell: func(c row) web.Cell {
 				if c.Number != "" {

@@ -130,6 +130,7 @@ func contractWords() map[string]string {
 		"net_price":           web.Mark("The price excludes tax"),
 		"price_without_tax":   web.Mark("Price without tax"),
 		"in_arrears":          web.Mark("Is charged at the period's end"),
+		"calendar":            web.Mark("Is charged for calendar months"),
 		"discount_percent":    web.Mark("Discount, %"),
 		"discount_amount":     web.Mark("Discount as an amount"),
 		"discount_until":      web.Mark("End of the discount"),

@@ -17,7 +17,7 @@ const (
 )
 
 // Draft returns a grandfathered offering that charges what an old plan charged. Each subscriber keeps their own
-// billing day. It is not on sale. Net prices get their tax.
+// billing day, unless the plan follows the calendar. It is not on sale. Net prices get their tax.
 func Draft(id string, plan pack.Plan, currency money.Currency, zone string) (tariff.Offering, error) {
 	o := tariff.Offering{ID: id, Name: cmp.Or(plan.Name, plan.ID, id), Currency: currency, Zone: zone, Grandfathered: true,
 		Service: cmp.Or(plan.Service, "internet"), Overrun: tariff.Absorbed, Eligibility: tariff.Eligibility{Until: endOfSale},
@@ -29,9 +29,16 @@ func Draft(id string, plan pack.Plan, currency money.Currency, zone string) (tar
 	if !ok {
 		return o, fmt.Errorf("plan %q has the period %q, but a fee needs whole days, weeks, months or years: map the plan to an offering", o.Name, plan.Period)
 	}
+	var anchor tariff.Anchor
+	if plan.Calendar {
+		anchor = tariff.Calendar
+	}
+	if plan.Calendar && every != (tariff.Period{Unit: tariff.Month, Count: 1}) {
+		return o, fmt.Errorf("plan %q follows the calendar, but its period is not one month: map it to an offering", o.Name)
+	}
 	plan = withTax(plan, currency)
 	if plan.Price != 0 || plan.PricePerMB == 0 {
-		o.Recurring = []tariff.Recurring{{Name: "fee", Price: plan.Price, Every: every}}
+		o.Recurring = []tariff.Recurring{{Name: "fee", Price: plan.Price, Every: every, Anchor: anchor}}
 		if plan.Arrears {
 			o.Recurring[0].Due = tariff.Arrears
 		}
@@ -40,7 +47,9 @@ func Draft(id string, plan pack.Plan, currency money.Currency, zone string) (tar
 		o.Usage = tariff.PerUnit(tariff.Bytes, plan.PricePerMB, megabyte)
 		o.Reservation, o.Overrun = tariff.Reservation{Quota: 100 * megabyte, TTLSeconds: 900}, tariff.Owed
 		if plan.IncludedMB > 0 {
-			o.Allowances = []tariff.Allowance{{Name: "included", Unit: tariff.Bytes, Amount: plan.IncludedMB * megabyte, Every: &every}}
+			o.Allowances = []tariff.Allowance{
+				{Name: "included", Unit: tariff.Bytes, Amount: plan.IncludedMB * megabyte, Every: &every, Anchor: anchor},
+			}
 		}
 	}
 	numbered := o

@@ -7,6 +7,7 @@ const (
 	Ended        = "ended"
 	Unpaid       = "unpaid"
 	Password     = "password"
+	ByMAC        = "mac_login"
 	Device       = "device"
 	Admitted     = "admitted"
 	Refused      = "refused"
@@ -46,6 +47,8 @@ func Causes() []Cause {
 			"Correct the paid period, the balance or the credit limit, and extract again. A payment since the extract also needs a new one.", false},
 		{Password, "Online now, but has no password to carry over",
 			"Set a password and extract again, or let a login rule identify the device.", false},
+		{ByMAC, "Logs in by its MAC address alone, which needs a login rule",
+			"Under Login rules, let the NAS identify by MAC address and need no password. Then repeat the dry run.", false},
 		{Method, "Logs in by a method that would be refused",
 			"Turn MS-CHAPv1 off on the NAS. CHAP needs a clear password, and MS-CHAPv2 a clear one or its NT hash.", false},
 		{Device, "Online from another device than the bound one",
