@@ -36,7 +36,7 @@ func (c *ctl) branchRehearse() *cobra.Command {
 			return c.printRehearsal(cmd, b, r)
 		})
 	cmd.Long = "Run it in a sandbox that was restored from a backup of production, after the map and the check. It cannot be undone\n" +
-		"there, and sends nothing to customers or routers. A second run advances further. See docs/admin/migration.md."
+		"there, and sends nothing to customers or routers. A second run advances further. See docs/admin/migration-rehearsal.md."
 	cmd.Flags().IntVar(&in.Months, "months", 1, "the `number` of months to advance")
 	return withoutFields(cmd, "sandbox billing_off collections_off")
 }

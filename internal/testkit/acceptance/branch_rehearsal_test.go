@@ -10,7 +10,7 @@ import (
 	"meridian/central/office/takeover/branches"
 )
 
-// TestDeepBranchIsRehearsedInASandbox follows docs/admin/migration.md from a backup to the list of outcomes. It then
+// TestDeepBranchIsRehearsedInASandbox follows docs/admin/migration-rehearsal.md from a backup to the list of outcomes. It then
 // merges duplicates at the shell.
 func TestDeepBranchIsRehearsedInASandbox(t *testing.T) {
 	t.Parallel()

@@ -123,14 +123,17 @@ func takeoverInSeptember(e *example) {
 
 	b.cutOver()
 	earned := func(month string) amount { return e.figure("arpu"+e.inMonth(month)+"&branch="+b.id, "earned") }
+	e.page = "admin/migration-history.md"
 	e.says("a fee of %s on 16 April that pays until 16 May is earned half in each month.",
 		each(2*earned("2027-04"), 2*earned("2027-05")))
 
 	e.on("2027-10-02")
+	e.page = "admin/migration-contracts.md"
 	e.says("so 40.65 at 50%% is %s.", -e.balance(e.importedAccount("odd")))
 	cancels := e.importedAccount("cancels")
 	charged := -e.balance(cancels)
 	b.catchUp("cancels,31.00,2027-10-01,,", "cancels,31.00,2027-10-01,closed,2027-10-01", false)
+	e.page = "admin/migration-changes.md"
 	e.says("a customer cancels with 30 September as the last day, and Meridian charges %s on 1 October. You apply the "+
 		"change on 2 October. The service ends as of 30 September, and the %s are credited.",
 		charged, charged+e.balance(cancels))
@@ -142,6 +145,7 @@ func takeoverInSeptember(e *example) {
 		"The two days cost %s unless you credit them.", -e.balance(e.importedAccount("pauses")))
 
 	fees := e.costs(e.importedAccount("away"), "2027-11-16", "2027-12-01")
+	e.page = "admin/migration-contracts.md"
 	e.says("a line costs 60.00 a month, was paid until 1 August, and has been paused since. It resumes on 16 November. "+
 		"Meridian charges %s for the rest of November, and %s on 1 December.", fees[0], fees[1])
 }

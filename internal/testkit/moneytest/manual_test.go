@@ -17,7 +17,8 @@ const manualDir = "../../../docs"
 func workedExamples() map[string][]func(*example) {
 	return map[string][]func(*example){
 		"admin/backup.md":            {restoreLosesTheMorning},
-		"admin/migration.md":         {waveOpensAPaidAccount, takeoverInSeptember},
+		"admin/migration.md":         {waveOpensAPaidAccount},
+		"admin/migration-dry-run.md": {takeoverInSeptember}, // it goes on to three later pages
 		"admin/staff.md":             {paymentLimitOfAnAgent},
 		"analysis/list-price.md":     {listPriceInMay},
 		"analysis/reports.md":        {revenueOfMarch, recurringRevenueMoves, dailyFeeAsRecurringRevenue, earnedRevenue},
