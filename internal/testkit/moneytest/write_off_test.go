@@ -1,6 +1,10 @@
 package moneytest
 
-import "testing"
+import (
+	"testing"
+
+	"meridian/internal/web/webtest"
+)
 
 // A fixed limit of 100.00 covers April's fee of 60.00, and May's stops the service.
 func TestAWriteOffLeavesAServiceOverItsLimitOff(t *testing.T) {
@@ -47,4 +51,31 @@ func TestASmallWriteOffSuspendsNothing(t *testing.T) {
 	c.do("/v1/accounts/small/credit-limit", object{"amount": "200", "kind": "fixed"}, nil)
 	c.want("under a higher limit", c.state(), "[{active}]")
 	s.verify()
+}
+
+func TestTheWriteOffFormLeadsToTheTermination(t *testing.T) {
+	t.Parallel()
+	const password = "a long enough password"
+	s := newSandbox(t, april(1, 6, 0))
+	s.post("/v1/billing/tax/default", object{"country": "DE", "percent": "19", "code": "STD", "scheduled": false})
+	s.post("/v1/offerings", outagePlan("home", "price: 60.00, every: month"))
+	s.post("/v1/users", object{"login": "olga", "role": "admin"})
+	s.post("/v1/users/olga/sign-in/password", object{"password": password})
+	c := s.subscribers("home", "debtor")["debtor"]
+	s.post("/v1/accounts/debtor/credit-limit", object{"amount": "100", "kind": "fixed"})
+	s.advance(object{"to": "2028-05-03"})
+	c.bill()
+	b := webtest.New(t, c.url)
+	b.Open("/console/sign-in")
+	b.Fill("Login", "olga")
+	b.Fill("Password", password)
+	b.Click("Sign in")
+	b.Open("/console/invoices/" + c.invoice.ID + "/write-off")
+	b.Fill("Reason", "hopeless")
+	b.Click("Continue")
+	b.See("stays off until the customer pays something", "On the next page you can terminate it.")
+	b.Click("Write off")
+	b.See("The amount was written off.")
+	c.want("the next page", b.Path(), "/console/customers/debtor/terminate?service=debtor")
+	b.Check("after-a-write-off")
 }

@@ -277,3 +277,11 @@ func deletePage(r *console.Request) error {
 	}
 	return r.Redirect(indexPath, web.T(r, "The saved report was removed."))
 }
+
+// firstView is the address at which the index opens a report. The running month has no ARPU.
+func firstView(report string) string {
+	if report == arpuName {
+		return web.URL(web.Path(indexPath, report), "period", "last_30_days")
+	}
+	return web.Path(indexPath, report)
+}

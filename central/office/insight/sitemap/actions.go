@@ -64,5 +64,5 @@ var actions = []page{
 // figures are the reports that people search for by an abbreviation.
 var figures = []page{
 	{label: web.Mark("Monthly recurring revenue"), path: "reports/recurring-revenue", also: access.MoneyRead, hint: "MRR"},
-	{label: web.Mark("Average revenue per user"), path: "reports/arpu", also: access.MoneyRead, hint: "ARPU"},
+	{label: web.Mark("Average revenue per user"), path: "reports/arpu?period=last_30_days", also: access.MoneyRead, hint: "ARPU"},
 }

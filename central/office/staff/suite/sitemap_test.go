@@ -136,7 +136,7 @@ func testFinding(t *testing.T, c *testkit.World, users map[access.Role]testkit.U
 		{admin, "tax", "/console/billing/tax"},
 		{admin, "VAT", "/console/billing/tax"},
 		{admin, "MRR", "/console/reports/recurring-revenue"},
-		{russian, "arpu", "/console/reports/arpu"},
+		{russian, "arpu", "/console/reports/arpu?period=last_30_days"},
 		{admin, "hotspot", "/console/vouchers/new?kind=hotspot"},
 		{admin, "discount", "/console/settings?q=discount"},
 		{admin, "smtp", "/console/notifications/channels"},

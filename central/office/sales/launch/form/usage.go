@@ -310,17 +310,23 @@ func (f *Form) addOns() {
 	if f.root.find("usage", having("service", tariff.TurboService)) == nil {
 		s.button("add boost", web.T(ctx, "Add a speed boost"), f.addBoost)
 	}
-	if p := f.top(); len(f.options.Plans) > 0 && len(p.items("requires")) <= 1 {
-		s.group("").input("requires", web.T(ctx, "This plan is itself an add-on to"), Select,
+	if len(f.options.Plans) > 0 {
+		f.requirements(s.group(""))
+	}
+}
+
+// requirements adds the inputs that make the plan an add-on.
+func (f *Form) requirements(g *Group) {
+	p, ctx := f.top(), f.ctx
+	if len(p.items("requires")) <= 1 {
+		g.input("requires", web.T(ctx, "This plan is itself an add-on to"), Select,
 			[]string{strings.Join(p.texts("requires"), "")}, func(v []string) {
 				p.setTexts("requires", slices.DeleteFunc(v, func(id string) bool { return id == "" })...)
 			}).offer(append(options("", web.T(ctx, "No other plan")), f.options.Plans...)).moreIfEmpty()
 	}
-	if p := f.top(); len(f.options.Plans) > 0 {
-		g, kinds := s.group(""), append(options("", web.None), f.services()...)
-		g.choice(p, "requires_service", web.T(ctx, "It is an add-on to any plan of this kind"), kinds).moreIfEmpty()
-		g.boxes(p, "requires_one_of", web.T(ctx, "It is an add-on to any of these plans"), f.options.Plans).moreIfEmpty()
-	}
+	kinds := append(options("", web.None), f.services()...)
+	g.choice(p, "requires_service", web.T(ctx, "It is an add-on to any plan of this kind"), kinds).moreIfEmpty()
+	g.boxes(p, "requires_one_of", web.T(ctx, "It is an add-on to any of these plans"), f.options.Plans).moreIfEmpty()
 }
 
 // addPack adds a pack. It lifts the slowdowns that follow an allowance of its unit.
