@@ -50,8 +50,11 @@ func scaleOf(ctx context.Context, c ReportColumn) (size float64, unit string) {
 
 func isDrawn(height float64) bool { return height > 0 }
 
+// isQuotient reports whether a missing value of a measure is a gap in its line, and not zero.
+func isQuotient(c ReportColumn) bool { return c.Name == "earned_arpu" || c.Type == percentKind }
+
 func addPoint(ctx context.Context, s *web.Series, c ReportColumn, r row) {
-	if c.Name == "earned_arpu" && r[c.Name] == "" {
+	if isQuotient(c) && r[c.Name] == "" {
 		s.Values, s.Texts = append(s.Values, math.NaN()), append(s.Texts, web.None)
 		return
 	}
@@ -251,7 +254,7 @@ func (v *view) trend(ctx context.Context, currency, name, less string) (s web.Se
 		}); i >= 0 {
 			r = v.Items[i]
 		}
-		if name == "earned_arpu" {
+		if isQuotient(v.column(name)) {
 			addPoint(ctx, &s, v.column(name), r)
 			continue
 		}
