@@ -79,13 +79,22 @@ func (r *Row) Percent(column string) string {
 
 // Bool reads yes or no, true or false, 1 or 0, and the Russian, German and Arabic words for them.
 func (r *Row) Bool(column string) (bool, error) {
-	switch strings.ToLower(r.Text(column)) {
-	case "1", "true", "yes", "y", "on", "да", "истина", "ja", "wahr", "نعم":
-		return true, nil
-	case "", "0", "false", "no", "n", "off", "нет", "ложь", "nein", "falsch", "لا":
-		return false, nil
+	value, ok := ParseBool(r.Text(column))
+	if !ok {
+		return false, r.Problem(column, "is neither yes nor no", "write yes or no")
 	}
-	return false, r.Problem(column, "is neither yes nor no", "write yes or no")
+	return value, nil
+}
+
+// ParseBool reads a word for yes or no. An empty text is no.
+func ParseBool(text string) (value, ok bool) {
+	switch strings.ToLower(text) {
+	case "1", "true", "yes", "y", "on", "да", "истина", "ja", "wahr", "نعم":
+		return true, true
+	case "", "0", "false", "no", "n", "off", "нет", "ложь", "nein", "falsch", "لا":
+		return false, true
+	}
+	return false, false
 }
 
 // Problem makes an error about a cell, for a caller's own checks. The text of what follows the quoted value.

@@ -33,6 +33,7 @@ func readQueries(x *extraction) {
 	runQuery(r, x.addAccount)
 	copyQuery[pack.Plan](r)
 	copyQuery[pack.Subscription](r)
+	copyQuery[pack.PastState](r)
 	copyQuery[pack.Access](r)
 	copyQuery[pack.NAS](r)
 	copyQuery[pack.Invoice](r)

@@ -30,6 +30,7 @@ var tables = []*table{
 	describe[Account]("accounts", MaxRows),
 	describe[Plan]("plans", MaxRows),
 	describe[Subscription]("subscriptions", MaxRows),
+	describe[PastState]("service_history", MaxHistoryRows),
 	describe[Access]("access", MaxRows),
 	describe[NAS]("nas", MaxRows),
 	describe[Invoice]("invoices", MaxHistoryRows),

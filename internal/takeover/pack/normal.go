@@ -10,7 +10,9 @@ import (
 	"meridian/internal/pure/money"
 )
 
-func isPercent(column string) bool { return column == "discount_percent" || column == "tax_rate" }
+func isPercent(column string) bool {
+	return strings.HasSuffix(column, "_percent") || column == "tax_rate"
+}
 
 // Normal returns a text cell as rows yield it: 7,50 % becomes 7.5. Its error continues a sentence that the cell begins.
 func Normal(column, cell string) (string, error) {
@@ -30,10 +32,27 @@ func Normal(column, cell string) (string, error) {
 		return strconv.FormatInt(int64(days/money.Micro), 10), nil
 	case column == "birthday":
 		return monthAndDay(cell)
+	case column == "into_debt":
+		return debtRule(cell)
 	case column == "service":
 		return strings.ToLower(cell), nil
 	}
 	return cell, nil
+}
+
+// debtRule reads a flag that may also be "once".
+func debtRule(cell string) (string, error) {
+	if strings.EqualFold(cell, DebtOnce) {
+		return DebtOnce, nil
+	}
+	always, ok := tabular.ParseBool(cell)
+	switch {
+	case !ok:
+		return "", errors.New("is not yes, once or no")
+	case always:
+		return DebtAlways, nil
+	}
+	return "", nil
 }
 
 // monthAndDay drops the year of a birthday, which Meridian does not store.

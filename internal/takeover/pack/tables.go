@@ -50,6 +50,7 @@ type Customer struct {
 
 	Segment  string `csv:"segment" json:",omitempty"`
 	Birthday string `csv:"birthday" json:",omitempty"` // month and day: 12-31
+	Language string `csv:"language" json:",omitempty"` // such as ru; empty is the default
 
 	Fields *map[string]string `csv:"-" json:",omitempty"` // the operator's own, from the columns fields.KEY
 	// BadFields has the own fields that cannot be read. They do not make the row a bad one.
@@ -80,6 +81,8 @@ type Account struct {
 
 	Currency string    `csv:"currency" json:",omitempty"` // if given, it must be the branch's
 	DueDate  time.Time `csv:"due_date" json:",omitzero"`  // of debt that is on no open invoice
+
+	CashbackPercent string `csv:"cashback_percent" json:",omitempty"` // of each payment, given as a bonus
 }
 
 // Plan is a row of plans.csv.
@@ -103,7 +106,18 @@ type Plan struct {
 	NetPrice bool   `csv:"net_price" json:",omitempty"`  // its prices and discounts are without tax
 	Arrears  bool   `csv:"in_arrears" json:",omitempty"` // the fee is due at the end of its period
 	Calendar bool   `csv:"calendar" json:",omitempty"`   // its periods begin on the 1st, whenever the customer pays
+
+	Daily    bool   `csv:"daily" json:",omitempty"`     // the monthly price is taken in daily shares
+	IntoDebt string `csv:"into_debt" json:",omitempty"` // DebtAlways, DebtOnce, or empty if a fee waits for money
+	// WholeMonths says that a pause refunds nothing, and that the rest of the month in which it ends is free.
+	WholeMonths bool `csv:"whole_months" json:",omitempty"`
 }
+
+// The values of a plan's IntoDebt. With both, service stops while the balance is below the account's credit.
+const (
+	DebtAlways = "yes"  // every fee is charged
+	DebtOnce   = "once" // no fee is charged while service is stopped for debt
+)
 
 // NoSessionLimit is the max_sessions of a login that has no limit.
 const NoSessionLimit = 1_000_000
@@ -141,6 +155,9 @@ type Subscription struct {
 	ExitFeeDeclines bool         `csv:"exit_fee_declines" json:",omitempty"`
 	PausedUntil     time.Time    `csv:"paused_until" json:",omitzero"` // zero is until staff resume it
 
+	NextPlan   string    `csv:"next_plan" json:",omitempty"`   // that the customer has ordered
+	NextPlanAt time.Time `csv:"next_plan_at" json:",omitzero"` // zero is the 1st after the extract
+
 	Channel string `csv:"channel" json:",omitempty"` // of the sale, for offerings that require one
 
 	IMSI   string `csv:"imsi" json:",omitempty"`
@@ -149,6 +166,17 @@ type Subscription struct {
 	Fields *map[string]string `csv:"-" json:",omitempty"` // the operator's own, from the columns fields.KEY
 	// BadFields has the own fields that cannot be read. They do not make the row a bad one.
 	BadFields *[]RowError `csv:"-" json:"-"`
+}
+
+// PastState is a row of service_history.csv: a subscription's plan, price or status from a time on. An empty cell means
+// that it has not changed.
+type PastState struct {
+	Origin
+	Subscription string        `csv:"subscription,required"`
+	Time         time.Time     `csv:"time,required"`
+	Plan         string        `csv:"plan"`
+	Price        *money.Amount `csv:"price"`  // where it is not the plan's present price
+	Status       string        `csv:"status"` // as of a Subscription, but active is written out
 }
 
 // The answers of an Access row.
@@ -253,5 +281,6 @@ type Problem struct {
 
 // Row is any of the row types.
 type Row interface {
-	Branch | Customer | Account | Plan | Subscription | Access | NAS | Invoice | Payment | Charge | Session | BankAccount | Problem
+	Branch | Customer | Account | Plan | Subscription | PastState | Access | NAS |
+		Invoice | Payment | Charge | Session | BankAccount | Problem
 }
