@@ -176,6 +176,8 @@ func (c *checker) readSubscriptions(ctx context.Context) error {
 			bad("has the status %q: write active, suspended, blocked, paused or closed", row.Status)
 		case s.plan == noPlan && row.Plan != "" && status != "closed":
 			bad("names plan %q, which is not in the package", row.Plan)
+		case row.NextPlan != "" && c.plans[row.NextPlan] == nil && status != "closed":
+			bad("names the next plan %q, which is not in the package", row.NextPlan)
 		case row.Login == "" && s.plan.NeedsLogin() && status != "closed" && !s.account.closed:
 			bad("has no login: fill it in, or give its plan another service than internet")
 		case row.DiscountAmount < 0 || row.ExitFee < 0:
@@ -225,6 +227,17 @@ func (c *checker) readOthers(ctx context.Context) error {
 	err := cmp.Or(
 		each(ctx, c, func(pack.NAS) {}),
 		each(ctx, c, func(pack.Access) {}),
+		each(ctx, c, func(row pack.Ticket) {
+			if !row.Closed && c.accountByID[row.Account] == nil {
+				c.bad(one("", row.Origin, 0), "Ticket %q names account %q, which is not in the package.", row.ID, row.Account)
+			}
+		}),
+		each(ctx, c, func(row pack.Equipment) {
+			if c.accountByID[row.Account] == nil {
+				c.bad(one("", row.Origin, row.Deposit), "Item %q names account %q, which is not in the package.",
+					row.Serial, row.Account)
+			}
+		}),
 		each(ctx, c, func(row pack.Invoice) {
 			if c.accountByID[row.Account] == nil {
 				c.bad(one("", row.Origin, row.Total), "Invoice %q names account %q, which is not in the package.", row.ID, row.Account)

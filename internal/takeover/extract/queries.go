@@ -44,6 +44,8 @@ func readQueries(x *extraction) {
 			write(x, s)
 		}
 	})
+	copyQuery[pack.Ticket](r)
+	copyQuery[pack.Equipment](r)
 	copyQuery[pack.BankAccount](r)
 	runQuery(r, x.problem)
 	x.explainUnclear()

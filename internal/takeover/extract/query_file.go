@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"meridian/internal/takeover/pack"
+
 	"meridian/internal/format/charset"
 )
 
@@ -64,8 +66,7 @@ func parseQueries(file string) (map[string]query, error) {
 }
 
 func addQuery(queries map[string]query, table string, q query) error {
-	tables := strings.Fields(
-		"branch customers accounts plans subscriptions access nas invoices payments charges sessions bank_accounts problems")
+	tables := pack.Tables()
 	switch {
 	case q.sql == "":
 		return nil

@@ -16,6 +16,7 @@ SELECT id,                                -- required
        full_name   AS name,
        is_company  AS company,
        phone, email, address, tax_id,
+       ''          AS language,           -- of messages and documents, such as ru
        created     AS since,
        agent       AS "fields.agent"      -- an own field; subscriptions can have them too
 FROM clients ORDER BY id;
@@ -29,6 +30,7 @@ SELECT id,                                -- required
        true        AS postpaid,
        billing_day, days_to_pay,
        iban        AS payer_accounts,     -- separated by commas
+       0           AS cashback_percent,   -- of each payment, given as a bonus
        left_on     AS closed_at
 FROM clients ORDER BY id;
 
@@ -57,6 +59,8 @@ SELECT id,                                -- required
        next_fee    AS paid_until,         -- the end of what was charged, whether or not it was paid
        ends_at,                           -- if notice was given
        paused_until,
+       NULL        AS next_plan,          -- a plan that the customer has ordered
+       NULL        AS next_plan_at,
        discount_percent, discount_amount, discount_until,
        term_from, term_until,             -- the minimum term
        exit_fee,                          -- with tax
@@ -82,6 +86,14 @@ FROM services ORDER BY id;
 
 -- table: nas
 -- SELECT nasname AS address, shortname AS name, secret, 'mikrotik' AS vendor FROM nas;
+
+-- table: tickets
+-- Open requests. The customer can see the text, and only staff the note.
+-- SELECT id, client_id AS account, subject, body AS text, created AS opened_at FROM requests WHERE NOT done;
+
+-- table: equipment
+-- Items that customers rent. The deposit is what they have paid for one, apart from the balance.
+-- SELECT serial, client_id AS account, model, deposit, handed_over AS since FROM devices WHERE client_id > 0;
 
 -- table: bank_accounts
 -- SELECT iban AS number FROM company_accounts;

@@ -37,6 +37,8 @@ var tables = []*table{
 	describe[Payment]("payments", MaxHistoryRows),
 	describe[Charge]("charges", MaxHistoryRows),
 	describe[Session]("sessions", MaxHistoryRows),
+	describe[Ticket]("tickets", MaxRows),
+	describe[Equipment]("equipment", MaxRows),
 	describe[BankAccount]("bank_accounts", MaxRows),
 	describe[Problem]("problems", MaxHistoryRows),
 }
@@ -56,6 +58,14 @@ func describe[T Row](name string, maxRows int) *table {
 func tableOf[T Row]() *table {
 	row := reflect.TypeFor[T]()
 	return tables[slices.IndexFunc(tables, func(t *table) bool { return t.row == row })]
+}
+
+// Tables lists the names of a package's tables.
+func Tables() (names []string) {
+	for _, t := range tables {
+		names = append(names, t.name)
+	}
+	return names
 }
 
 // FileOf returns the name of the file that holds rows of type T, such as accounts.csv.

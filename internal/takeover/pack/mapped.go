@@ -156,6 +156,7 @@ func (m *mapped) derive(row *tabular.Row) (err error) {
 		return errors.Join(m.megabits(row, "down_mbps", &v.DownKbps), m.megabits(row, "up_mbps", &v.UpKbps), m.taxBasis(row, v))
 	case *Subscription:
 		v.Plan = cmp.Or(m.plans[v.Plan], v.Plan)
+		v.NextPlan = cmp.Or(m.plans[v.NextPlan], v.NextPlan)
 		if cmp.Or(v.Status, "active") == "active" {
 			v.Status = cmp.Or(m.stopped[v.Account], v.Status)
 		}

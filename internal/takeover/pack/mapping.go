@@ -85,7 +85,8 @@ func UsualEmptyValues() []string { return []string{"NULL", `\N`} }
 
 // MappedTables lists the tables that a file can be.
 func MappedTables() []string {
-	return []string{"customers", "accounts", "plans", "subscriptions", "nas", "invoices", "payments", "charges", "sessions"}
+	return []string{"customers", "accounts", "plans", "subscriptions", "nas", "invoices", "payments", "charges", "sessions",
+		"tickets", "equipment"}
 }
 
 // derivedFields exist only in a mapping. See mapped.derive.
@@ -103,6 +104,8 @@ func Choices(field string) []string {
 		return []string{"cash", "bank", "card", "other", "bonus", "adjustment", "transfer"}
 	case "kind":
 		return []string{"fee", "usage", "other"}
+	case "priority":
+		return []string{"low", "normal", "high", "urgent"}
 	case "direction":
 		return []string{"keep", "reverse", "skip"}
 	case "period":

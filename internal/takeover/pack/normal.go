@@ -34,7 +34,7 @@ func Normal(column, cell string) (string, error) {
 		return monthAndDay(cell)
 	case column == "into_debt":
 		return debtRule(cell)
-	case column == "service":
+	case column == "service", column == "priority":
 		return strings.ToLower(cell), nil
 	}
 	return cell, nil

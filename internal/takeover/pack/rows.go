@@ -279,7 +279,8 @@ func (s *scan) fill(row *tabular.Row) (bad *RowError) {
 }
 
 // identifiers are the columns in which a spreadsheet's 4.9E+11 is refused.
-var identifiers = []string{"id", "customer", "account", "plan", "subscription", "login", "number", "paid_to"}
+var identifiers = []string{"id", "customer", "account", "plan", "subscription", "login", "number", "paid_to",
+	"next_plan", "serial"}
 
 func (s *scan) parseEdited(field any, row *tabular.Row, c column, header string) (err error) {
 	switch v := field.(type) {

@@ -282,5 +282,5 @@ type Problem struct {
 // Row is any of the row types.
 type Row interface {
 	Branch | Customer | Account | Plan | Subscription | PastState | Access | NAS |
-		Invoice | Payment | Charge | Session | BankAccount | Problem
+		Invoice | Payment | Charge | Session | Ticket | Equipment | BankAccount | Problem
 }

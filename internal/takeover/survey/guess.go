@@ -30,6 +30,8 @@ var tableWords = [][2]string{
 	{"charges", "charge transaction fees списан начислен رسوم"},
 	{"invoices", "invoice فواتير"},
 	{"sessions", "session statistic radacct accounting сесси جلسات"},
+	{"tickets", "ticket заявк обращен تذاكر"},
+	{"equipment", "equipment inventory оборудован معدات"},
 	{"plans", "plan tarif тариф باقات"},
 	{"subscriptions", "service subscription услуг подключен خدمات اشتراكات"},
 	{"nas", "router nas маршрутизатор"},
@@ -120,6 +122,17 @@ var fieldWords = map[string]string{
 	"term_until":        "termend minimumtermend commitmentend",
 	"exit_fee":          "terminationfee earlyterminationfee",
 	"paused_until":      "pauseend",
+
+	"language":          "lang locale язык اللغة",
+	"cashback_percent":  "cashback кешбэк кэшбэк",
+	"next_plan":         "nexttariff tariffchange",
+	"tickets.id":        "ticketid",
+	"subject":           "title тема الموضوع",
+	"text":              "message body текст",
+	"opened_at":         "created createdat date дата",
+	"serial":            "serialnumber sn серийныйномер",
+	"equipment.model":   "product модель",
+	"equipment.deposit": "залог",
 }
 
 func guessField(table, header string, fields []string, taken map[string]bool) string {
