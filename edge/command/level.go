@@ -88,6 +88,7 @@ const (
 	LevelPunctual  = 10 // a usage limit follows due dates also while billing is manual
 	LevelCovered   = 10 // a plan change that lacks money is refused while a paid period runs
 	LevelContinued = 10 // a subscription with a first day can continue the contract of a corrected one
+	LevelIntoDebt  = 10 // a region knows each account's debt, and a plan can charge its fees into debt
 )
 
 // LevelOf is the level that a region must have before the command is proposed.

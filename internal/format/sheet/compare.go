@@ -102,6 +102,7 @@ func (c *comparison) record(t *table, path, place string, a, b reflect.Value, un
 		}
 		p := join(path, f.name)
 		switch {
+		case f.setBy != "" && plainShares(a) && plainShares(b):
 		case f.form == record && f.many:
 			c.list(f, p, place, x, y, unit)
 		case f.form == record:

@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"reflect"
 	"slices"
 
 	"meridian/internal/pure/tariff"
@@ -31,8 +32,36 @@ func fillDefaults(n *node, o *tariff.Offering) {
 	if o.Rounding != nil {
 		fillRounding(n.field("rounding"), o)
 	}
+	if fees := n.field("recurring"); fees != nil && len(fees.items) == len(o.Recurring) {
+		for i, fee := range fees.items {
+			fillShares(fee, &o.Recurring[i])
+		}
+	}
 	fillProfile(n.field("profile"), o)
 	fillReservation(n.field("reservation"), o)
+}
+
+func fillShares(n *node, fee *tariff.Recurring) {
+	if n.field(monthlyPrice) == nil {
+		return
+	}
+	shares := tariff.DailyShares(fee.Name, fee.MonthlyPrice)
+	if n.field("price") == nil {
+		fee.Price = shares.Price
+	}
+	if n.field("every") == nil {
+		fee.Every = shares.Every
+	}
+	if n.field("every") == nil && n.field("anchor") == nil {
+		fee.Anchor = shares.Anchor
+	}
+}
+
+// plainShares reports whether a record is a fee with just the values that fillShares sets.
+func plainShares(record reflect.Value) bool {
+	fee, _ := record.Interface().(tariff.Recurring)
+	shares := tariff.DailyShares(fee.Name, fee.MonthlyPrice)
+	return fee.InShares() && fee.Price == shares.Price && fee.Every == shares.Every && fee.Anchor == shares.Anchor
 }
 
 func fillRounding(n *node, o *tariff.Offering) {

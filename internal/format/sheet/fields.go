@@ -42,7 +42,10 @@ type field struct {
 	doc      string   // for the schema, and what a comparison calls it
 	noun     string   // in a sentence: the NOUN changes from … to …
 	absent   string   // choice: what holds when it is left out
+	setBy    string   // another field that sets this one, so that a file with it leaves this one out
 }
+
+const monthlyPrice = "monthly_price"
 
 // always reports whether every offering that was read has a value in the field, which may be zero.
 func (f *field) always() bool { return f.required || f.filled }
@@ -80,6 +83,11 @@ func offeringTable() table {
 		{name: "holidays", form: date, many: true, doc: "Dates on which windows with holidays: true apply.", noun: "holidays"},
 		{name: "one_time", form: record, of: "one_time", many: true, doc: "Charges at activation or sale.", noun: "one-time charge"},
 		{name: "recurring", form: record, of: "recurring", many: true, doc: "Charges for each period.", noun: "recurring charge"},
+		{name: "into_debt", form: choice, choices: []string{"always", "once"}, noun: "charging into debt", absent: "never",
+			doc: "Fees are charged although the balance lacks them, and the service stops until the debt is paid. " +
+				"With once, no further fee is charged meanwhile. Default: a fee waits for money."},
+		{name: "whole_periods", form: yesNo, noun: "rule of whole periods",
+			doc: "A pause refunds nothing, and the rest of the period in which it ends is free."},
 		{name: "usage", form: record, of: "usage", many: true, doc: "Prices of metered usage.", noun: "usage"},
 		{name: "allowances", form: record, of: "allowance", many: true, doc: "Included volume, time, events or money.", noun: "allowance"},
 		{name: "profile", form: record, of: "profile", filled: true, doc: "The normal network settings of the service.", noun: "service profile"},
@@ -159,9 +167,11 @@ func chargeTables() []table {
 		{"recurring", "Charged for each period.", []field{
 			{name: "name", required: true, doc: "The name on the bill.", noun: "name"},
 			namesField(),
-			{name: "price", form: amount, required: true, doc: "The price of a whole period.", noun: "price"},
-			{name: "every", form: period, required: true, doc: "The period: month, 30 days, 2 weeks, half-month, year.", noun: "period"},
-			{name: "anchor", form: choice, choices: []string{"calendar", "anniversary"}, doc: "Whether periods follow the calendar or start at activation. Default: anniversary.", noun: "start of periods", absent: "anniversary"},
+			{name: "price", form: amount, required: true, setBy: monthlyPrice, doc: "The price of a whole period.", noun: "price"},
+			{name: monthlyPrice, form: amount, noun: "monthly price that is taken daily",
+				doc: "A month's price that is taken in shares, one at each midnight. It replaces price, every and anchor."},
+			{name: "every", form: period, required: true, setBy: monthlyPrice, doc: "The period: month, 30 days, 2 weeks, half-month, year.", noun: "period"},
+			{name: "anchor", form: choice, setBy: monthlyPrice, choices: []string{"calendar", "anniversary"}, doc: "Whether periods follow the calendar or start at activation. Default: anniversary.", noun: "start of periods", absent: "anniversary"},
 			{name: "day", form: count, doc: "First day of a calendar period, 1 to 31. A shorter month uses its last day. Default: 1.", noun: "billing day"},
 			{name: "month", form: count, doc: "A month in which a calendar quarter or year starts, 1 to 12. Default: 1.", noun: "first month"},
 			{name: "due", form: choice, choices: []string{"advance", "arrears"}, doc: "Charged at the start or the end of the period. Default: advance.", noun: "time of the charge", absent: "advance"},

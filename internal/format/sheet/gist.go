@@ -18,7 +18,10 @@ func gist(t *table, v reflect.Value, unit tariff.Unit, o *tariff.Offering) strin
 	text := ""
 	switch x := v.Interface().(type) {
 	case tariff.Recurring:
-		text = fmt.Sprintf("%s %s %s", x.Price, o.Currency, each(x.Every))
+		text = fmt.Sprintf("%s %s %s", x.ListPrice(), o.Currency, each(x.Listed().Every))
+		if x.InShares() {
+			text += ", taken daily"
+		}
 	case tariff.Allowance:
 		text = amountOf(x.Amount, unit, o.Currency)
 		if x.Every != nil {

@@ -206,7 +206,7 @@ func (r *reader) record(n *node, path string, t *table, v reflect.Value, unit ta
 	}
 	for i := range t.fields {
 		f := &t.fields[i]
-		if f.required && n.field(f.name) == nil {
+		if f.required && n.field(f.name) == nil && (f.setBy == "" || n.field(f.setBy) == nil) {
 			r.wrong = append(r.wrong, join(path, f.name))
 			r.faults.add(n.line, n.col, join(path, f.name), "", "is missing", r.missing(f))
 		}

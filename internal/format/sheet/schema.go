@@ -18,7 +18,7 @@ func Schema() []byte {
 		for i := range t.fields {
 			f := &t.fields[i]
 			properties[f.name] = schemaOf(f)
-			if f.required {
+			if f.required && f.setBy == "" {
 				required = append(required, f.name)
 			}
 		}

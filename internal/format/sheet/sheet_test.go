@@ -88,7 +88,7 @@ func TestReadEverything(t *testing.T) {
 	for _, c := range []struct{ name, got, want string }{
 		{"validity", fmt.Sprint(o.ValidFrom, o.ValidUntil), "1767225600 1798758000"},
 		{"night", fmt.Sprintf("%+v", o.Windows[0]), "{Name:night Days:[fri sat sun mon] Months:[] MonthDays:[] Dates:[] Holidays:false From:79200 To:23400 Weight:10}"},
-		{"fee", fmt.Sprintf("%+v", o.Recurring[0]), "{Name:fee Price:20.00 Every:{Unit:month Count:1} Anchor:calendar Day:0 Month:0 Due:arrears Proration:actual-days Cancel:unused Tax: Shares:[{Partner:tv-co Percent:125000}] Parts:[] Names:{EN: RU: AR:}}"},
+		{"fee", fmt.Sprintf("%+v", o.Recurring[0]), "{Name:fee Price:20.00 Every:{Unit:month Count:1} Anchor:calendar Day:0 Month:0 Due:arrears Proration:actual-days Cancel:unused Tax: Shares:[{Partner:tv-co Percent:125000}] Parts:[] MonthlyPrice:0.00 Names:{EN: RU: AR:}}"},
 		{"data", fmt.Sprint(o.Usage[0].Free, o.Usage[0].Rates[0].Price, o.Usage[0].Rates[0].Next), "{1073741824 0} {2.50 1000000000} 100000"},
 		{"destinations", fmt.Sprint(calls.Destinations), "[{home [+49 0 +4900]} {abroad [+1 +44]}]"},
 		{"call", fmt.Sprint(calls.Every, calls.Rates[0].Price, calls.Rates[0].Next, calls.Rates[0].AfterMax), "&{week 2} {0.10 60} 60free after"},

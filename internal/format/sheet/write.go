@@ -41,6 +41,9 @@ func (w *writer) record(t *table, v reflect.Value, unit tariff.Unit) (lines []st
 		if f.form == csvFile { // its rows are among the destinations
 			continue
 		}
+		if f.setBy != "" && plainShares(v) {
+			continue
+		}
 		value := v.FieldByIndex(index[f.name])
 		if !f.always() && (value.IsZero() || f.many && value.Len() == 0) {
 			continue

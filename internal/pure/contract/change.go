@@ -54,7 +54,7 @@ func Change(from, to *Plan, s *State, f *Facts, at int64) ([]Charge, error) {
 		s.Parts[i] = to.beginAfter(from, r, begin(s, r, start), now)
 		to.continuePeriods(s, r.Name)
 		if suspended {
-			s.Parts[i].Interrupted.ByDays = true
+			to.interrupt(&s.Parts[i])
 		}
 	}
 	s.Bought, s.Once, s.Version, s.Former = now, 0, to.Version, former
@@ -132,7 +132,7 @@ func (p *Plan) carryImported(s *State, f *Facts, start, at int64) (charges []Cha
 			continue
 		}
 		w := p.span(l.fee, &Part{Anchor: l.Anchor, Next: at})
-		value, err := p.ImportedValue(f, l.charged(), p.clock(l.fee, l.Anchor).count(at, l.Next), w.next-w.begin)
+		value, err := p.ImportedValue(f, l.charged(), at, p.clock(l.fee, l.Anchor).count(at, l.Next), w.next-w.begin)
 		if err != nil {
 			return nil, err
 		}

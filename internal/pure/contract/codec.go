@@ -65,7 +65,7 @@ func (s *State) appendBase(w *canon.Writer) {
 			w.Varint(v)
 		}
 		if interrupted {
-			w.Bool(x.Interrupted.ByDays)
+			w.Byte(x.Interrupted.bits())
 			w.Varint(int64(x.Interrupted.Refunded))
 			w.Varint(x.Interrupted.instant())
 		}
@@ -128,7 +128,12 @@ func readBase(r *canon.Reader, f byte, text func(string) string) State {
 		}
 		x.Paid = money.Amount(paid)
 		if f == paused {
-			x.Interrupted = Interruption{ByDays: r.Bool(), Refunded: money.Amount(r.Varint())}
+			bits := r.Byte()
+			x.Interrupted = Interruption{ByDays: bits&byDaysBit != 0, Waived: bits&waivedBit != 0}
+			if bits != x.Interrupted.bits() {
+				r.Fail("the interruption of %s has the unknown flags %d", x.Component, bits)
+			}
+			x.Interrupted.Refunded = money.Amount(r.Varint())
 			x.Interrupted.setInstant(r.Varint())
 		}
 		s.Parts = append(s.Parts, x)

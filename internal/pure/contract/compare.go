@@ -28,6 +28,7 @@ func Yearly(o *tariff.Offering) (sum money.Amount) {
 }
 
 func yearly(r *tariff.Recurring) money.Amount {
+	r = r.Listed()
 	periods, years := int64(1), int64(max(r.Every.Count, 1))
 	switch r.Every.Unit {
 	case tariff.Day:

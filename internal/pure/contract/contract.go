@@ -103,6 +103,7 @@ type Charge struct {
 	Amount    money.Amount // after promotions; of a credit, what is given back
 	Off       []rating.Reduction
 	Dry       []string // promotions, as "name (id)", that would have been there: nothing is left of their budget or times
+	Waived    bool     // the free rest of a whole period
 	Resumed   bool     // for days that a suspension had refunded, at the rate of the refund
 	Paused    bool     // of a credit or a carried amount: it is for the paused days From to To, and the period goes on
 

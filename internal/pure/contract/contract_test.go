@@ -84,7 +84,7 @@ func line(p *Plan, c *Charge) string {
 }
 
 // play runs a script on plans: "INSTANT activate", "INSTANT run", "… change 1",
-// "… cancel", "… pause", "… resume". Each step first takes what is due before.
+// "… cancel", "… pause", "… suspend", "… lapse", "… resume". Each step first takes what is due before.
 func play(t testing.TB, f *Facts, script []string, plans ...*Plan) string {
 	t.Helper()
 	s, p := &State{}, plans[0]
@@ -106,7 +106,7 @@ func play(t testing.TB, f *Facts, script []string, plans ...*Plan) string {
 			}
 			t.Fatal("no end")
 		}
-		if word[1] != "resume" {
+		if word[1] != "resume" && word[1] != "lapse" {
 			run()
 		}
 		var list []Charge
@@ -122,6 +122,10 @@ func play(t testing.TB, f *Facts, script []string, plans ...*Plan) string {
 			list, err = p.Cancel(s, f, at)
 		case "pause":
 			s.Pause(at)
+		case "suspend":
+			list, err = p.Suspend(s, f, at)
+		case "lapse":
+			p.Lapse(s, at)
 		case "resume":
 			run() // what is owed of the time before
 			p.Resume(s, at)

@@ -24,7 +24,7 @@ type Discount struct {
 	From     int64          `json:"from"`
 	Until    int64          `json:"until"`
 	Percent  tariff.Percent `json:"ppm,omitempty"`
-	Amount   money.Amount   `json:"amount_micro,omitempty"` // off a whole period of the offering's highest fee
+	Amount   money.Amount   `json:"amount_micro,omitempty"` // off the list price of the offering's highest fee
 	SetUp    bool           `json:"set_up,omitempty"`       // it reduces the one-time charges instead
 
 	// These are set if it follows the service: see Following.
@@ -43,7 +43,7 @@ func (d Discount) Following(o *tariff.Offering) Discount {
 	d.Yearly, d.Months = money.Amount(d.Percent.Of(int64(Yearly(o)))), LongestMonths(o)
 	if d.Amount > 0 {
 		p := Plan{Offering: o}
-		fee := p.recurring(p.highestFee())
+		fee := p.recurring(p.highestFee()).Listed()
 		d.Yearly = yearly(&tariff.Recurring{Price: min(d.Amount, fee.Price), Every: fee.Every})
 	}
 	return d
@@ -151,6 +151,9 @@ func (p *Plan) reduce(d Discount, c *Charge) (off []rating.Reduction, left money
 	if err != nil {
 		return nil, 0, err
 	}
+	if err := p.ForDay(&rule, c.Component, c.From, c.Amount == c.Price && !c.Part()); err != nil {
+		return nil, 0, err
+	}
 	facts := rating.Facts{At: c.Due, Component: c.Component, Unit: p.unit(), Rounding: p.rounding()}
 	return rating.Reduce([]tariff.Promotion{rule}, &facts, c.Amount)
 }
@@ -163,7 +166,7 @@ func (p *Plan) ceiling(d Discount, c *Charge) (_ money.Amount, limited bool, _ e
 		return 0, false, nil
 	}
 	fee, all := p.recurring(c.Component), int64(Yearly(p.Offering))
-	price, whole := int64(fee.Price), all
+	price, whole := int64(fee.ListPrice()), all
 	if d.Amount > 0 {
 		whole = int64(yearly(fee))
 	}
@@ -190,15 +193,19 @@ func (p *Plan) ceiling(d Discount, c *Charge) (_ money.Amount, limited bool, _ e
 
 // AfterDiscounts returns a copy of an offering whose fees have the prices that personal discounts leave of them at an instant.
 func AfterDiscounts(o *tariff.Offering, discounts []Discount, at int64) (*tariff.Offering, error) {
-	p, out := Plan{Offering: o}, *o
-	out.Recurring = slices.Clone(o.Recurring)
+	listed, out := *o, *o
+	listed.Recurring, out.Recurring = slices.Clone(o.Recurring), slices.Clone(o.Recurring)
+	for i := range listed.Recurring {
+		listed.Recurring[i] = *o.Recurring[i].Listed()
+	}
+	p := Plan{Offering: &listed}
 	for i := range out.Recurring {
 		fee := &out.Recurring[i]
-		c := Charge{Kind: Fee, Component: fee.Name, From: at, Due: at, Days: 1, Of: 1, Amount: fee.Price}
+		c := Charge{Kind: Fee, Component: fee.Name, From: at, Due: at, Days: 1, Of: 1, Amount: fee.ListPrice()}
 		if err := p.discount(&Facts{Discounts: discounts}, &c); err != nil {
 			return o, err
 		}
-		fee.Price = c.Amount
+		fee.SetListPrice(c.Amount)
 	}
 	return &out, nil
 }
@@ -243,7 +250,7 @@ func (p *Plan) Taper(rise money.Amount, starts []int64) (steps []Discount) {
 		}
 	}
 	const monthly = monthsPerYear * money.Micro
-	periods := periodsPerYear(p.recurring(p.highestFee()))
+	periods := periodsPerYear(p.recurring(p.highestFee()).Listed())
 	if periods < monthly*9/10 { // 31 days still count as a month
 		add(0, months+1, 2)
 		return steps

@@ -127,6 +127,9 @@ func (p *Plan) next(s *State, f *Facts, now int64) (c Charge, due bool, err erro
 			c.Arrears = r.Due == tariff.Arrears
 			return c, due, err
 		}
+		if free, ok := p.waived(r, x, &w); ok {
+			return free, true, nil
+		}
 		c = Charge{Kind: Fee, Component: r.Name, From: x.Next, To: w.until, Due: at, midPeriod: w.from != w.begin}
 		c.Arrears = r.Due == tariff.Arrears
 		rule := x.rule(r)

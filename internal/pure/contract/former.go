@@ -1,7 +1,6 @@
 package contract
 
 import (
-	"cmp"
 	"slices"
 
 	"meridian/internal/pure/money"
@@ -52,7 +51,7 @@ func (l term) keep(o *tariff.Offering) Former {
 		return *l.former
 	}
 	r, part := l.charged(), *l.Part
-	part.Listed = 0
+	part.Listed, part.Interrupted.Waived = 0, false
 	terms := tariff.Recurring{Name: r.Name, Price: r.Price, Every: r.Every, Anchor: r.Anchor, Day: r.Day, Month: r.Month}
 	terms.Proration, terms.Cancel = r.Proration, r.Cancel
 	return Former{Part: part, Offering: o.ID, Version: o.Version, Fee: terms}
@@ -61,7 +60,9 @@ func (l term) keep(o *tariff.Offering) Former {
 // charged returns the fee with the list price of its paid period.
 func (l term) charged() *tariff.Recurring {
 	fee := *l.fee
-	fee.Price = cmp.Or(l.Listed, fee.Price)
+	if l.Listed != 0 && l.Listed != fee.Price {
+		fee.Price, fee.MonthlyPrice = l.Listed, 0
+	}
 	return &fee
 }
 

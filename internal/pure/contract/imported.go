@@ -10,13 +10,14 @@ import (
 func (p *Plan) TakeOverPaused(s *State, paidUntil, now int64) {
 	p.Activate(s, paidUntil-1)
 	p.TakeOver(s, paidUntil)
-	s.Interrupt(paidUntil - 1)
+	p.Interrupt(s, paidUntil-1)
 	s.Bought = now
 }
 
-// ImportedValue returns what another billing system has charged for some days of a fee's period, which has of days.
-func (p *Plan) ImportedValue(f *Facts, fee *tariff.Recurring, days, of int64) (money.Amount, error) {
-	price, err := p.Prorate(fee.Price, days, of)
+// ImportedValue returns what another billing system has charged for some days from an instant on, where the fee's
+// period has of days.
+func (p *Plan) ImportedValue(f *Facts, fee *tariff.Recurring, from, days, of int64) (money.Amount, error) {
+	price, err := p.ListValue(fee, from, days, of)
 	if err != nil {
 		return 0, err
 	}
@@ -25,7 +26,8 @@ func (p *Plan) ImportedValue(f *Facts, fee *tariff.Recurring, days, of int64) (m
 	}
 	for _, d := range f.Discounts {
 		if d.Imported {
-			c := Charge{Kind: Fee, Component: fee.Name, From: d.From, Days: days, Of: of, Amount: price}
+			c := Charge{Kind: Fee, Component: fee.Name, From: from, Days: days, Of: of, Price: price, Amount: price}
+			d.From, d.Until = from, from+1
 			d.Yearly = 0 // those days were charged on its own plan
 			err := p.discount(&Facts{Discounts: []Discount{d}}, &c)
 			return c.Amount, err

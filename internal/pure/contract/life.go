@@ -89,11 +89,14 @@ func (p *Plan) Resume(s *State, at int64) {
 	for i := range p.Recurring {
 		r := &p.Recurring[i]
 		x := s.part(r.Name)
+		if x != nil && x.Next > at {
+			x.Interrupted.Waived = false
+		}
 		if x == nil || x.Next >= at {
 			continue
 		}
 		x.Next = at
-		if !prorates(x.rule(r)) {
+		if !prorates(x.rule(r)) && !x.Interrupted.Waived {
 			x.Anchor = at
 		}
 	}

@@ -33,6 +33,9 @@ func PerMonth(price money.Amount, every tariff.Period) money.Amount {
 	return (yearly(&tariff.Recurring{Price: price, Every: every}) + monthsPerYear/2) / monthsPerYear
 }
 
+// MonthlyPrice returns what a fee costs in an average month at its list price.
+func MonthlyPrice(r *tariff.Recurring) money.Amount { return PerMonth(r.ListPrice(), r.Listed().Every) }
+
 // At returns the version that will be in force at an instant.
 func (p *Plan) At(at int64) *Plan {
 	for p.Coming != nil && p.Coming.Since <= at {
@@ -94,11 +97,17 @@ func (x Position) Monthly(from int64) (fees []Charge, _ error) {
 	p := x.Plan.At(from)
 	charges, err := x.Charges(from + 3*31*secondsPerDay*LongestMonths(p.Offering))
 	for _, r := range p.Recurring {
-		whole := func(c Charge) bool { return c.Kind == Fee && c.Component == r.Name && c.From >= from && !c.Part() }
-		if i := slices.IndexFunc(charges, whole); i >= 0 {
+		whole := func(c Charge) bool {
+			return c.Kind == Fee && c.Component == r.Name && c.From >= from && !c.Part() && !c.Waived
+		}
+		if r.InShares() {
+			if sum, ok := p.monthOfShares(charges, r.Name, from); ok {
+				r.SetListPrice(sum)
+			}
+		} else if i := slices.IndexFunc(charges, whole); i >= 0 {
 			r.Price = charges[i].Amount + charges[i].Counted
 		}
-		fees = append(fees, Charge{Kind: Fee, Component: r.Name, Amount: PerMonth(r.Price, r.Every)})
+		fees = append(fees, Charge{Kind: Fee, Component: r.Name, Amount: MonthlyPrice(&r)})
 	}
 	return fees, err
 }

@@ -15,7 +15,7 @@ import (
 func (p *Plan) pauseDays(s *State, l term, at int64) []Charge {
 	days := p.clock(l.fee, l.Anchor)
 	noted := l.Interrupted.Since != 0 && s.Paused != 0
-	if noted || !l.paid(at) || days.day(at) >= days.begun(l.To) {
+	if noted || p.WholePeriods || !l.paid(at) || days.day(at) >= days.begun(l.To) {
 		return nil
 	}
 	l.Interrupted.Since = at

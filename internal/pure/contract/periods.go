@@ -35,6 +35,9 @@ func (p *Plan) ends(s *State, x *tariff.Promotion, c *Charge) (ends int64, calen
 	r := p.recurring(c.Component)
 	k := p.clock(r, s.part(r.Name).Anchor)
 	day := k.day(c.From)
+	if r.InShares() { // its periods are months
+		r, k.start = r.Listed(), day
+	}
 	for range left {
 		_, day = rating.Billing(r, k.start, day)
 	}

@@ -38,6 +38,11 @@ func (p *Plan) promote(s *State, f *Facts, c *Charge) error {
 		}
 		list = append(list, off)
 	}
+	for i := range list {
+		if err := p.ForDay(&list[i], c.Component, c.From, len(list) == 1); err != nil {
+			return err
+		}
+	}
 	var left func(string) (money.Amount, int64)
 	if f != nil && f.Left != nil {
 		left = f.left

@@ -15,6 +15,7 @@ type Position struct {
 	Unpaid bool               // a charge fell due and could not be paid
 	Barred bool
 	Money  money.Amount // that can pay fees
+	Debt   money.Amount // that the next payment settles first; it matters only to a plan that charges into debt
 	Now    int64        // Unix seconds
 
 	Sold string // the promotion that comes with the new plan of a Change
@@ -42,6 +43,8 @@ type Quote struct {
 	Owed  money.Amount `json:"owed,omitempty"`  // the part of Closing that becomes a debt
 
 	Carried money.Amount `json:"carried,omitempty"` // the value of unused days that counts towards the new plan's fees
+
+	IntoDebt bool `json:"into_debt,omitempty"` // Opening is charged although money is Short; the service waits for that
 
 	Refusal string `json:"refusal,omitempty"` // of RenewEarly
 }
@@ -163,9 +166,13 @@ func (x Position) open(q *Quote, p *Plan, s *State, earlier []Charge, paused boo
 		opening = append(opening, more...)
 	}
 	q.Opening = linesOf(opening)
-	if price := Total(q.Opening); price > q.Left {
+	switch price := Total(q.Opening); {
+	case p.StopsAt(q.Left - x.Debt - price):
+		q.Short, q.IntoDebt = price+x.Debt-q.Left, p.Pays(q.Left-x.Debt, price)
+		q.Left = max(q.Left-price, 0)
+	case price > q.Left:
 		q.Short = price - q.Left
-	} else {
+	default:
 		q.Left -= price
 	}
 	return p.forecast(q, s, f, opening, x.Now)
@@ -238,7 +245,7 @@ func (x Position) Renewed() (Position, error) {
 	if err != nil {
 		return x, err
 	}
-	if started.Money -= Total(linesOf(earlier)); started.Money < 0 && x.Earlier != nil {
+	if started.Money -= Total(linesOf(earlier)); started.Money < 0 && x.Earlier != nil && x.Plan.IntoDebt == "" {
 		x.State.Pause(x.Now)
 		x.Unpaid = true
 		return x, nil
@@ -246,11 +253,15 @@ func (x Position) Renewed() (Position, error) {
 	x = started
 	paid := x.State.Clone()
 	due, err := x.Plan.takeDue(paid, x.facts(x.Plan), x.Now)
-	if price := Total(linesOf(due)); price <= x.Money {
-		x.State, x.Money = paid, x.Money-price
-	} else {
-		x.State.Pause(due[0].Due)
-		x.Unpaid = true
+	price, balance := Total(linesOf(due)), x.Money
+	if x.Plan.IntoDebt != "" {
+		balance -= x.Debt
 	}
+	if len(due) > 0 && !x.Plan.Pays(balance, price) {
+		x.Plan.Lapse(x.State, due[0].Due)
+		x.Unpaid = true
+		return x, err
+	}
+	x.State, x.Money, x.Debt = paid, max(x.Money-price, 0), x.Debt+max(price-x.Money, 0)
 	return x, err
 }

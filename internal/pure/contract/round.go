@@ -51,6 +51,13 @@ func (p *Plan) share(booked money.Amount, days, of int64) (money.Amount, error) 
 
 // price returns the price of a span, which is days out of the period's of days.
 func (p *Plan) price(r *tariff.Recurring, w *span) (amount money.Amount, days, of int64, err error) {
+	if r.InShares() {
+		day := *r
+		if day.Price, err = p.dayShare(r.MonthlyPrice, w.begin); err != nil {
+			return 0, 0, 0, err
+		}
+		r = &day
+	}
 	if amount, days, of, err = w.price(r); err != nil || p.Before.Unrounded {
 		return amount, days, of, err
 	}

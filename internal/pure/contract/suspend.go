@@ -15,6 +15,7 @@ const AfterPause = "after a pause"
 // Interruption is what a suspension leaves of a component's period, until the rest of the period is charged.
 type Interruption struct {
 	ByDays bool  // the rest is prorated, also where the component does not prorate
+	Waived bool  // the rest is free: see whole_periods.go
 	Since  int64 // from when paid days are paused and not given back yet; 0 = none are
 
 	// These are of a pause that began below feature level 10.
@@ -24,6 +25,22 @@ type Interruption struct {
 
 // instant is Until, or else Since as a negative number. No part has both, so they share their place in the encoding.
 func (x *Interruption) instant() int64 { return cmp.Or(x.Until, -x.Since) }
+
+// Bits of an encoded interruption. Only a plan of feature level 10 sets the second.
+const (
+	byDaysBit = 1 << iota
+	waivedBit
+)
+
+func (x *Interruption) bits() (bits byte) {
+	if x.ByDays {
+		bits |= byDaysBit
+	}
+	if x.Waived {
+		bits |= waivedBit
+	}
+	return bits
+}
 
 func (x *Interruption) setInstant(v int64) { x.Until, x.Since = max(v, 0), max(-v, 0) }
 
@@ -41,7 +58,9 @@ func (p *Plan) Suspend(s *State, f *Facts, at int64) ([]Charge, error) {
 	before := make([]Part, len(terms))
 	for i, x := range terms {
 		before[i] = *x.Part
-		x.Interrupted.ByDays = x.Interrupted.ByDays || s.Paused == 0 || x.To > at
+		if (s.Paused == 0 || x.To > at) && (x.former == nil || !p.keepsWhole()) {
+			p.interrupt(x.Part)
+		}
 	}
 	charges, err := p.close(s, f, at, bySuspension)
 	if err != nil {
@@ -57,8 +76,9 @@ func (p *Plan) Suspend(s *State, f *Facts, at int64) ([]Charge, error) {
 		}
 	}
 	for i := range s.Parts {
-		if x := &s.Parts[i]; p.recurring(x.Component) == nil { // of a version that has not been looked at
-			x.Interrupted.ByDays = x.Interrupted.ByDays || s.Paused == 0 || x.To > at
+		x := &s.Parts[i]
+		if p.recurring(x.Component) == nil && (s.Paused == 0 || x.To > at) { // of a version that has not been looked at
+			p.interrupt(x)
 		}
 	}
 	s.Pause(at)
@@ -78,9 +98,10 @@ func (s *State) Interrupt(since int64) {
 	}
 }
 
-// suspended reports whether the contract is stopped, and will be charged by days when it resumes.
+// suspended reports whether the contract is stopped, and will not pay a whole period when it resumes.
 func (s *State) suspended() bool {
-	return s.Paused != 0 && slices.ContainsFunc(s.Parts, func(x Part) bool { return x.Interrupted.ByDays })
+	interrupted := func(x Part) bool { return x.Interrupted.ByDays || x.Interrupted.Waived }
+	return s.Paused != 0 && slices.ContainsFunc(s.Parts, interrupted)
 }
 
 // rule returns the component as it applies to the part's next charge.

@@ -102,7 +102,7 @@ func (p *Plan) succeed(s *State) {
 	for i := range p.Recurring {
 		parts[i] = p.takePlace(old, s, &p.Recurring[i], covered)
 		if s.suspended() {
-			parts[i].Interrupted.ByDays = true
+			p.interrupt(&parts[i])
 		}
 	}
 	var former []Former
@@ -196,6 +196,6 @@ func sameTerms(a, b *tariff.Recurring) bool {
 }
 
 func sameCalendar(a, b *tariff.Recurring) bool {
-	return a.Every == b.Every && (a.Anchor == tariff.Calendar) == (b.Anchor == tariff.Calendar) &&
+	return a.Every == b.Every && a.InShares() == b.InShares() && (a.Anchor == tariff.Calendar) == (b.Anchor == tariff.Calendar) &&
 		max(a.Day, 1) == max(b.Day, 1) && max(a.Month, 1) == max(b.Month, 1)
 }

@@ -160,6 +160,9 @@ type Lease struct {
 	// InSuspense is how much of the bucket's money an ended epoch has, less the debts that it will pay. Regions below
 	// feature level 9 ignore it.
 	InSuspense int64 `json:"in_suspense,omitempty"`
+
+	// Debt is what the account owes beyond ReclaimTo and its money in suspense. Regions below feature level 10 ignore it.
+	Debt int64 `json:"debt,omitempty"`
 }
 
 // Action is what an order asks the home edge to do.

@@ -29,6 +29,7 @@ type FeeStatus struct {
 	NoMoney   bool `json:"no_money,omitempty"`   // the fees are paid, but nothing is left to pay for usage
 
 	MoneyUsedUp bool `json:"money_used_up,omitempty"` // NoMoney, for a prepaid account
+	InDebt      bool `json:"in_debt,omitempty"`       // OverLimit, for a prepaid account whose plan charges into debt
 }
 
 // AddressHolders is the response to QueryAddress.

@@ -74,9 +74,10 @@ func (o *Offering) BookedFees() []Recurring {
 			out = append(out, *fee)
 			continue
 		}
-		for k, price := range fee.divide(fee.Price, o.Currency.MinorUnit()) {
+		for k, price := range fee.divide(fee.ListPrice(), o.Currency.MinorUnit()) {
 			p, part := &fee.Parts[k], *fee
-			part.Name, part.Names, part.Price, part.Parts = p.Name, p.Names, price, nil
+			part.Name, part.Names, part.Parts = p.Name, p.Names, nil
+			part.SetListPrice(price)
 			part.Tax, part.Shares = p.earning(fee)
 			out = append(out, part)
 		}

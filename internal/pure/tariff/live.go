@@ -77,7 +77,7 @@ func (o *Offering) Warnings() error {
 		c.need(r.Mode == Down && r.Places == 6, "rounding", fmt.Sprintf("%s to %d places", r.Mode, r.Places), "usage is still charged to six decimal places, and fees to the currency's minor unit: the places apply only to the payable amount of an invoice line")
 	}
 	for i, r := range o.Recurring {
-		c.in("recurring[%d]", i).need(r.Price%o.Currency.MinorUnit() == 0, "price", r.Price, "every fee is rounded to the currency's minor unit: use at most %d decimal places, or a longer period", o.Currency.Places())
+		c.in("recurring[%d]", i).need(r.ListPrice()%o.Currency.MinorUnit() == 0, "price", r.ListPrice(), "every fee is rounded to the currency's minor unit: use at most %d decimal places, or a longer period", o.Currency.Places())
 	}
 	return errors.Join(faults...)
 }

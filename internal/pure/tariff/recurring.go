@@ -69,6 +69,9 @@ type Recurring struct {
 	Shares    []Share      `json:"shares,omitempty"`
 	Parts     []BundlePart `json:"parts,omitempty"` // they make the offering a bundle, which needs feature level 7
 
+	// MonthlyPrice is taken in daily shares. Price is then that of an average day: see DailyShares.
+	MonthlyPrice money.Amount `json:"monthly_price,omitempty"`
+
 	Names Translations `json:"-" sheet:"names"`
 }
 

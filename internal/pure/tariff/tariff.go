@@ -89,6 +89,10 @@ type Offering struct {
 	Usage      []Usage     `json:"usage,omitempty"`
 	Allowances []Allowance `json:"allowances,omitempty"`
 
+	IntoDebt DebtRule `json:"into_debt,omitempty"`
+	// WholePeriods says that a pause refunds nothing, and that the rest of the period in which it ends is free.
+	WholePeriods bool `json:"whole_periods,omitempty"`
+
 	Profile    Profile        `json:"profile"`
 	Profiles   []NamedProfile `json:"profiles,omitempty"`
 	Switches   []Switch       `json:"switches,omitempty"`

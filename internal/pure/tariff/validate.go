@@ -43,6 +43,7 @@ func (o *Offering) Validate() error {
 		o.Usage[i].validate(c.in("usage[%d]", i), k)
 	}
 	o.charges(c)
+	o.validateDebt(c)
 	o.bundle(c, k)
 	for i := range o.Allowances {
 		o.Allowances[i].validate(c.in("allowances[%d]", i), k)
@@ -189,6 +190,7 @@ func (o *Offering) charges(c check) {
 		at.need(r.Month == 0 || r.Anchor == Calendar && (r.Every.Unit == Year || r.Every.Unit == Month && r.Every.Count > 1), "month", r.Month, "month applies to calendar quarters and years: use anchor: calendar and every: 3 months or year, or remove it")
 		at.need(r.Anchor != Calendar || r.Every.Unit != Day || r.Every.Count == 1, "every", r.Every.Count, "a period of several days cannot follow the calendar: use anchor: anniversary")
 		at.need(r.Every.Unit != HalfMonth || r.Anchor == Calendar, "anchor", r.Anchor, "half months always follow the calendar: use anchor: calendar")
+		r.validateShares(at)
 		tax(at, r.Tax)
 		shares(at, r.Shares)
 	}

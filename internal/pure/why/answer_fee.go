@@ -1,8 +1,10 @@
 package why
 
 import (
+	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -26,6 +28,7 @@ type charged struct {
 	dry       []rating.Reduction // promotions of which nothing was left
 	least     *journal.Least     // it brings a period up to its minimum
 	resumed   bool               // it is for days that a pause had refunded
+	waived    bool               // it is the free rest of a whole period
 	counted   money.Amount       // see journal.Entry.Counted
 }
 
@@ -60,6 +63,8 @@ func readCharge(e *journal.Entry) (c charged, err error) {
 			c.counted = e.Counted()
 		case part == contract.AfterPause:
 			c.resumed = true
+		case part == contract.FreeRest:
+			c.waived = true
 		case strings.HasSuffix(part, " days"):
 			if n, err := fmt.Sscanf(part, "%d of %d days", &c.days, &c.of); n != 2 || err != nil {
 				return c, fmt.Errorf("its detail %q names no days", part)
@@ -144,7 +149,7 @@ func (x *explain) fee() {
 	switch {
 	case c.least != nil:
 		x.least(&c, &s)
-	case c.resumed:
+	case c.resumed, c.waived:
 		x.afterPause(&c, &s)
 	default:
 		x.byVersion(&c, &s, price)
@@ -155,14 +160,14 @@ func (x *explain) fee() {
 	x.charge = ChargeSentence(x.l, &s)
 }
 
-// afterPause describes a fee that follows from a refund, and so from no version's price.
+// afterPause describes a fee that follows from a pause, and so from no version's price.
 func (x *explain) afterPause(c *charged, s *Charge) {
 	var v *replay.Version
 	if len(x.q.Versions) > 0 {
 		v = x.q.Versions[0]
 	}
 	to := c.from + x.q.Entry.Quantity
-	s.Days, s.Of, s.Resumed = 0, 0, true
+	s.Days, s.Of, s.Resumed, s.Waived = 0, 0, c.resumed, c.waived
 	s.From, s.To, x.a.Fee.To = day(v, c.from), day(v, to), instant(to)
 }
 
@@ -191,6 +196,7 @@ func (x *explain) byVersion(c *charged, s *Charge, price money.Amount) {
 			x.a.Rounding.Charge = "minor units"
 		}
 		s.Kind, s.Whole, s.From = kind, whole, day(v, c.from)
+		s.Share = slices.ContainsFunc(v.Recurring, func(r tariff.Recurring) bool { return r.Name == c.component && r.InShares() })
 		if x.a.Fee.Whole, x.a.Recomputed = whole.String(), amount.String(); to != 0 {
 			s.To, x.a.Fee.To = day(v, to), instant(to)
 		}
@@ -232,7 +238,7 @@ func priceOf(v *contract.Plan, c *charged) (amount, whole money.Amount, to int64
 		s := contract.State{Activated: c.from, Bought: c.from, Parts: []contract.Part{{Component: r.Name, Anchor: c.from, Next: c.from}}}
 		x, due, err := p.Next(&s, nil, math.MaxInt64/4)
 		if err == nil && due && (c.of == 0 && x.Days == x.Of || x.Days == c.days && x.Of == c.of) {
-			return x.Price, r.Price, x.To, Fee, true
+			return x.Price, r.ListPrice(), x.To, Fee, true
 		}
 		if c.of < c.days { // no part
 			return 0, 0, 0, Fee, false
@@ -241,8 +247,8 @@ func priceOf(v *contract.Plan, c *charged) (amount, whole money.Amount, to int64
 		if of == 0 {
 			days, of = 1, 1
 		}
-		amount, err = v.Prorate(r.Price, days, of)
-		return amount, r.Price, 0, Fee, err == nil
+		amount, err = v.ListValue(&r, c.from, days, of)
+		return amount, r.ListPrice(), 0, Fee, err == nil
 	}
 	return 0, 0, 0, Fee, false
 }
@@ -273,11 +279,10 @@ func offBy(v *contract.Plan, c *charged, price money.Amount) string {
 		}
 		fits := false
 		for _, p := range percents {
-			n, err := money.MulDiv(int64(left), int64(p), int64(tariff.Hundred), money.Floor)
-			part, err2 := money.MulDiv(int64(x.Amount), max(c.days, 1), max(c.of, 1), money.Floor)
-			off, err3 := v.Prorate(money.Amount(n+part), 1, 1)
-			off = min(off, left)
-			fits = fits || err == nil && err2 == nil && err3 == nil && (off == r.Amount || (x.Budget > 0 || x.Most > 0) && r.Amount < off)
+			for _, first := range [...]bool{true, false} {
+				off, err := offOf(v, c, tariff.Promotion{Percent: p, Amount: x.Amount}, left, first)
+				fits = fits || err == nil && (off == r.Amount || (x.Budget > 0 || x.Most > 0) && r.Amount < off)
+			}
 		}
 		if !fits {
 			return fmt.Sprintf("promotion %s does not take %s off %s", r.Promotion, r.Amount, left)
@@ -285,6 +290,15 @@ func offBy(v *contract.Plan, c *charged, price money.Amount) string {
 		left -= r.Amount
 	}
 	return ""
+}
+
+// offOf is what a rule takes off the amount that is left of a charge. For first, see contract.Plan.ForDay.
+func offOf(v *contract.Plan, c *charged, rule tariff.Promotion, left money.Amount, first bool) (money.Amount, error) {
+	err := v.ForDay(&rule, c.component, c.from, first)
+	n, err2 := money.MulDiv(int64(left), int64(rule.Percent), int64(tariff.Hundred), money.Floor)
+	part, err3 := money.MulDiv(int64(rule.Amount), max(c.days, 1), max(c.of, 1), money.Floor)
+	off, err4 := v.Prorate(money.Amount(n+part), 1, 1)
+	return min(off, left), errors.Join(err, err2, err3, err4)
 }
 
 // credit explains what is given back of a fee that was paid ahead.

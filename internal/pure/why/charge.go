@@ -34,6 +34,8 @@ type Charge struct {
 	Off       []rating.Reduction
 	UsedUp    []string     // promotions of which nothing was left
 	Resumed   bool         // the days had been refunded by a pause
+	Waived    bool         // the days are the free rest of a whole period
+	Share     bool         // Price is a day's share of Whole, which is for a month
 	Counted   money.Amount // of a fee, what the unused days of an earlier plan paid
 	Withheld  money.Amount // of a credit, what is not refunded because such days had paid it
 }
@@ -67,6 +69,12 @@ func ChargeSentence(l Language, c *Charge) string {
 		Replace(w.charges[c.Kind])
 	if c.Resumed {
 		said += w.resumed
+	}
+	if c.Waived {
+		said += w.waived
+	}
+	if c.Share {
+		said += fmt.Sprintf(w.dayShare, sum(c.Whole))
 	}
 	if c.Withheld > 0 {
 		said += fmt.Sprintf(w.withheld, sum(c.Withheld))

@@ -30,6 +30,8 @@ type words struct {
 	taken    string // what a promotion takes off usage
 	retaken  string // how much less of it, as usage has become cheaper
 	usedUp   string // a promotion of which nothing was left
+	waived   string // the free rest of a whole period
+	dayShare string // a fee that is a day's share of a monthly price
 	resumed  string // a fee for days that a pause had refunded
 	counted  string // the part of a fee that an earlier plan's unused days paid
 	withheld string // the part of a refund that such days had paid
@@ -106,6 +108,8 @@ func english() *words {
 		},
 		period: " from %s to %s", part: ", %s of %d at %s", unused: ", %s of %d unused", off: ", less %s %s", sum: "%s%s: %s",
 		taken: "{by} takes {amount} off {what}.", retaken: "The discount {by} on {what} is reduced by {amount}.", usedUp: " %s was not applied: its limit has been reached.",
+		waived:   " The service resumed within this period, so the plan charges nothing until the next one.",
+		dayShare: " The price is this day's share of %s a month.",
 		resumed:  " The service has resumed after a pause or a correction, so these days cost what was refunded for them.",
 		counted:  ", less %s for the unused days of the previous plan",
 		withheld: " Another %s is not refunded, because the unused days of the previous plan paid for it.",
@@ -149,6 +153,8 @@ func russian() *words {
 		},
 		period: " с %s по %s", part: ", %s из %d при цене %s", unused: ", не использовано: %s из %d", off: ", скидка «%s» %s", sum: "%s%s — %s",
 		taken: "{what}: скидка «{by}» {amount}.", retaken: "{what}: скидка «{by}» уменьшена на {amount}.", usedUp: " Скидка «%s» не предоставлена: она исчерпана.",
+		waived:   " Услуга возобновлена внутри этого периода, поэтому до следующего плата по тарифу не взимается.",
+		dayShare: " Цена — это доля этого дня от %s в месяц.",
 		resumed:  " Услуга возобновлена после паузы или исправления, поэтому эти дни стоят столько, сколько за них было возвращено.",
 		counted:  ", зачтено %s за неиспользованные дни прежнего тарифа",
 		withheld: " Ещё %s не возвращается: эта часть оплачена неиспользованными днями прежнего тарифа.",
@@ -193,6 +199,8 @@ func arabic() *words {
 		},
 		period: " من %s إلى %s", part: "، %s من %d بسعر %s", unused: "، غير مستخدم: %s من %d", off: "، خصم «%s» %s", sum: "%s%s، المبلغ %s",
 		taken: "{what}: خصم «{by}» بقيمة {amount}.", retaken: "{what}: نقص خصم «{by}» بمقدار {amount}.", usedUp: " لم يُمنح خصم «%s» لأنه استُنفد.",
+		waived:   " استُؤنفت الخدمة خلال هذه الفترة، لذا لا تحتسب الباقة شيئًا حتى الفترة التالية.",
+		dayShare: " السعر هو حصة هذا اليوم من %s شهريًا.",
 		resumed:  " استُؤنفت الخدمة بعد إيقاف مؤقت أو تصحيح، لذا تكلّف هذه الأيام ما رُدّ عنها.",
 		counted:  "، مع احتساب %s عن الأيام غير المستخدمة من الباقة السابقة",
 		withheld: " لا يُردّ مبلغ %s إضافي لأنه دُفع بالأيام غير المستخدمة من الباقة السابقة.",

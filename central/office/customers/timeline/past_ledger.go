@@ -184,7 +184,7 @@ func (s *pastService) carryElsewhere(periods []*Period) {
 func (p *Period) importedValue(facts *contract.Facts) (sum money.Amount, _ error) {
 	for from, until := p.From.Unix(), p.Until.Unix(); from < until; {
 		days := p.Plan.DaysOf(p.Fee, until, from)
-		price, err := p.Plan.ImportedValue(facts, p.Fee, days.Count(from, min(days.End(), until)), days.Length())
+		price, err := p.Plan.ImportedValue(facts, p.Fee, from, days.Count(from, min(days.End(), until)), days.Length())
 		if err != nil {
 			return 0, err
 		}

@@ -15,6 +15,7 @@ type Service struct {
 	ID       string
 	Offering *tariff.Offering
 	Stopped  bool // for a cause of its own
+	Unpaid   bool // that cause is only a fee that was not paid
 }
 
 // providers lists services by the names that they provide.
@@ -51,14 +52,18 @@ type Dependent struct {
 }
 
 // cascade lists the services that lose a requirement which all had satisfied. A service provides nothing once it is
-// listed, or if it is out. An add-on comes after the listed services that it depends on.
+// listed, or if it is out. An add-on comes after the listed services that it depends on. An add-on that is always
+// charged into debt does not lose a plan that is only unpaid.
 func cascade(all providers, services []Service, out func(*Service) bool) (list []Dependent) {
 	listed := map[string]bool{}
 	for n := -1; n < len(list); {
 		n = len(list)
-		left := providersOf(services, func(s *Service) bool { return !listed[s.ID] && !out(s) })
+		served := providersOf(services, func(s *Service) bool { return !listed[s.ID] && !out(s) })
 		for i := range services {
-			s := &services[i]
+			s, left := &services[i], served
+			if s.Offering.IntoDebt == tariff.DebtAlways {
+				left = providersOf(services, func(s *Service) bool { return !listed[s.ID] && (s.Unpaid || !out(s)) })
+			}
 			for _, requirement := range s.Offering.Requirements() {
 				if plan := all.other(requirement, s.ID); plan != "" && !listed[s.ID] && left.other(requirement, s.ID) == "" {
 					list, listed[s.ID] = append(list, Dependent{s.ID, plan}), true

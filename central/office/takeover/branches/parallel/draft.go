@@ -30,15 +30,20 @@ func Draft(id string, plan pack.Plan, currency money.Currency, zone string) (tar
 		return o, fmt.Errorf("plan %q has the period %q, but a fee needs whole days, weeks, months or years: map the plan to an offering", o.Name, plan.Period)
 	}
 	var anchor tariff.Anchor
-	if plan.Calendar {
+	if plan.Calendar || plan.Daily {
 		anchor = tariff.Calendar
 	}
-	if plan.Calendar && every != (tariff.Period{Unit: tariff.Month, Count: 1}) {
+	daily := plan.Calendar && !plan.Daily && every == tariff.Period{Unit: tariff.Day, Count: 1}
+	if anchor == tariff.Calendar && !daily && every != (tariff.Period{Unit: tariff.Month, Count: 1}) {
 		return o, fmt.Errorf("plan %q follows the calendar, but its period is not one month: map it to an offering", o.Name)
 	}
+	o.IntoDebt, o.WholePeriods = debtRule(plan.IntoDebt), plan.WholeMonths
 	plan = withTax(plan, currency)
 	if plan.Price != 0 || plan.PricePerMB == 0 {
 		o.Recurring = []tariff.Recurring{{Name: "fee", Price: plan.Price, Every: every, Anchor: anchor}}
+		if plan.Daily {
+			o.Recurring[0] = tariff.DailyShares("fee", plan.Price)
+		}
 		if plan.Arrears {
 			o.Recurring[0].Due = tariff.Arrears
 		}
@@ -58,6 +63,10 @@ func Draft(id string, plan pack.Plan, currency money.Currency, zone string) (tar
 		return o, fmt.Errorf("plan %q cannot be drafted (%w): map it to an offering", o.Name, err)
 	}
 	return o, nil
+}
+
+func debtRule(cell string) tariff.DebtRule {
+	return map[string]tariff.DebtRule{pack.DebtAlways: tariff.DebtAlways, pack.DebtOnce: tariff.DebtOnce}[cell]
 }
 
 // withTax rounds only the fee, because a megabyte can cost less than a cent.
