@@ -283,7 +283,7 @@ func (o *wiring) sales(env *feature.Env) {
 }
 
 func (o *wiring) takeover(env *feature.Env) {
-	branches.Register(env, o.Customers, o.Billing, o.Notify, o.waves)
+	branches.Register(env, o.Customers, o.Billing, o.Notify, o.Tickets, o.waves)
 	branches.RegisterRehearsal(env, o.advance)
 	branchpages.Register(env.Console)
 	merging.Register(env, o.Customers, o.Billing)

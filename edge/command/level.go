@@ -87,6 +87,7 @@ const (
 	LevelPaidPause = 10 // a pause leaves its period paid, and changes, pauses and ends count calendar days
 	LevelPunctual  = 10 // a usage limit follows due dates also while billing is manual
 	LevelCovered   = 10 // a plan change that lacks money is refused while a paid period runs
+	LevelCashback  = 10 // an order gives an account its own bonus for a payment
 	LevelContinued = 10 // a subscription with a first day can continue the contract of a corrected one
 	LevelIntoDebt  = 10 // a region knows each account's debt, and a plan can charge its fees into debt
 )

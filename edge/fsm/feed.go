@@ -351,6 +351,10 @@ func (s *State) tryOrder(o *feed.Order) (refused, rest string) {
 		if refused = s.topUp(o, sub.Account); refused != "" {
 			return refused, ""
 		}
+	case feed.ActionCashback:
+		if refused = s.cashback(o, sub); refused != "" {
+			return refused, ""
+		}
 	case feed.ActionForgo:
 		if !s.forgo(o.Payment, "the newcomer has left") {
 			return "no such bonus waits here", ""

@@ -251,7 +251,8 @@ func check(in feedrow.Order, sub accounts.Subscription) error {
 		c.Need(in.Amount > 0, "amount", in.Amount.String(), "a debit must be more than zero", `write e.g. "5.00"`)
 		c.Need(in.Amount <= tariff.MaxPrice, "amount", in.Amount.String(), "the debit is too large", "debit at most "+tariff.MaxPrice.String())
 		c.Need(in.Bucket == buckets.CashID(sub.Account), "bucket", in.Bucket, "the bucket does not belong to the account", "omit it to debit the account's money balance")
-	case feedrow.ActionTopUp, feedrow.ActionReferral, feedrow.ActionWelcome, feedrow.ActionTakeBack, feedrow.ActionForgo:
+	case feedrow.ActionTopUp, feedrow.ActionReferral, feedrow.ActionWelcome, feedrow.ActionTakeBack, feedrow.ActionForgo,
+		feedrow.ActionCashback:
 		c.Need(in.Payment != "" && in.Amount > 0, "action", string(in.Action), "this action cannot be ordered directly", "record the payment or chargeback; the centre then creates the order")
 	default:
 		c.Need(false, "action", string(in.Action), "unknown action", "use bar, unbar, change_offering, renew, terminate, move, debit or transfer")

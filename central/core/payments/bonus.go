@@ -57,6 +57,9 @@ func (s *Service) bonuses(ctx context.Context, tx store.Tx, list []Payment) erro
 			return fmt.Errorf("order the bonus of payment %s: %w", p.ID, err)
 		}
 	}
+	if err := s.cashbacks(ctx, tx, list, subs); err != nil {
+		return err
+	}
 	return s.newcomers(ctx, tx, list, subs)
 }
 

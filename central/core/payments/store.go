@@ -38,6 +38,6 @@ type Store interface {
 // BonusFinder is a Store that can rule bonuses out in one statement.
 type BonusFinder interface {
 	// MayBringBonus is false if no subscription of the accounts was referred, or has an offering with a top-up bonus in
-	// any version.
+	// any version, and no account has a cashback.
 	MayBringBonus(ctx context.Context, accounts []string) (bool, error)
 }

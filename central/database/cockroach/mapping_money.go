@@ -120,7 +120,8 @@ func (t paymentStore) ByKeys(ctx context.Context, keys []string) ([]payments.Pay
 func (t paymentStore) MayBringBonus(ctx context.Context, accounts []string) (bool, error) {
 	return row(ctx, t.tx, "look for bonuses", pgx.RowTo[bool], `SELECT EXISTS (SELECT 1 FROM (
 			SELECT DISTINCT offering, referred_by <> '' AS referred FROM subscriptions WHERE account = ANY($1::TEXT[])) AS s
-		JOIN offerings AS o ON o.id = s.offering WHERE s.referred OR o.body LIKE $2)`, accounts, `%"`+string(tariff.TopUpBonus)+`"%`)
+		JOIN offerings AS o ON o.id = s.offering WHERE s.referred OR o.body LIKE $2)
+		OR EXISTS (SELECT 1 FROM cashbacks WHERE account = ANY($1::TEXT[]))`, accounts, `%"`+string(tariff.TopUpBonus)+`"%`)
 }
 
 func (t paymentStore) SumBefore(ctx context.Context, account string, before int64) (money.Amount, error) {

@@ -181,6 +181,7 @@ const (
 	ActionReferral  Action = "referral"    // give what promotions give for a newcomer to who brought him
 	ActionWelcome   Action = "welcome"     // and to himself
 	ActionForgo     Action = "forgo"       // do not give a bonus that waits: the newcomer has left
+	ActionCashback  Action = "cashback"    // give Amount as the account's own bonus for a payment; see Cashback
 	ActionMove      Action = "move"
 	ActionRenew     Action = "renew"  // begin the next period now, because the volume of this one is used
 	ActionPause     Action = "pause"  // stop service and fees; To is the cause, PauseHoliday or PauseDebt
@@ -201,7 +202,16 @@ func (a Action) Gives() tariff.PromotionKind {
 }
 
 // OfBonus tells whether an action gives a bonus, or takes one back.
-func (a Action) OfBonus() bool { return a.Gives() != "" || a == ActionTakeBack || a == ActionForgo }
+func (a Action) OfBonus() bool {
+	return a.Gives() != "" || a == ActionCashback || a == ActionTakeBack || a == ActionForgo
+}
+
+// Cashback is the id of the order that gives a payment's cashback, and its Payment. The Amount of an order that takes
+// it back is the part of the cashback.
+func Cashback(payment string) string { return "cashback/" + payment }
+
+// CashbackPromotion stands for a promotion's id in the entries of a cashback.
+const CashbackPromotion = "account-cashback"
 
 // Newcomer is what a bonus for a newcomer is for, as payments are what others are for: one
 // of an action for each account that was brought.

@@ -199,6 +199,7 @@ func Explain(l Language, q *Question) Answer {
 		key += "_ahead"
 	case e.Kind == journal.KindOrderDebit && e.Detail != "":
 		key += "_sent"
+	case strings.HasPrefix(e.Ref, "cashback/"): // it is for a payment
 	case (e.Kind == journal.KindBonus || e.Kind == journal.KindBonusBack) && strings.Contains(e.Ref, "/"): // no payment's id
 		key += "_newcomer"
 	}

@@ -24,6 +24,7 @@ type abills struct {
 	termPrices           map[money.Amount]bool // activation fees that pay for a term
 	bonus                map[string]string     // the main account of each bonus balance
 	first                map[string]time.Time
+	planChanges          map[string]*abillsPlanChange // by the key of the service
 }
 
 type abillsUser struct {
@@ -46,13 +47,11 @@ func readABillS(x *extraction) {
 	a.checkKey()
 	a.readPlans()
 	a.readMoney()
+	a.readSchedule()
 	a.readServices()
 	a.checkKey()
 	a.readNetwork()
-	for r := range x.optional("shedule", "id uid type | action y m d") {
-		r.reject("the scheduled change of %s to %.40q on %s-%s-%s must be made again", r.text("type"), r.text("action"), r.raw("y"), r.raw("m"), r.raw("d"))
-		r.ok(a.user(r).account, 0)
-	}
+	a.listUnusedPlanChanges()
 	for range x.optional("docs_invoices", "uid") {
 		x.leaveOut(pack.Origin{Source: "docs_invoices"}, "", 0, "the table has rows, and this module is not read")
 		break

@@ -201,6 +201,7 @@ func (a *abills) readService(r *row) *abillsService {
 		v.EndsAt = u.expires
 	}
 	a.setPrice(v, r.amount("personal_tp"))
+	a.setNextPlan(v)
 	return v
 }
 
@@ -226,6 +227,7 @@ func (a *abills) writeServices(account *pack.Account, services []*abillsService)
 			}
 			fee := renewal{next: next, period: v.plan.Period, price: v.fee, ends: &v.answer.EndsAt,
 				fullPrice: *cmp.Or(v.Price, &v.plan.Price), fullFrom: v.DiscountUntil}
+			a.priceNextPlan(v, &fee)
 			if v.plan.daily && fee.period != "1 day" { // the month's fee is taken day by day
 				fee.period, fee.price = "1 day", a.times(fee.price, 12, 365)
 				fee.fullPrice = a.times(fee.fullPrice, 12, 365)

@@ -48,6 +48,9 @@ func describe(t *testing.T, p *pack.Package) map[string]string {
 			cmp.Or(s.Password, s.PasswordType), date(s.PaidUntil), date(s.StartsAt), date(s.EndsAt),
 			cmp.Or(s.Price, &plan.Price), plan.Period, speed(cmp.Or(s.DownKbps, plan.DownKbps), cmp.Or(s.UpKbps, plan.UpKbps), plan.SpeedUnknown),
 			a.Answer, speed(a.DownKbps, a.UpKbps, a.SpeedUnknown), date(a.EndsAt))
+		if s.NextPlan != "" {
+			out[s.Login] += fmt.Sprintf(" Plan %s from %s.", s.NextPlan, date(s.NextPlanAt))
+		}
 	}
 	return out
 }
@@ -129,14 +132,15 @@ func ruleCases() []ruleCase {
 	}, {
 		file: "abills.sql", payments: 13701e6,
 		logins: map[string]string{
-			"tvunpaid": "suspended … paid 2026-12-01 … reject", "tvanniv": "active … paid 2027-01-03 … accept", "holdup": "paused … paid 2026-12-01 … reject",
+			"tvunpaid": "suspended … paid 2026-12-01 … reject", "tvanniv": "active … paid 2027-01-03 … accept",
+			"holdup": "paused … paid 2026-12-01 … reject … Plan 3 from 2027-02-01",
 			"debtor": "suspended … paid 2027-01-01 … reject", "future": "active … paid - from 2027-01-15 … reject",
 			"newline": "active … paid 2027-01-01 … accept 20000/2000 ends 2027-02-01",
 			"annual":  "paid 2027-10-01 from - to - 5000.00/1 year … accept 80000/8000 ends 2027-10-01", "pairs": "20000/20000; accept 20000/20000",
 			"twolines": "500.00/1 month 20000/2000; accept … 800.00/1 month 30000/3000; accept",
 			"credit":   "active … accept", "leaving": "to 2027-01-01 … ends 2027-01-01", "odd": refused,
 		},
-		findings: []string{"the status 42 is unknown"},
+		findings: []string{"the status 42 is unknown", `change of status to "4:1" on 2027-01-05`, `change of tp to "3:9"`},
 	}, {
 		file: "phpnuxbill.sql", payments: 1400e6,
 		logins: map[string]string{

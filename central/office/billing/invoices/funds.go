@@ -27,7 +27,7 @@ const otherFundRows = `
 			CASE kind WHEN 'write_off' THEN id WHEN 'write_off_reversed' THEN split_part(key, '/', 3) WHEN 'deposit_released' THEN id
 				WHEN 'deposit_held' THEN 'deposit' WHEN 'migration_debit' THEN 'opening_debt' ELSE '' END,
 			amount, CASE kind WHEN 'write_off_reversed' THEN 0 ELSE at_us END, CASE kind WHEN 'write_off' THEN key ELSE '' END, ''
-		FROM centre_movements WHERE account = ANY($1::TEXT[])
+		FROM centre_movements WHERE account = ANY($1::TEXT[]) AND key NOT LIKE '` + OffsetKey + `%'
 			AND (kind IN ('write_off', 'write_off_reversed', 'payout', 'late_fee', 'migration_credit', 'migration_debit', 'deposit_held', 'deposit_released')
 				OR kind IN ('invoice_tax', 'debit_note', 'credit_note') AND key NOT LIKE 'invoice/%')
 	UNION ALL SELECT account, 'owed', kind, total, 0, '', '' FROM invoice_shares WHERE account = ANY($1::TEXT[]) AND kind IN ('opening_debt', 'deposit')
@@ -38,6 +38,9 @@ const otherFundRows = `
 		WHERE l.account = ANY($1::TEXT[]) AND l.unit = (SELECT a.currency FROM accounts AS a WHERE a.id = l.account)
 	UNION ALL SELECT account, 'credit', invoice, -total, 0, '', '' FROM invoice_shares
 		WHERE account = ANY($1::TEXT[]) AND total < 0 AND issued_at IS NOT NULL AND kind <> 'pro_forma'`
+
+// OffsetKey begins the keys of two adjustments that cancel each other out, so that neither settles nor opens an item.
+const OffsetKey = "offset/"
 
 // readFunds reads the accounts' funds that are not exactly allocated.
 func (p *plan) readFunds(ctx context.Context, tx store.Tx, accounts []string) error {

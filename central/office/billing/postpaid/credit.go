@@ -32,6 +32,8 @@ type AccountCredit struct {
 	UncountedFees string `doc:"Unpaid fees and charges that do not count against a usage limit." json:"uncounted_fees,omitempty" needs:"money:read"`
 	LimitNeeded   string `doc:"What the fees can reach before an invoice is due. A fixed limit below it stops the service." json:"limit_needed,omitempty" needs:"money:read"`
 
+	CashbackPercent string `doc:"The share of each payment that the account gets as a bonus." json:"cashback_percent,omitempty" needs:"money:read"`
+
 	Warning string `doc:"Says that the limit can stop a customer who pays on time." json:"warning,omitempty" needs:"money:read"`
 }
 
@@ -105,6 +107,9 @@ func (s service) credit(ctx context.Context, tx store.Tx, id string) (AccountCre
 		return AccountCredit{}, err
 	}
 	out := a.public(s.Now())
+	if out.CashbackPercent, err = s.cashbackOf(ctx, tx, id); err != nil {
+		return out, err
+	}
 	if out.Kind == usageLimit {
 		if out.Warning, err = s.warnOfLongTerms(ctx, tx, id); err != nil {
 			return out, err

@@ -28,6 +28,7 @@ func registerPages(c *console.Console) {
 	p.Form(customer+"/credit-limit", access.CreditWrite, onAccount(limitPage))
 	p.Form(customer+"/promised-payment", access.PaymentsTake, onAccount(promisePage))
 	p.Form(customer+"/end-promise", access.CreditWrite, onAccount(endPromisePage))
+	p.Form(customer+"/end-cashback", access.CreditWrite, onAccount(endCashbackPage))
 	p.Form(customer+"/adjust", access.BalancesAdjust, onAccount(adjustPage))
 
 	p.Get(classesPath, access.MoneyRead, classesPage)
@@ -96,6 +97,7 @@ func (v view) balanceFacts() []web.Fact {
 		{Label: web.T(v, "Credit limit"), Value: web.Text(v.money(c.CreditLimit)).WithNote(limitKindName(v, c.Kind)), Hide: !c.Postpaid},
 		{Label: web.T(v, "Unpaid fees outside the limit"), Value: web.Text(v.money(c.UncountedFees)), Hide: amountOf(c.UncountedFees) == 0},
 		{Label: web.T(v, "Promised payment"), Value: promised, Hide: c.Promised == ""},
+		v.cashbackFact(),
 		{Label: web.T(v, "Available"), Value: web.Text(v.money(cmp.Or(v.account.Available, c.Available)))},
 	}
 }
@@ -152,6 +154,7 @@ func creditPage(v view) error {
 		{Label: web.T(v, "Grant promised payment"), Href: v.link("promised-payment"),
 			Hide: !v.Can(access.PaymentsTake) || c.Promised != "" || !allowsPromises(c.Class) || !c.NextPromiseAt.IsZero()},
 		{Label: web.T(v, "End promised payment"), Href: v.link("end-promise"), Hide: !v.Can(access.CreditWrite) || c.Promised == ""},
+		{Label: web.T(v, "End cashback"), Href: v.link("end-cashback"), Hide: !v.Can(access.CreditWrite) || c.CashbackPercent == ""},
 	}, web.Group(v.smallLimitNotice(c.Kind, amountOf(c.CreditLimit)), web.Facts(append(v.balanceFacts(),
 		web.Fact{Label: web.T(v, "Credit class"), Value: web.Text(className(v, c.Class))},
 		web.Fact{Label: web.T(v, "Promised payments"), Value: rule})...)))

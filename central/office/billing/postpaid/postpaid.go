@@ -44,6 +44,7 @@ func Register(env *feature.Env, payerOf func(context.Context, store.Tx, string) 
 	api.Post(env.API, op("prepaid", "set-prepaid", "Make an account prepaid, and withdraw its credit limit", access.CreditWrite, ""), s.setPrepaid)
 	api.Post(env.API, op("promised-payment", "grant-promised-payment", "Grant a promised payment", access.PaymentsTake, "amount"), s.promise)
 	api.Post(env.API, op("promised-payment/cancel", "cancel-promised-payment", "End a promised payment now", access.CreditWrite, ""), s.cancelPromise)
+	api.Post(env.API, op("cashback/end", "end-cashback", "End an account's cashback", access.CreditWrite, ""), s.endCashback)
 	readtx.Get(env, op("adjustments", "list-adjustments", "List an account's manual adjustments, newest first", access.MoneyRead, ""), s.listAdjustments)
 	api.Post(env.API, op("adjustments", "add-adjustment", "Charge, credit or write off an amount", access.BalancesAdjust, "amount"), s.adjust)
 

@@ -43,7 +43,8 @@ func (p *Personal) add(more Personal) {
 type Person struct {
 	ID, Name string
 	Personal
-	New bool // for AddPersonal: the customer was created in the same transaction
+	Language string // for AddPersonal: a language tag
+	New      bool   // for AddPersonal: the customer was created in the same transaction
 }
 
 // AddPersonal adds personal data to customers that exist. It replaces nothing.
@@ -59,12 +60,13 @@ func (s *Service) AddPersonal(ctx context.Context, tx store.Tx, people []Person)
 		switch {
 		case p.CheckOpen("customer") != nil:
 			return p.CheckOpen("customer")
-		case person.Empty():
+		case person.Empty() && person.Language == "":
 			continue
 		case !edited[p.ID]:
 			edits, edited[p.ID] = append(edits, edit{p, p.Record, person.New}), true
 		}
 		p.add(person.Personal)
+		p.Language = cmp.Or(p.Language, person.Language)
 	}
 	if len(edits) == 0 {
 		return nil

@@ -51,6 +51,7 @@ type Request struct {
 // Sale is what a sales order has beyond its command.
 type Sale struct {
 	Date         string           // as in POST /v1/service-changes
+	At           time.Time        // the exact instant on Date, if the caller has worked it out
 	By           access.Principal // whose role decides which steps need another person
 	Promotion    string           // that a preview has shown
 	Reason, Note string           // of an end

@@ -29,6 +29,9 @@ const Moves = 10
 // Continued is the level from which a new subscription can continue the contract of a corrected one.
 const Continued = 10
 
+// Cashback is the level from which a region gives an account its own bonus for a payment.
+const Cashback = 10
+
 // How long a question to a region may take: for a decision, and for an estimate that a page waits for.
 const (
 	wait      = 2 * time.Second

@@ -103,6 +103,7 @@ var sections = []struct{ section, pages string }{
 	{"office/cards#payment-links", "customers/*/card-payments"},
 	{"office/postpaid", "customers/*/credit"},
 	{"office/postpaid#credit-limit", "customers/*/credit-limit"},
+	{"admin/migration-contracts#cashback", "customers/*/end-cashback"},
 	{"office/postpaid#promised-payment", "customers/*/promised-payment customers/*/end-promise"},
 	{"office/postpaid#adjustments", "customers/*/adjust"},
 	{"network/outage-help#emergency-credit", "emergency-credit"},

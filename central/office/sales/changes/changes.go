@@ -47,7 +47,7 @@ type ChangeRequest struct {
 
 	Cause orders.Cause `json:"-"` // the default is the customer
 
-	at time.Time // the instant of Date, if a correction has found it
+	at time.Time // the instant of Date, if a correction or a takeover has found it
 }
 
 // Change is the response of POST /v1/service-changes.

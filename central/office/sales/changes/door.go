@@ -107,7 +107,7 @@ func salesRequest(r *change.Request) ChangeRequest {
 	return ChangeRequest{
 		Process: process, Subscription: r.Subscription, Offering: r.Offering, Date: r.Sale.Date,
 		PromoCode: r.PromoCode, Promotion: r.Sale.Promotion, Reason: r.Sale.Reason, Note: r.Sale.Note,
-		Channel: r.Channel, CommandNote: r.Reason, Cause: r.Cause,
+		Channel: r.Channel, CommandNote: r.Reason, Cause: r.Cause, at: r.Sale.At,
 	}
 }
 

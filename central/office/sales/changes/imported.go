@@ -51,6 +51,9 @@ func ImportNotice(
 	return s.save(ctx, tx, o)
 }
 
+// BeforeRenewal returns when to carry out a plan change that is to take the place of a renewal.
+func BeforeRenewal(renewal time.Time) time.Time { return justBefore(renewal) }
+
 // importedOrder opens an order whose only step is its activation.
 func (s *service) importedOrder(ctx context.Context, tx store.Tx, process Process, subscription, note string) (*record, error) {
 	o, err := s.newOrder(ctx, tx, process, "", subscription)

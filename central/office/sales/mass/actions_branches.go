@@ -201,6 +201,9 @@ func (w *worker) changeAsAgreed(ctx context.Context, tx store.Tx, r *row) (err e
 		Order: feed.Order{Subscription: r.Subscription, Action: feed.ActionChange, Offering: r.Target},
 		Cause: orders.ByTakeover, Channel: care.Channel, Sale: &door.Sale{},
 	}
+	if w.Terms.When != Now {
+		in.Sale.Date = w.Terms.When
+	}
 	if r.EffectiveAt, err = door.Check(ctx, tx, w.Door, in); err != nil {
 		return err
 	}

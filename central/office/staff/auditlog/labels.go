@@ -38,6 +38,7 @@ func routeLabels() map[string]string { //nolint:funlen // a table
 
 		"/v1/accounts/{id}/credit-limit":            web.Mark("Credit limit set"),
 		"/v1/accounts/{id}/prepaid":                 web.Mark("Changed to prepaid"),
+		"/v1/accounts/{id}/cashback/end":            web.Mark("Cashback ended"),
 		"/v1/accounts/{id}/promised-payment":        web.Mark("Promised payment granted"),
 		"/v1/accounts/{id}/promised-payment/cancel": web.Mark("Promised payment ended"),
 		"/v1/accounts/{id}/adjustments":             web.Mark("Adjustment booked"),

@@ -30,6 +30,9 @@ const (
 	stepSilent    = "no_answer"
 	stepGranted   = "penalty_granted"
 	stepDeclined  = "penalty_declined"
+
+	stepImported   = "imported" // its value is Imported.Source
+	stepHandedBack = "handed_back"
 )
 
 // StepText describes an entry that is neither a reply nor a note.
@@ -44,6 +47,8 @@ func StepText(ctx context.Context, kind string) string {
 		stepSilent:           web.Mark("No answer for 7 days"),
 		stepGranted:          web.Mark("A credit for the delay was granted"),
 		stepDeclined:         web.Mark("A credit for the delay was declined"),
+		stepImported:         web.Mark("Taken over from the old system"),
+		stepHandedBack:       web.Mark("Handed back to the old system"),
 		StepPriority:         web.Mark("Priority changed"),
 		Queue:                web.Mark("Queue changed"),
 		Category:             web.Mark("Category changed"),

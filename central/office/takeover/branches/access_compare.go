@@ -151,6 +151,9 @@ func (l *loader) compareAccess(u *unit) error {
 		if statusOf(&old.Subscription) == statusPaused {
 			services[i].StartsAt = max(services[i].StartsAt, old.PausedUntil.Unix())
 		}
+		if change := old.Steps.Change; change.Offering != "" {
+			services[i].Next, services[i].NextAt = l.offeringOf[old.Next.Key], change.At
+		}
 		if old.Login != "" {
 			l.carryReply(old, &services[i])
 		}

@@ -36,6 +36,9 @@ func (l *loader) batch(ctx context.Context, m mode, fresh, moved []unit, next in
 			if err := l.write(ctx, tx, good, records); err != nil {
 				return err
 			}
+			if err := l.writeSideRecords(ctx, tx, units); err != nil {
+				return err
+			}
 			if err := l.rememberFacts(ctx, tx, good); err != nil {
 				return err
 			}
@@ -75,6 +78,12 @@ func (l *loader) prepare(ctx context.Context, tx store.Tx, units []unit) (*impor
 	}
 	checkPayers(units)
 	if err := l.checkSIMs(ctx, tx, units); err != nil {
+		return nil, err
+	}
+	if err := l.checkCashbacks(ctx, tx, units); err != nil {
+		return nil, err
+	}
+	if err := checkEquipment(ctx, tx, units); err != nil {
 		return nil, err
 	}
 	if err := checkOwnFields(ctx, tx, units); err != nil {
@@ -139,7 +148,8 @@ func (l *loader) write(ctx context.Context, tx store.Tx, units []unit, rows *imp
 		return err
 	}
 	if err := l.customers.AddPersonal(ctx, tx, db.Column(units, func(u unit) records.Person {
-		return records.Person{ID: u.target.Customer.ID, Personal: u.personal, New: rows.Creates(u.target.Customer.ID)}
+		id := u.target.Customer.ID
+		return records.Person{ID: id, Personal: u.personal, Language: u.language, New: rows.Creates(id)}
 	})); err != nil {
 		return err
 	}

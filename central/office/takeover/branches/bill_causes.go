@@ -68,7 +68,7 @@ func (l *loader) causeOf(u *unit, last bill, next []bill) string {
 	agreed := func(b bill) money.Amount { return l.agreedFees(u, b.at) }
 	asAgreed := all(agreed) && (len(next) > 0 || l.agreedFees(u, l.Now()) == 0)
 	switch missed := l.missedFees(u, l.Now()); {
-	case anyService(l.otherPrice):
+	case anyService(l.otherPrice), anyService(l.otherNextPrice):
 		return bills.Price
 	case anyService(l.otherTax):
 		return bills.Tax
@@ -90,6 +90,8 @@ func (l *loader) causeOf(u *unit, last bill, next []bill) string {
 		return bills.Day
 	case !asAgreed:
 		return bills.Unexplained
+	case anyService(func(s oldSubscription) bool { return s.Next != nil && s.Next.From.Before(horizon) }):
+		return bills.NextPlan
 	case agreed(last) == last.total:
 		return bills.Discount
 	case u.began(last) || agreed(last)+u.extras(last) == last.total:
@@ -114,6 +116,10 @@ func (l *loader) agreedFee(sub *oldSubscription, begins time.Time) money.Amount 
 	switch {
 	case begins.Before(sub.FreeUntil):
 		return 0
+	case sub.Steps.Change.Offering != "" && !begins.Before(l.midnight(sub.Steps.Change.day())):
+		discounted := sub.Subscription
+		discounted.Price = nil
+		return discounted.OldFee(sub.Next.Terms, begins, l.pack.Branch.Currency)
 	case sub.DiscountUntil.IsZero() || begins.Before(sub.DiscountUntil):
 		return sub.Pays
 	}
@@ -133,6 +139,10 @@ func (l *loader) otherPrice(sub oldSubscription) bool {
 		}
 	}
 	return l.taxes.gross(o, fees(o)) != sub.Terms.WithTax(sub.Terms.Price, l.pack.Branch.Currency)
+}
+
+func (l *loader) otherNextPrice(sub oldSubscription) bool {
+	return sub.Steps.Change.Offering != "" && l.otherPrice(oldSubscription{Key: sub.Next.Key, Terms: sub.Next.Terms})
 }
 
 func (l *loader) otherTax(sub oldSubscription) bool {

@@ -222,7 +222,7 @@ type Plan struct {
 	SpeedUnknown  bool   `doc:"The extract could not read the speed. The plan can be grandfathered only if its attributes set it." json:"speed_unknown,omitempty"`
 	Shaped        bool   `doc:"Reply attributes set the unknown speed." json:"speed_by_attributes,omitempty"`
 	Attributes    string `doc:"The reply attributes that a grandfathered offering gets, one on each line." json:"attributes,omitempty"`
-	Subscriptions int64  `doc:"That are not closed." json:"subscriptions"`
+	Subscriptions int64  `doc:"That have the plan or have ordered it, and are not closed." json:"subscriptions"`
 	Offering      string `doc:"Absent until the plan is mapped." json:"offering,omitempty"`
 
 	Service  string `doc:"The kind of service, unless it is internet." json:"service,omitempty"`

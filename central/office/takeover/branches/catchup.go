@@ -101,7 +101,7 @@ func (u *unit) keepChanges(a *movedAccount, known map[entryKey]bool) bool {
 		return false
 	}
 	for i := range u.entries {
-		if e := &u.entries[i]; !e.counts(a.LoadedAt) {
+		if e := &u.entries[i]; !e.counts(a.LoadedAt) && !u.isCashback(e) {
 			u.problems = append(u.problems, problem(Warning, e.Origin, "Meridian bills this account now, so the old system's "+e.Side+" is not booked",
 				"stop billing it in the old system").worth(e.Amount))
 			e.Side, e.Reference = unbooked+e.Side, ""
@@ -169,6 +169,11 @@ func (l *loader) catchUp(ctx context.Context, tx store.Tx, r *Run, m mode, units
 			changed, booked = append(changed, *u), measure{1, effect(u.entries...)}
 			for _, e := range u.entries {
 				book = append(book, adjustments(digest(e.Side, e.ID), a.Account, effect(e), e.Side+" in the old system: "+l.rowOf(e.Origin))...)
+			}
+		}
+		if m == cutOver && !a.Erased {
+			if err := l.writeTickets(ctx, tx, u); err != nil {
+				return nil, err
 			}
 		}
 		if lines = append(lines, r.problemLines(u)...); len(u.entries) > 0 || u.Balance != a.OldBalance {

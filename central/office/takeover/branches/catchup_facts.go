@@ -79,10 +79,16 @@ func (l *loader) statementOf(u *unit, links []link) changes.Statement {
 	}
 	if len(u.extracted) > 0 {
 		add(u.Origin, "", changes.Fact{Kind: changes.Credit, Now: creditValue(&u.Account)},
-			changes.Fact{Kind: changes.DaysToPay, Now: changes.Value{Text: strings.TrimSpace(u.DaysToPay)}})
+			changes.Fact{Kind: changes.DaysToPay, Now: changes.Value{Text: strings.TrimSpace(u.DaysToPay)}},
+			changes.Fact{Kind: changes.Cashback, Now: changes.Value{Text: changes.DiscountText(u.cashback(), 0)}})
+	}
+	if u.File != "" {
+		serials := slices.Sorted(slices.Values(u.serials()))
+		add(u.Origin, "", changes.Fact{Kind: changes.Equipment, Now: changes.Value{Text: strings.Join(serials, " ")}})
 	}
 	if len(u.people) == 1 {
 		c := &u.people[0]
+		add(c.Origin, "", changes.Fact{Kind: changes.Language, Now: changes.Value{Text: languageTag(c.Language)}})
 		personal, _ := records.ReadPersonal(c.Phone, c.Email, c.Address, "", "") // a wave leaves bad values out too
 		add(c.Origin, "", l.changes().OfPerson(u.target.ID, oneLine(cmp.Or(c.Name, c.ID), maxText), &personal)...)
 	}
@@ -102,6 +108,19 @@ func (l *loader) mappedPlan(sub *oldSubscription) string {
 		return o.ID
 	}
 	return sub.Key
+}
+
+// nextPlanFact is empty for a next plan with the offering of the present one.
+func (l *loader) nextPlanFact(sub *oldSubscription) changes.Fact {
+	f := changes.Fact{Kind: changes.NextPlan}
+	if sub.Next == nil || sub.Next.Key == "" {
+		return f
+	}
+	f.PlanKey = sub.Next.Key
+	if offering := l.mappedPlan(&oldSubscription{Key: f.PlanKey}); offering != l.mappedPlan(sub) {
+		f.Now = changes.Value{Text: offering, Until: changes.Day(sub.Next.From, l.extractedAt())}
+	}
+	return f
 }
 
 func creditValue(a *pack.Account) changes.Value {
@@ -135,6 +154,7 @@ func (l *loader) serviceFacts(u *unit, sub *oldSubscription) []changes.Fact {
 	return []changes.Fact{
 		{Kind: changes.End, Now: end},
 		{Kind: changes.Plan, Now: changes.Value{Text: l.mappedPlan(sub)}, PlanKey: sub.Key},
+		l.nextPlanFact(sub),
 		{Kind: changes.Status, Now: status},
 		{Kind: changes.Discount, Now: discount},
 		{Kind: changes.Term, Now: changes.Value{Until: changes.Day(sub.TermUntil, at)}},

@@ -15,6 +15,7 @@ import (
 	"meridian/central/office/kit/readtx"
 	"meridian/central/office/sales/mass"
 	"meridian/central/office/support/notify"
+	"meridian/central/office/support/tickets"
 	"meridian/central/office/takeover/branches/internal/changes"
 	"meridian/central/office/takeover/branches/internal/letter"
 )
@@ -23,8 +24,11 @@ import (
 const pauseBecameBar = "the paused subscription becomes a blocked one, which pays no fees"
 
 // Register adds the routes and jobs, also those of what follows a cut-over: letters, and mass changes of moved accounts.
-func Register(env *feature.Env, base *records.Service, bills *runs.Service, messages *notify.Service, waves mass.Waves) {
-	s := &service{Env: env, customers: base, billing: bills}
+func Register(
+	env *feature.Env, base *records.Service, bills *runs.Service, messages *notify.Service, requests *tickets.Service,
+	waves mass.Waves,
+) {
+	s := &service{Env: env, customers: base, billing: bills, tickets: requests}
 	s.letters = &letter.Sender{Env: env, Customers: base, Notify: messages, Billing: bills}
 	s.register()
 	lists := followUp{s.changes(), s}

@@ -40,6 +40,9 @@ type unit struct {
 	closed        []oldSubscription // they are only history
 	entries       []oldEntry
 	sessions      []pack.Session
+	tickets       []pack.Ticket
+	items         []pack.Equipment
+	available     []pack.Equipment // those of items that can move
 	answers       []parity.Old
 	problems      []Problem
 
@@ -47,6 +50,7 @@ type unit struct {
 	target   imports.MigratedAccount
 	profile  runs.KeptProfile
 	personal records.Personal
+	language string
 	fields   []imports.FieldValues
 	services []*pastService
 }
@@ -112,6 +116,8 @@ func (l *loader) convert(u *unit) {
 	for i := range u.subscriptions {
 		u.target.Subscriptions = append(u.target.Subscriptions, l.convertSubscription(u, i))
 	}
+	l.scheduleNextPlans(u)
+	u.checkTickets()
 	u.target.Credit = l.credit(u)
 	u.limitOpenInvoices()
 	l.convertHistory(u)
@@ -142,6 +148,7 @@ func (l *loader) convertCustomer(u *unit) {
 		u.note(Warning, c.Origin, "a value is left out: "+f.Field+": "+f.Message, f.Remedy)
 	}
 	u.personal = personal
+	u.keepLanguage(c)
 }
 
 func (l *loader) convertSubscription(u *unit, i int) (out imports.MigratedSubscription) {
@@ -175,6 +182,7 @@ func (l *loader) convertSubscription(u *unit, i int) (out imports.MigratedSubscr
 		out.Password, out.PasswordType = rand.Text(), ""
 		u.note(Warning, sub.Origin, "the subscription has no password, and gets a random one", "set one, or let the NAS identify it by a login rule")
 	}
+	l.beginNextPlan(u, sub)
 	switch o, mapped := l.offeringOf[sub.Key]; {
 	case sub.Key == "":
 		u.note(Error, sub.Origin, "the subscription's plan is not in the package", "add the plan")

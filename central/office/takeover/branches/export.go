@@ -87,7 +87,7 @@ func (s *service) appendMovements(ctx context.Context, tx store.Tx, rows [][]str
 		statement.LineKind(payments.MigrationCredit), statement.LineKind(payments.MigrationDebit)}
 	rest := a.HandedBack
 	for _, l := range st.Lines {
-		if amount := l.Amount - l.Owed; amount != 0 && !slices.Contains(leftOut, l.Kind) {
+		if amount := l.Amount - l.Owed; amount != 0 && !slices.Contains(leftOut, l.Kind) && !movesOldDeposit(&l) {
 			rest -= amount
 			rows = append(rows, []string{a.SourceID, a.Number, time.UnixMicro(l.At).UTC().Format(time.RFC3339),
 				string(l.Kind), amount.String(), string(st.Currency), l.Text, l.Source, ""})

@@ -1,6 +1,7 @@
 package branches
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -73,7 +74,7 @@ func (w *worker) mapPackage(ctx context.Context) error {
 		return err
 	}
 	byMAC := false
-	common := map[*Plan]*parity.Common{}
+	common, ordered := map[*Plan]*parity.Common{}, orderedPlans{}
 	if err := inBatches(ctx, w.pack, func(rows []pack.Subscription) error {
 		rows = slices.DeleteFunc(rows, func(sub pack.Subscription) bool { return statusOf(&sub) == statusClosed || closed[sub.Account] })
 		result.count("subscriptions", len(rows))
@@ -86,6 +87,10 @@ func (w *worker) mapPackage(ctx context.Context) error {
 					common[p] = &parity.Common{}
 				}
 				common[p].Add(oldreply.Templates(rows[i].Reply, p.DownKbps, p.UpKbps), statusOf(&rows[i]) == "blocked")
+				if next := plans.next(&rows[i]); next != nil {
+					held[account] = append(held[account], next)
+					ordered.add(next, p, &rows[i], postpaid[account])
+				}
 			}
 		}
 		rows = slices.DeleteFunc(rows, func(sub pack.Subscription) bool { return past.moved[sub.Account] != "" })
@@ -96,7 +101,7 @@ func (w *worker) mapPackage(ctx context.Context) error {
 	}
 	held.noteAddOns()
 	for _, p := range plans.list {
-		p.Attributes, p.Shaped = common[p].String(), p.SpeedUnknown && common[p].Shaped()
+		p.Attributes, p.Shaped = cmp.Or(common[p], ordered[p]).String(), p.SpeedUnknown && common[p].Shaped()
 		if err := w.emit(ctx, line{list: planList, key: p.Key, value: p}); err != nil {
 			return err
 		}

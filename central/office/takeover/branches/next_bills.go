@@ -67,6 +67,9 @@ func (s *steps) arrival(now int64) timeline.Arrival {
 		{Action: feed.ActionBar, At: s.BarAt},
 		{Action: feed.ActionTerminate, At: s.EndAt - 1}, // before a fee that is due at the same time
 	}, func(o timeline.Order) bool { return o.At <= 0 })
+	if s.Change.Offering != "" {
+		a.Orders = append(a.Orders, timeline.Order{Action: feed.ActionChange, At: s.Change.At, Offering: s.Change.Offering})
+	}
 	if s.Pause || s.Suspend {
 		a.Pauses = []contract.Pause{{From: now, Until: max(s.PauseUntil, s.SuspendUntil)}}
 	}

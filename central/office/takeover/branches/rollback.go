@@ -147,6 +147,9 @@ func (w *worker) rollBack(ctx context.Context) error {
 }
 
 func (w *worker) terminate(ctx context.Context, tx store.Tx, r *Run, b *waveBatch) error {
+	if err := w.withdrawSideRecords(ctx, tx, b.ids); err != nil {
+		return err
+	}
 	open, err := w.DB.Orders(tx).OpenOf(ctx, b.running())
 	for _, id := range b.running() {
 		if err == nil && !slices.ContainsFunc(open, func(o orders.Order) bool {

@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/kit/jobs"
 	"meridian/central/office/kit/loop"
 	"meridian/central/office/kit/readtx"
+	"meridian/central/office/support/tickets"
 	"meridian/central/office/takeover/branches/internal/letter"
 	"meridian/internal/takeover/pack"
 )
@@ -25,6 +26,7 @@ const tag = "Branches"
 type service struct {
 	*feature.Env
 	customers *records.Service
+	tickets   *tickets.Service
 	letters   *letter.Sender // nil: waves send none
 	billing   *runs.Service  // nil: dry runs compare no bills
 }

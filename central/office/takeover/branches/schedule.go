@@ -21,6 +21,7 @@ type steps struct {
 
 	Discounts []contract.Discount // at most one
 	Term      *minterm.Imported
+	Change    changeStep // zero for none
 }
 
 const (

@@ -45,6 +45,7 @@ type oldSubscription struct {
 	Terms              pack.Plan    // with its own price and speed
 	Pays               money.Amount // for a period, with its discount and tax
 	HadAddress         bool         // even if it loses it
+	Next               *nextPlan    // nil if it has ordered none
 	Steps              steps
 	Attributes         []string // of its own, in Meridian
 
@@ -73,6 +74,8 @@ type source struct {
 	closed        spool[oldSubscription]
 	entries       spool[oldEntry]
 	sessions      spool[pack.Session]
+	openTickets   spool[pack.Ticket]
+	rentedItems   spool[pack.Equipment]
 	problems      spool[Problem]
 	access        accessCheck
 }
@@ -141,9 +144,12 @@ func (s *source) join(ctx context.Context, filter *WaveRequest) error {
 	if s.total.Store(int64(n)); n == 0 && !filter.Rest {
 		return conflict("no account that has not moved matches the wave's filters", "check the groups, plans and accounts")
 	}
-	for _, read := range []func(context.Context) error{s.readCustomers, s.readEntries, s.readSessions, s.readAnswers, s.readProblems} {
+	for _, read := range []func(context.Context) error{
+		s.readCustomers, s.readEntries, s.readSessions, s.readTickets, s.readEquipment, s.readAnswers, s.readProblems,
+	} {
 		if err := errors.Join(s.accounts.flush(s.file), s.subscriptions.flush(s.file), s.people.flush(s.file),
-			s.closed.flush(s.file), s.entries.flush(s.file), s.sessions.flush(s.file)); err != nil {
+			s.closed.flush(s.file), s.entries.flush(s.file), s.sessions.flush(s.file),
+			s.openTickets.flush(s.file), s.rentedItems.flush(s.file)); err != nil {
 			return err
 		}
 		if err := read(ctx); err != nil {
@@ -251,6 +257,7 @@ func (s *source) readSubscriptions(ctx context.Context, closed []bool, wanted ma
 			}
 		}
 		p, fixed := plans.of(&sub), sub.Address != "" // as the map has listed it
+		next := s.nextPlanOf(&sub, plans)
 		if addresses[sub.Address] {
 			sub.Address = ""
 			err = errors.Join(err,
@@ -259,7 +266,7 @@ func (s *source) readSubscriptions(ctx context.Context, closed []bool, wanted ma
 		} else if sub.Address != "" {
 			addresses[strings.Clone(sub.Address)] = true
 		}
-		row := oldSubscription{Subscription: sub, HadAddress: fixed}
+		row := oldSubscription{Subscription: sub, HadAddress: fixed, Next: next}
 		if p != nil {
 			row.Key, row.Period, row.SpeedUnknown, row.Free = p.Key, p.Period, p.SpeedUnknown, p.Price == money.Amount(0).String()
 			row.Terms, row.Pays = p.terms, sub.OldFee(p.terms, time.Time{}, s.pack.Branch.Currency)
@@ -373,6 +380,8 @@ func (s *source) units(n int) ([]unit, error) {
 		s.closed.read(s.file, n, units, func(u *unit, sub oldSubscription) { u.closed = append(u.closed, sub) }),
 		s.entries.read(s.file, n, units, func(u *unit, e oldEntry) { u.entries = append(u.entries, e) }),
 		s.sessions.read(s.file, n, units, func(u *unit, row pack.Session) { u.sessions = append(u.sessions, row) }),
+		s.openTickets.read(s.file, n, units, func(u *unit, row pack.Ticket) { u.tickets = append(u.tickets, row) }),
+		s.rentedItems.read(s.file, n, units, func(u *unit, row pack.Equipment) { u.items = append(u.items, row) }),
 		s.access.answers.read(s.file, n, units, func(u *unit, a parity.Old) { u.answers = append(u.answers, a) }),
 		s.problems.read(s.file, n, units, func(u *unit, p Problem) { u.problems = append(u.problems, p) }))
 }

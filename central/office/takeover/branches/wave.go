@@ -13,6 +13,7 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/records"
+	"meridian/central/office/customers/timeline"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/takeover/check"
@@ -159,6 +160,7 @@ type loader struct {
 	closedRows map[[2]string]closedRow
 	taxes      *taxes
 	forecast   *billForecast
+	compiled   timeline.Catalog
 }
 
 // mode is what a pass over the accounts does.
@@ -333,6 +335,7 @@ func (l *loader) pass(ctx context.Context, m mode) error {
 					return err
 				}
 				fresh, rows = append(fresh, *u), rows+12+8*len(u.subscriptions)+len(u.closed)+len(u.entries)+len(u.sessions)
+				rows += 10 * (len(u.tickets) + len(u.items))
 			case l.moved[u.position] && m != rehearsal:
 				u.numberEntries()
 				u.target.ID = l.past.moved[u.ID]

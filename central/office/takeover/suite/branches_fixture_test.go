@@ -181,6 +181,10 @@ func (f *branch) uploadRows(at time.Time, rows ...[]any) {
 			testkit.Must(f.T, pack.Add(w, row))
 		case pack.Payment:
 			testkit.Must(f.T, pack.Add(w, row))
+		case pack.Ticket:
+			testkit.Must(f.T, pack.Add(w, row))
+		case pack.Equipment:
+			testkit.Must(f.T, pack.Add(w, row))
 		case pack.NAS:
 			testkit.Must(f.T, pack.Add(w, row))
 		case pack.Charge:

@@ -15,6 +15,9 @@ CREATE TABLE internet_main (id serial, uid int, tp_id int, disable int, activate
 INSERT INTO internet_main (uid, tp_id, disable, activate, expire, cid) VALUES (1, 2, 5, NULL, NULL, ''), (2, 3, 0, '2026-12-03', NULL, ''), (3, 2, 3, NULL, NULL, ''),
 (4, 3, 0, NULL, NULL, ''), (5, 2, 0, NULL, NULL, ''), (6, 2, 2, NULL, NULL, ''), (7, 8, 0, NULL, '2027-10-01', ''), (8, 9, 0, NULL, NULL, ''),
 (9, 2, 0, NULL, NULL, '02:00:00:00:00:01'), (9, 3, 0, NULL, NULL, '02:00:00:00:00:02'), (10, 3, 0, NULL, NULL, ''), (11, 2, 0, NULL, '2027-01-01', ''), (12, 2, 42, NULL, NULL, '');
+CREATE TABLE shedule (id serial, uid int, module text, type text, action text, y text, m text, d text);
+INSERT INTO shedule (uid, module, type, action, y, m, d) VALUES (3, 'Internet', 'tp', '3:3', '2027', '02', '01'),
+(3, 'Internet', 'tp', '3:9', '2027', '03', '01'), (4, 'Internet', 'status', '4:1', '2027', '01', '05');
 CREATE TABLE payments (id int, bill_id int, date datetime, sum int);
 CREATE TABLE fees (id serial, uid int, date datetime, sum int, method int, dsc text, bill_id int, last_deposit int);
 INSERT INTO fees (uid, date, sum, method, dsc) VALUES (1, '2026-11-01', 500, 1, 'Internet: M/A'), (1, '2026-12-01', 150, 1, 'Iptv: M/A'),

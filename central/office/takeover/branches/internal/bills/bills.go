@@ -11,6 +11,7 @@ const (
 	Day         = "other_day"
 	Same        = "equal"
 	Discount    = "discount_ends"
+	NextPlan    = "next_plan"
 	Extras      = "extras"  // the last bill had usage, one-time charges or a service's first days
 	Periods     = "periods" // not every fee is due once on each bill
 	Unexplained = "unexplained"
@@ -18,7 +19,7 @@ const (
 
 // Causes lists them for people: first those that need a decision.
 func Causes() []string {
-	return []string{Unexplained, Price, Tax, Day, Discount, Leaving, Stopped, Extras, Periods, First, Same}
+	return []string{Unexplained, Price, Tax, Day, NextPlan, Discount, Leaving, Stopped, Extras, Periods, First, Same}
 }
 
 // Noticed reports whether the old system would have sent another bill.

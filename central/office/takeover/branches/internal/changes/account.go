@@ -48,6 +48,7 @@ type origin struct{ ID, Branch, Source, Customer, Currency, DaysToPay, System st
 type line struct {
 	*timeline.Schedule
 	end           timeline.Order // its scheduled termination
+	change        timeline.Order // its scheduled plan change, unless the operator has imposed it
 	endBar        int64          // the last second of service, if a wave's dated bar ends it
 	barOrdered    bool           // another bar or an unbar was ordered since it moved
 	statusOrdered bool           // the same, or a holiday pause
@@ -91,6 +92,11 @@ func (s Service) readAccount(ctx context.Context, tx store.Tx, id, zone string) 
 		ahead, _ := schedule.Ahead()
 		if i := slices.IndexFunc(ahead, func(o timeline.Order) bool { return o.Action == feed.ActionTerminate }); i >= 0 {
 			l.end = ahead[i]
+		}
+		for _, o := range ahead {
+			if o.Action == feed.ActionChange && !o.Imposed {
+				l.change = o
+			}
 		}
 		if l.end.At == 0 || l.end.At > s.Now().Unix()+1 {
 			a.running[l.ID] = l
@@ -181,6 +187,10 @@ func (s Service) readValues(ctx context.Context, tx store.Tx, a *account) error 
 	for _, f := range s.OfPerson(a.ID, person.Name, &person.Personal) {
 		a.set("", f.Kind, f.Now)
 	}
+	a.set("", Language, Value{Text: person.Language})
+	if err := s.readSideValues(ctx, tx, a); err != nil {
+		return err
+	}
 	terms, err := changes.Terms(ctx, tx, a.Customer, "", a.now)
 	if err != nil {
 		return err
@@ -204,6 +214,7 @@ func (s Service) readValues(ctx context.Context, tx store.Tx, a *account) error 
 		a.set(id, IPAddress, s.Fingerprint(a.ID, l.Address))
 		a.set(id, Plan, Value{Text: tenures[len(tenures)-1].Offering})
 		a.set(id, End, Value{Text: cmp.Or(a.day(l.end.At-1), a.day(l.endBar))})
+		a.set(id, NextPlan, a.nextPlanOf(l))
 		a.set(id, Status, a.statusOf(l))
 		a.set(id, Discount, a.discountOf(l))
 	}

@@ -26,7 +26,11 @@ const (
 	Term       = "term"        // only Until
 	Credit     = "credit"      // a limit, Unlimited, or empty for prepaid
 	DaysToPay  = "days_to_pay"
-	Password   = "password" // a fingerprint, like all that follow
+	NextPlan   = "next_plan" // as Plan; Until is its first day
+	Cashback   = "cashback"  // such as 5%
+	Language   = "language"
+	Equipment  = "equipment" // the serial numbers, in order
+	Password   = "password"  // a fingerprint, like all that follow
 	IPAddress  = "ip_address"
 	Name       = "name"
 	Address    = "address"
@@ -50,6 +54,11 @@ func personal(kind string) bool {
 	return slices.Contains([]string{Password, IPAddress, Name, Address, Contacts, NewService}, kind)
 }
 
+// addedLater reports whether the records of earlier releases lack a kind.
+func addedLater(kind string) bool {
+	return slices.Contains([]string{NextPlan, Cashback, Language, Equipment}, kind)
+}
+
 // Value is what one side says about a fact.
 type Value struct {
 	Text  string `json:"Text,omitempty"`
@@ -70,7 +79,7 @@ type Fact struct {
 	Service string `json:"Service,omitempty"` // its id in Meridian; of NewService, in the old system
 	Now     Value  `json:"Now,omitzero"`
 
-	PlanKey string `json:"PlanKey,omitempty"` // of Plan: mapping the same key to another offering is no change
+	PlanKey string `json:"PlanKey,omitempty"` // of Plan and NextPlan: mapping the same key to another offering is no change
 	Closed  bool   `json:"Closed,omitempty"`  // of End: the service or its account is closed
 	Missing bool   `json:"Missing,omitempty"` // of End: the extract lacks the service
 	Undated bool   `json:"-"`                 // of End: the day is only that of the extract

@@ -67,7 +67,7 @@ func (r *record) update(facts []Fact, after string) {
 		switch i := slices.IndexFunc(r.Entries, func(e entry) bool { return same(&f, &e.Fact) }); {
 		case i >= 0:
 			r.Entries[i].update(f, after)
-		case f.Hashed, f.Kind == DaysToPay && f.Now.Text == "":
+		case f.Hashed, (f.Kind == DaysToPay || addedLater(f.Kind)) && f.Now.Text == "":
 			r.Entries = append(r.Entries, entry{Fact: f})
 		default:
 			r.Entries = append(r.Entries, entry{Fact: f, Was: &Value{Text: unknown}})
@@ -78,8 +78,9 @@ func (r *record) update(facts []Fact, after string) {
 func (e *entry) update(f Fact, after string) {
 	endedEarlier := f.Undated && e.Now.Text != "" && e.Now.Text < f.Now.Text
 	samePlan := f.Kind == Plan && f.PlanKey == e.PlanKey && e.Was == nil
-	notStated := f.Kind == DaysToPay && f.Now.Text == ""
-	if endedEarlier || samePlan || notStated {
+	sameOrder := f.Kind == NextPlan && f.PlanKey == e.PlanKey && f.Now.Until == e.Now.Until && e.Was == nil
+	notStated := (f.Kind == DaysToPay || f.Kind == Language) && f.Now.Text == ""
+	if endedEarlier || samePlan || sameOrder || notStated {
 		f.Now = e.Now
 	}
 	if f.Now != e.Now {
@@ -155,6 +156,8 @@ func (a *account) agrees(e *entry) bool {
 		hadEnd := e.Kind == End && e.Was.Text != unknown && e.Was.Text != ""
 		continues := now.Text == "" || now.Text > a.today
 		return !hadEnd || !continues
+	case (e.Kind == Cashback || e.Kind == Equipment) && here != *e.Seen: // staff have done what they can
+		return true
 	case personal(e.Kind) && here != *e.Seen: // staff have entered it, perhaps in another spelling
 		return true
 	}

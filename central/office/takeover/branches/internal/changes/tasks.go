@@ -32,6 +32,7 @@ var words = map[string]struct{ what, byHand string }{
 	Plan:     {what: web.Mark("the old system has another plan or price")},
 	Status:   {what: web.Mark("the service is active again in the old system")},
 	Discount: {what: web.Mark("the old system has another discount")},
+	NextPlan: {what: web.Mark("the old system has another next plan")},
 	Credit:   {what: web.Mark("the old system has another credit limit")},
 
 	Term:      {web.Mark("the old system has another minimum term"), web.Mark("sign the new term in an order, or waive the exit fee")},
@@ -41,6 +42,10 @@ var words = map[string]struct{ what, byHand string }{
 	Name:      {web.Mark("the old system has another name"), web.Mark("edit the customer's details")},
 	Address:   {web.Mark("the old system has another postal address"), web.Mark("edit the customer's details")},
 	Contacts:  {web.Mark("the old system has other contacts"), web.Mark("edit the customer's details")},
+
+	Cashback:  {web.Mark("the old system has another cashback"), web.Mark("end the cashback on the customer's page, or give a discount instead")},
+	Language:  {web.Mark("the old system has another language"), web.Mark("edit the customer's details")},
+	Equipment: {web.Mark("the old system has other rented equipment"), web.Mark("hand over or take back the item on the customer's page")},
 
 	NewService: {web.Mark("the old system has a new service"), web.Mark("connect the service on the customer's page, with its login and first day")},
 }
@@ -70,6 +75,8 @@ func (a *account) item(r *record, e *entry) Item {
 		x.planCredit()
 	case Plan:
 		a.planChange(&x, r)
+	case NextPlan:
+		a.planNext(&x, r)
 	case Discount:
 		x.planDiscount(here, a.running[e.Service].Held().Grandfathered)
 		if r.find(e.Service, Plan).Was != nil { // a discount belongs to one plan

@@ -25,6 +25,8 @@ type Service struct {
 	Barred, Suspended, NoPassword bool
 	Address, MAC                  string
 	PasswordType                  string
+	Next                          *tariff.Offering // the plan that it has ordered
+	NextAt                        int64
 	Discounts                     []contract.Discount
 	Reply                         *Carried
 	Known                         []Difference // found in the package itself
@@ -57,10 +59,30 @@ type running struct {
 	*Service
 	position contract.Position // after the bill
 	bill     timeline.Bill
+	ordered  *contract.Plan // until it has changed to it
+}
+
+// change carries out the ordered plan change if no fee is due before it.
+func (r *running) change() (err error) {
+	due, hasFee := r.position.Plan.Due(r.position.State)
+	if r.ordered == nil || hasFee && due < r.NextAt {
+		return nil
+	}
+	r.position.Now = max(r.position.Now, r.NextAt)
+	r.position, _, err = r.position.Execute(contract.Event{Kind: contract.Changes, To: r.ordered})
+	r.ordered = nil
+	return err
+}
+
+func hasFees(o *tariff.Offering) bool {
+	return o != nil && slices.ContainsFunc(o.Recurring, func(r tariff.Recurring) bool { return r.Price > 0 })
 }
 
 // next finds the next bill, and reports whether the forecast goes on.
 func (r *running) next(now int64) (more bool, err error) {
+	if err := r.change(); err != nil {
+		return false, err
+	}
 	r.position, r.bill, err = timeline.NextBill(r.position)
 	switch due := r.bill.At; {
 	case due == 0, r.EndsAt != 0 && due >= r.EndsAt:
@@ -78,7 +100,7 @@ func (f *Forecaster) Forecast(now int64, funds Funds, services []Service) (err e
 	var queue []*running
 	for i := range services {
 		s := &services[i]
-		if s.Barred || s.Suspended || !slices.ContainsFunc(s.Offering.Recurring, func(r tariff.Recurring) bool { return r.Price > 0 }) {
+		if s.Barred || s.Suspended || !hasFees(s.Offering) && !hasFees(s.Next) {
 			continue
 		}
 		plan, err := f.catalog.Compile(s.Offering)
@@ -87,6 +109,11 @@ func (f *Forecaster) Forecast(now int64, funds Funds, services []Service) (err e
 		}
 		sale := timeline.Sale{Plan: plan, At: max(now, s.StartsAt), Facts: contract.Facts{Discounts: s.Discounts}}
 		r := &running{Service: s, position: sale.TakenOver(s.PaidUntil)}
+		if s.Next != nil {
+			if r.ordered, err = f.catalog.Compile(s.Next); err != nil {
+				return err
+			}
+		}
 		more, err := r.next(now)
 		if err != nil {
 			return err
