@@ -90,7 +90,7 @@ func servicesBeside(s *fsm.State, id string, all bool) (out []entitlement.Servic
 		}
 		unpaid := sub.Lapsed // a subscription that is moving has no fee status
 		if fee != nil {
-			unpaid = fee.UnpaidSince != 0
+			unpaid = fee.UnpaidSince != 0 || fee.InDebt
 		}
 		out = append(out, entitlement.Service{ID: sub.ID, Offering: sub.Offering, Terminated: sub.Terminated, Barred: sub.Barred,
 			Paused: len(sub.Pauses) > 0, Unpaid: unpaid})

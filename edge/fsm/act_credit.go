@@ -55,6 +55,9 @@ func (s *State) needs(sub *Subscription, byStaff bool) (money.Amount, bool) {
 	case feed.BlockedUnpaid:
 		return money.Amount(owed) + max(view.Resume.Short, 1), true
 	case feed.BlockedOverLimit:
+		if p := s.debtPlan(sub); p != nil {
+			return money.Amount(owed) - s.balanceFor(sub, p), true
+		}
 		return money.Amount(owed + sub.rare.excess.amount), true
 	case feed.BlockedNoMoney:
 		return money.Amount(owed + 1), true

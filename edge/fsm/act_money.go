@@ -128,7 +128,7 @@ func (s *State) lend(a *local.Action, b *balance.Bucket, key string, until int64
 	s.settle(b)
 	free := b.Available()
 	for _, sub := range s.subscriptionsOf(b.Account) {
-		if sub.overLimit() && sub.rare.excess.amount <= free {
+		if sub.overLimit() && sub.rare.excess.amount <= free && s.debtPlan(sub) == nil {
 			free -= sub.rare.excess.amount
 			s.endExcess(sub)
 		}

@@ -61,7 +61,10 @@ func (s *State) isAddOn(sub *Subscription) bool {
 func (s *State) servicesOf(account string) (list []addon.Service) {
 	for _, sub := range s.subscriptionsOf(account) {
 		if o := s.inForce(sub, s.seconds()); o != nil && !sub.Terminated {
-			list = append(list, addon.Service{ID: sub.ID, Offering: o.Offering, Stopped: sub.stopCause() != ""})
+			cause := sub.stopCause()
+			list = append(list, addon.Service{
+				ID: sub.ID, Offering: o.Offering, Stopped: cause != "", Unpaid: cause == addon.PlanUnpaid,
+			})
 		}
 	}
 	return list
@@ -229,9 +232,10 @@ func (s *State) restoreAddOns(row *feed.Service) {
 		if x.Lapsed = true; k.Paused == 0 || since < k.Paused {
 			k.Paused = since
 		}
+		whole := s.inForce(x, s.seconds()).WholePeriods
 		for i := range k.Parts {
 			if part := &k.Parts[i]; part.Next <= s.seconds() {
-				part.Interrupted.ByDays = true
+				part.Interrupted.ByDays, part.Interrupted.Waived = !whole, whole
 			}
 		}
 	}

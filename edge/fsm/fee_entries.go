@@ -47,7 +47,7 @@ func (s *State) spendCharge(sub *Subscription, p *contract.Plan, buckets []*bala
 		e.Kind = journal.KindOneTime
 	}
 	fee := p.Bundle()
-	s.payEntry(buckets, e, c.Amount, len(c.Off) > 0 || c.Counted > 0, owe, fee != nil && fee.Name == c.Component)
+	s.payEntry(buckets, e, c.Amount, len(c.Off) > 0 || c.Counted > 0 || c.Waived, owe, fee != nil && fee.Name == c.Component)
 }
 
 // payEntry spends an amount by entries like e, one for each bucket. tell wants one also
@@ -95,6 +95,9 @@ func chargeDetail(c *contract.Charge) string {
 	}
 	if c.Resumed {
 		parts = append(parts, contract.AfterPause)
+	}
+	if c.Waived {
+		parts = append(parts, contract.FreeRest)
 	}
 	if len(c.Off) > 0 || c.Counted > 0 {
 		parts = append(parts, "price "+c.Price.String())

@@ -161,6 +161,7 @@ func (s *State) applyLease(l *feed.Lease, ver uint64) {
 		b.Priority, b.Expires = l.Priority, l.ExpiresAt
 		slices.SortFunc(s.bucketsOf(l.Account), balance.Before)
 	}
+	s.noteDebt(b, l)
 	had := b.G
 	allowance := l.Allowance
 	if given { // its own next periods lend, of which the centre knows nothing
@@ -190,7 +191,7 @@ func (s *State) applyLease(l *feed.Lease, ver uint64) {
 			had = b.G
 			s.expire(sub, b, s.seconds()) // what came back of one that is over goes as the rest of it
 		}
-		if sub.Lapsed || sub.PaidUntil == 0 {
+		if sub.Lapsed || sub.PaidUntil == 0 || s.debtPlan(sub) != nil {
 			s.renewSoon(sub)
 		}
 		s.wakeGarden(sub)

@@ -194,7 +194,11 @@ func (s *State) restorePauses(sub *Subscription, pauses []feed.Pause) {
 		return
 	}
 	sub.keeps().pauses = slices.Clone(pauses)
-	sub.Contract.Interrupt(pauses[0].Since)
+	if o := s.inForce(sub, s.seconds()); o != nil {
+		s.fees(o).Interrupt(&sub.Contract, pauses[0].Since)
+	} else {
+		sub.Contract.Interrupt(pauses[0].Since)
+	}
 	s.awaitPausedDays(sub)
 }
 

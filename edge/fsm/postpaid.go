@@ -31,7 +31,8 @@ func postpaid(buckets []*balance.Bucket) bool {
 	return slices.ContainsFunc(buckets, func(b *balance.Bucket) bool { return b.Postpaid })
 }
 
-// payBill pays charges at once, all or nothing. A postpaid account's are always booked.
+// payBill pays charges at once, all or nothing. A postpaid account's are always booked, and so are those
+// that the plan charges into debt.
 func (s *State) payBill(sub *Subscription, p *contract.Plan, bill []contract.Charge) bool {
 	unit, price := journal.Unit(p.Currency), int64(0)
 	for i := range bill {
@@ -41,19 +42,22 @@ func (s *State) payBill(sub *Subscription, p *contract.Plan, bill []contract.Cha
 		}
 		price = int64(sum)
 	}
+	if p.IntoDebt != "" && len(bill) > 0 && !p.Pays(s.balanceFor(sub, p), money.Amount(price)) {
+		return false
+	}
 	buckets := s.usable(sub.Account, unit)
 	if cash, exempt := s.exempt(p, buckets, price); exempt > 0 {
 		counted := price - exempt
 		lacking := counted - s.gather(buckets, counted)
 		s.payExempt(sub, p, cash, bill, counted, exempt)
 		if lacking > 0 && !s.pledgeSuspense(sub.Account, lacking) {
-			s.stopOverLimit(sub, lacking)
+			s.exceed(sub, p, lacking)
 		}
 		return true
 	}
 	have := s.gather(buckets, price)
 	if have < price && !s.pledgeSuspense(sub.Account, price-have) {
-		if postpaid(buckets) {
+		if postpaid(buckets) || p.IntoDebt != "" {
 			s.bookOverLimit(sub, p, buckets, bill, price-have)
 			return true
 		}
@@ -73,6 +77,15 @@ func (s *State) payBill(sub *Subscription, p *contract.Plan, bill []contract.Cha
 func (s *State) bookOverLimit(sub *Subscription, p *contract.Plan, buckets []*balance.Bucket, bill []contract.Charge, lacking int64) {
 	for i := range bill {
 		s.payCharge(sub, p, buckets, &bill[i], true)
+	}
+	s.exceed(sub, p, lacking)
+}
+
+// exceed notes that booked fees lacked an amount.
+func (s *State) exceed(sub *Subscription, p *contract.Plan, lacking int64) {
+	if p.IntoDebt != "" {
+		s.owe(sub, lacking)
+		return
 	}
 	s.stopOverLimit(sub, lacking)
 }
@@ -94,7 +107,7 @@ func (s *State) withinLimit(b *balance.Bucket) {
 	}
 	free := b.Available()
 	for _, sub := range s.subscriptionsOf(b.Account) {
-		if !sub.overLimit() {
+		if !sub.overLimit() || s.debtPlan(sub) != nil {
 			continue
 		}
 		if owed := sub.rare.excess; s.Acked < owed.seq {

@@ -42,6 +42,9 @@ func (s *State) renewFees(sub *Subscription) {
 		return
 	}
 	s.activate(sub, p, now)
+	if s.awaitsLease(sub, p, now) {
+		return
+	}
 	s.minimums(sub, o, now-s.Policy.StaleAfter)
 	if sub.feesStopped() {
 		s.recover(sub, p, now)
@@ -58,7 +61,7 @@ func (s *State) renewFees(sub *Subscription) {
 	case len(bill) > 0 && !s.payBill(sub, p, bill):
 		s.payUsed(sub, p, bill)
 		sub.Lapsed = true
-		sub.Contract.Pause(bill[0].Due)
+		p.Lapse(&sub.Contract, bill[0].Due)
 		s.disconnectAll(sub)
 		s.retryLater(sub, p, bill[0].Due)
 	case len(bill) > 0:
@@ -99,6 +102,9 @@ func (s *State) recover(sub *Subscription, p *contract.Plan, now int64) {
 	}
 	if !s.payBill(sub, p, bill) {
 		s.payUsed(sub, p, bill)
+		if p.WholePeriods {
+			p.Lapse(&sub.Contract, now)
+		}
 		s.retryLater(sub, p, now)
 		return
 	}
@@ -234,6 +240,7 @@ func (s *State) renewAll(sub *Subscription) {
 func (s *State) renewWith(sub *Subscription, charge func(*Subscription)) {
 	before, lapsed := sub.Version, sub.Lapsed
 	charge(sub)
+	s.reviewDebt(sub)
 	s.giveAllowances(sub, sub.Version != before || lapsed)
 	if o := s.inForce(sub, s.seconds()); o != nil && sub.Version != before && len(o.Thresholds) > 0 {
 		s.notice(sub, o)

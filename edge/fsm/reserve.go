@@ -130,7 +130,7 @@ func (s *State) standing(sub *Subscription) (*Subscription, *version, command.Re
 	case o == nil:
 		return sub, nil, command.ReasonNoOffering
 	case s.lifted(sub): // its fees cannot be paid while it is stopped
-	case sub.overLimit():
+	case sub.overLimit() && !s.inDebt(sub):
 		return sub, o, command.ReasonOverLimit
 	case sub.unpaid(o):
 		return sub, o, command.ReasonUnpaid

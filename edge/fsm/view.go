@@ -259,7 +259,7 @@ func (s *State) Subscription(id string) (SubscriptionView, bool) {
 	v := SubscriptionView{
 		ID: sub.ID, Account: sub.Account, Login: sub.Login, Offering: sub.Offering, Version: sub.Version,
 		Barred: sub.Barred, Terminated: sub.Terminated, Lapsed: sub.Lapsed, PaidUntil: sub.PaidUntil,
-		Pauses: slices.Clone(sub.pauses()), OverLimit: sub.overLimit(),
+		Pauses: slices.Clone(sub.pauses()), OverLimit: sub.overLimit() && !s.inDebt(sub),
 	}
 	if m := sub.seldom().move; m != nil {
 		v.MovingTo = m.to

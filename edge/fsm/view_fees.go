@@ -23,7 +23,9 @@ func (s *State) Fees(ids []string) (v feed.FeeStatuses, ok bool) {
 		if sub.feesStopped() && len(sub.pauses()) == 0 {
 			fee.UnpaidSince = cmp.Or(sub.Contract.Paused, s.seconds())
 		}
-		fee.OverLimit = sub.overLimit()
+		if sub.overLimit() && (fee.UnpaidSince == 0 || s.debtPlan(sub) == nil) {
+			fee.InDebt, fee.OverLimit = s.inDebt(sub), !s.inDebt(sub)
+		}
 		if cash := s.cashOf(sub.Account); cash != nil && s.lacksUsageMoney(sub) {
 			fee.NoMoney, fee.MoneyUsedUp = cash.Postpaid, !cash.Postpaid
 		}

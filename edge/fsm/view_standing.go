@@ -51,6 +51,7 @@ func (s *State) position(sub *Subscription, o *version) contract.Position {
 	s.follow(sub, x.State, s.announce(x.Plan, sub.Held, x.Now))
 	x.Earlier = s.earlierOf(sub)
 	x.Money = s.moneyFor(sub, x.Plan)
+	x.Debt = max(x.Money-s.balanceFor(sub, x.Plan), 0)
 	x.Facts = func(p *contract.Plan) *contract.Facts {
 		f := s.facts(sub, p)
 		if p.ID == o.ID {

@@ -357,11 +357,17 @@ func (t *Trial) charge(e *Event, c *contracted, list []contract.Charge, lang why
 			r.From, r.Until = time.Unix(x.From, 0).In(zone).Format(time.RFC3339), time.Unix(x.To, 0).In(zone).Format(time.RFC3339)
 			s.From, s.To = day(x.From), day(x.To)
 		}
+		s.Waived = x.Waived
+		for _, fee := range by.Recurring {
+			if fee.Name == x.Component && fee.InShares() && x.Kind == contract.Fee {
+				s.Share, s.Whole = true, fee.MonthlyPrice
+			}
+		}
 		if x.Part() {
 			r.Part = fmt.Sprintf("%d of %d days", x.Days, x.Of)
 			for j := range by.Recurring {
 				if by.Recurring[j].Name == x.Component {
-					s.Whole = by.Recurring[j].Price
+					s.Whole = by.Recurring[j].ListPrice()
 				}
 			}
 		}

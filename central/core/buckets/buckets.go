@@ -110,6 +110,7 @@ type State struct {
 	Respent int64
 
 	termsChanged bool // Rebalance must announce the home's lease
+	owedChanged  bool // since the state was loaded
 }
 
 // Unleased is what no region holds: credited − debited − ΣG + ΣX, and what was
@@ -199,7 +200,7 @@ func (s *State) Announce(l *Lease) (centralfeed.Change, error) {
 	row := feed.Lease{
 		Bucket: s.ID, Account: s.Account, Unit: s.Unit, Priority: s.Priority, ExpiresAt: s.ExpiresAt,
 		Epoch: l.Epoch, Granted: l.Totals.G, ReclaimTo: l.ReclaimTo, Allowance: s.Allowance, Period: s.Period,
-		CreditLimit: s.Terms.Total(), Postpaid: s.Terms.Postpaid, InSuspense: s.freeSuspense(),
+		CreditLimit: s.Terms.Total(), Postpaid: s.Terms.Postpaid, InSuspense: s.freeSuspense(), Debt: s.debt(),
 	}
 	if s.Terms.UsageOnly {
 		row.UsageLimit, row.FeesUncounted, row.FeesCleared = true, s.Fees.Uncounted, s.Fees.Cleared

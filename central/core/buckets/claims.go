@@ -128,7 +128,7 @@ func (s *State) Rebalance(homeEpoch uint64, at int64) (Outcome, error) {
 	// A region resumes a postpaid account that went over its limit when it gets a lease row.
 	debtChanged := len(out.Journals) > 0 || s.Fees.Charges != charges
 	backInLimit := s.Terms.Postpaid && debtChanged && s.OpenClaims() == s.OpenExcess()+s.withheld()
-	if home != nil && (s.termsChanged || backInLimit || s.InSuspense() && s.ID == CashID(s.Account)) {
+	if home != nil && (s.termsChanged || backInLimit || s.InSuspense() && s.ID == CashID(s.Account) || s.announcesDebt(debtChanged)) {
 		told[home] = true
 	}
 	spare := home != nil && home.enough() && len(told) == 0

@@ -15,7 +15,8 @@ const DebtSource = "debt/"
 // Reconcile sets Owed to the part of the account's receivable that no other claim covers. If that is negative, a debt
 // was reversed after it was paid: the bucket gets the money back, and the journal for that is returned.
 func (s *State) Reconcile(unclaimed, at int64) []journal.Journal {
-	s.Owed = min(max(unclaimed, 0), MaxTotal)
+	owed := min(max(unclaimed, 0), MaxTotal)
+	s.Owed, s.owedChanged = owed, s.owedChanged || owed != s.Owed
 	s.clearFees(s.Fees.Uncounted - s.Fees.Cleared - s.Owed)
 	refund := min(-unclaimed, MaxTotal-s.Credited)
 	if refund <= 0 {

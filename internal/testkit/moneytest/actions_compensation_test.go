@@ -11,6 +11,9 @@ func compensateOutage(t *turn) string {
 	if f := t.onlyFee(); f == nil || f.paid == nil || t.limit.tight || t.service.lapsed || t.service.paused {
 		return ""
 	}
+	if t.service.inDebt || t.service.plan.intoDebt != "" {
+		return ""
+	}
 	paid := t.service.fees[0].paid
 	first := max(t.recentDay(20), t.lastStep+1, paid.from+1, paid.unused().begin.day()+1)
 	if first >= t.today || paid.exact == 0 || t.chargedTwiceOn(paid) {

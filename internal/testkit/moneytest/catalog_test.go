@@ -21,6 +21,7 @@ type recurring struct {
 	months            int // 0 for a day
 	firstDay          int // of a calendar period; 0 for a fee by anniversary
 	arrears           bool
+	shares            bool // the price is for a month, and is taken daily
 	proration, cancel string
 }
 
@@ -43,6 +44,8 @@ type plan struct {
 	discount       *promotion
 	requires       *plan
 	parts          []part
+	intoDebt       string
+	whole          bool // a pause refunds nothing
 }
 
 func (p *plan) id() string { return p.name + "-" + strings.ToLower(p.currency.code) }
@@ -127,7 +130,7 @@ func randomPlans(dice *rand.Rand, c currency, first, last day) (all []*plan) {
 		p.limitVersions(dice, longestGap)
 		all = append(all, p)
 	}
-	return append(all, dailyPlans(c, (first+last)/2)...)
+	return slices.Concat(all, dailyPlans(c, (first+last)/2), waysPlans(c, (first+last)/2))
 }
 
 // limitVersions lets some plans have a grandfathered version, and some a version that expires.
@@ -196,6 +199,9 @@ func addOns(dice *rand.Rand, plans []*plan) (all []*plan) {
 }
 
 func (f *recurring) String() string {
+	if f.shares {
+		return fmt.Sprintf("name: %s, monthly_price: %s", f.name, f.price)
+	}
 	text := fmt.Sprintf("name: %s, price: %s, every: %s, proration: %s", f.name, f.price,
 		map[int]string{0: "day", 1: "month", 3: "quarter", 12: "year"}[f.months], f.proration)
 	if f.firstDay > 0 {
@@ -247,6 +253,9 @@ recurring: [%s]
 	}
 	if v.grandfathered {
 		text += "grandfathered: true\n"
+	}
+	if p.intoDebt != "" {
+		text += fmt.Sprintf("into_debt: %s\nwhole_periods: %t\n", p.intoDebt, p.whole)
 	}
 	if p.setUp > 0 {
 		text += fmt.Sprintf("one_time: [{name: set-up, price: %s, tax: %s}]\n", p.setUp, p.code)

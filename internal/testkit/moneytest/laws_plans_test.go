@@ -204,8 +204,12 @@ func (s *story) eachPlan(do func(plan int, equal bool)) {
 func (s *story) catalog() (files []string) {
 	s.eachPlan(func(plan int, equal bool) { files = append(files, s.planFile(plan, equal, false)) })
 	if s.does("add-on") {
-		field := []string{"requires", "requires_one_of"}[s.seed%2] // with one plan they mean the same
-		files = append(files, feePlan(s.id+"-tv", planKinds()[0].fees(whole))+field+": ["+s.planID(s.sold, false)+"]\n")
+		id := s.planID(s.sold, false)
+		needs := []string{"requires: [" + id + "]", "requires_one_of: [" + id + "]"}[s.seed%2] // with one plan they mean the same
+		if len(files) == 1 && s.seed%3 == 0 {                                                  // and so does its kind
+			needs = "requires_service: internet"
+		}
+		files = append(files, feePlan(s.id+"-tv", planKinds()[0].fees(whole))+needs+"\n")
 	}
 	return files
 }

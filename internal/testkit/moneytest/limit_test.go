@@ -170,6 +170,6 @@ func (c *client) compareAvailable(a *account) {
 // and reports list the part of one that exceeds the limit as a recurring fee.
 func (t *turn) plans() []*plan {
 	return slices.DeleteFunc(slices.Clone(t.world.plans[t.code]), func(p *plan) bool {
-		return t.limit.tight && p.setUp > 0 || t.prepaid && !p.suitsPrepaid()
+		return t.limit.tight && p.setUp > 0 || t.prepaid && !p.suitsPrepaid() || !t.prepaid && p.intoDebt == once
 	})
 }

@@ -41,10 +41,13 @@ func (s *service) lessPersonal(f *runningFee, price amount, days, of int64) amou
 			top, bottom, limited = top*amount(months*of), bottom*amount(charged), true
 		}
 		off := money.share(price, d.percent, 100, true)
+		if f.shares && price == f.ofDay(f.price, f.next) {
+			off = f.ofDay(money.share(f.price, d.percent, 100, true), f.next)
+		}
 		ownPlan := slices.ContainsFunc(f.plan.versions, func(v version) bool { return slices.Contains(v.fees, d.givenOn[0]) })
 		if limited && !ownPlan {
 			most := (2*top + bottom) / (2 * bottom) * money.coin
-			off = min(off, money.share(most, days, of, true))
+			off = min(off, money.share(f.ofDay(most, f.next), days, of, true))
 		}
 		return price - off
 	}

@@ -88,6 +88,9 @@ func (f *recurring) yearly() amount { return f.price * f.perYear() }
 func (f *recurring) daily() bool { return f != nil && f.months == 0 }
 
 func (f *recurring) perYear() amount {
+	if f.shares {
+		return 12
+	}
 	if f.daily() {
 		return 365
 	}
@@ -97,7 +100,7 @@ func (f *recurring) perYear() amount {
 // chargeFee charges a fee from where it stopped until the start of a day in the same period.
 func (s *service) chargeFee(f *runningFee, until instant) *charge {
 	first, next := f.period(f.next)
-	price, begin := f.price, f.dayStart(f.next)
+	price, begin := f.ofDay(f.price, f.next), f.dayStart(f.next)
 	days, of := int64(1), int64(1)
 	if f.proration != none || f.byDays || until < next {
 		days, of = f.days(begin, until), f.days(first, next)

@@ -1,9 +1,6 @@
 package moneytest
 
-import (
-	"cmp"
-	"slices"
-)
+import "slices"
 
 // A prepaid service pays all that is due at one instant, or lapses. It then starts again as soon as the money covers
 // the rest of the period: after a credit, or on the first day on which that rest is cheap enough.
@@ -33,13 +30,7 @@ func topUp(t *turn) string {
 }
 
 // money is what the region holds for a prepaid account.
-func (a *account) money() amount {
-	sum := a.balance
-	for _, c := range a.written {
-		sum -= c.exact
-	}
-	return max(sum, 0)
-}
+func (a *account) money() amount { return max(a.regionBalance(), 0) }
 
 // dueNow is what the service needs to run from now on.
 func (s *service) dueNow() amount {
@@ -48,7 +39,7 @@ func (s *service) dueNow() amount {
 		today := f.dayStart(s.owner.now)
 		first, next := f.period(today)
 		if !f.over && f.next <= s.owner.now {
-			fees += s.owner.share(f.price, f.days(today, next), f.days(first, next), true)
+			fees += s.owner.share(f.ofDay(f.price, today), f.days(today, next), f.days(first, next), true)
 		}
 	}
 	return max(fees-s.carried, 0) + s.plan.setUp*amount(count(s.setUpDue))
@@ -60,10 +51,8 @@ func (s *service) lapses() bool {
 		return false
 	}
 	was := s.lapsed
-	s.lapsed = s.dueNow() > s.owner.money()
-	if s.unpaidSince = cmp.Or(s.unpaidSince, s.owner.now); !s.lapsed {
-		s.unpaidSince, s.disturbed = 0, false
-	}
+	s.lapsed = s.waitsForMoney()
+	s.noteDebt()
 	if was && !s.lapsed {
 		s.restartFees()
 	}

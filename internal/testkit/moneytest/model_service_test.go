@@ -17,6 +17,7 @@ type service struct {
 	withheld  amount // of refunds; it is carried over once all fees are settled
 	paused    bool   // by a pause of its own, or with the plan that it requires
 	lapsed    bool   // for lack of prepaid money
+	inDebt    bool   // it is stopped, and its fees go on
 	pause     *pause // running or scheduled
 	waiting   *waitingChange
 	setUpDue  bool
@@ -215,13 +216,14 @@ func (s *service) renew() {
 			f.paid = s.chargeFee(f, next)
 		}
 	}
+	s.noteDebt()
 }
 
 // suspend settles each fee so that today is the first day that costs nothing.
 func (s *service) suspend() {
 	for _, f := range s.fees {
 		s.chargeUsedDays(f, s.owner.now)
-		if today := f.dayStart(s.owner.now); f.paid != nil && f.paid.end > today && f.paid.unused().value > 0 {
+		if today := f.dayStart(s.owner.now); f.paid != nil && f.paid.end > today && f.paid.unused().value > 0 && !s.plan.whole {
 			f.pausedSince = today
 		}
 	}
@@ -248,6 +250,7 @@ func (s *service) resume() {
 	}
 	s.carried, s.withheld = s.carried+s.withheld, 0
 	s.paused, s.lapsed = false, false
+	s.waiveRest()
 	if !s.lapses() {
 		s.restartFees()
 	}

@@ -78,9 +78,15 @@ func (s *service) discounted(f *runningFee, price amount) amount {
 		for range s.deal.periods + count(s.deal.extra && f.dayStart(f.next) != first) {
 			_, s.promoted[key] = f.period(s.promoted[key])
 		}
+		if f.shares {
+			s.promoted[key] = first.plusMonths(s.deal.periods)
+		}
 	}
 	if f.next >= s.promoted[key] {
 		return price
+	}
+	if f.shares {
+		return price - f.ofDay(f.price-s.less(f.price), f.next)
 	}
 	return s.less(price)
 }

@@ -70,12 +70,14 @@ func (b *batch) checkState(c *fault.Collector, r *Row) {
 
 // assumesPaid reports whether a row's running period counts as paid. The old system has charged it unless the row
 // says otherwise, by a paid_until or as suspended for an unpaid fee. The balance says nothing about that.
-func assumesPaid(r *Row) bool { return r.PaidUntil == "" && statusOf(r) != suspended }
+func assumesPaid(r *Row, o *tariff.Offering) bool {
+	return r.PaidUntil == "" && (statusOf(r) != suspended || o != nil && o.IntoDebt == tariff.DebtAlways)
+}
 
 // checkPaidTime refuses a new row whose paid time is neither given nor can be derived.
 func (b *batch) checkPaidTime(c *fault.Collector, r *Row) {
 	o := b.offerings[r.Offering]
-	if o == nil || !assumesPaid(r) {
+	if o == nil || !assumesPaid(r, o) {
 		return
 	}
 	since, _ := time.Parse(time.RFC3339, r.Since) // zero for an empty cell; checkFormats reports a bad one
@@ -91,7 +93,7 @@ func (b *batch) continueService(sub *accounts.Subscription, r *Row, a *account, 
 	o, now := b.offerings[r.Offering], time.UnixMicro(b.now)
 	sub.CutOver, sub.PaidUntil = now.Unix(), paidEnd(r, o)
 	hasFee := slices.ContainsFunc(o.Recurring, inAdvance)
-	if hasFee && assumesPaid(r) {
+	if hasFee && assumesPaid(r, o) {
 		sub.PaidUntil, _ = RunningPeriodEnd(o, sub.Since, now) // checkPaidTime has refused an unknown end
 		due := time.Unix(sub.PaidUntil, 0).In(zoneOf(o)).Format(time.DateOnly)
 		b.result.AssumedPaid++
@@ -100,6 +102,8 @@ func (b *batch) continueService(sub *accounts.Subscription, r *Row, a *account, 
 	switch state := statusOf(r); {
 	case state == suspended && hasFee && balance <= 0 && sub.PaidUntil <= sub.CutOver && !a.cash.Terms.Postpaid:
 		// Its unpaid fee stops it, and a payment resumes it.
+	case state == suspended && o.IntoDebt != "" && balance < 0 && !a.cash.Terms.Postpaid:
+		// Its debt stops it.
 	case state != active:
 		sub.Barred = true
 		b.result.Blocked++

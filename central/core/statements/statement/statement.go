@@ -184,6 +184,9 @@ func line(e *journal.Entry) (l Line, ok bool) {
 	case journal.KindRefund:
 		l.Kind, l.Text, l.Amount = LineRefund, e.Ref, amount
 	case journal.KindNotice:
+		if e.NotesDebt() {
+			return Line{}, false
+		}
 		l.Kind, l.Text = LineNotice, e.Ref+": "+e.Subscription
 	case journal.KindBorrowed:
 		l.Kind, l.Amount, l.Owed = LineBorrowed, amount, amount

@@ -14,6 +14,7 @@ import (
 	"meridian/central/office/customers/addons"
 	"meridian/central/office/customers/care/status"
 	"meridian/central/office/customers/timeline"
+	"meridian/central/office/platform/projection"
 	"meridian/internal/pure/contract/addon"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
@@ -192,7 +193,8 @@ func (f *overviewFacts) estimateSuspensions(out *status.Overview) {
 	for i := range f.services {
 		if x, s := &f.services[i], &out.Services[i]; !s.Live && !x.sub.Terminated {
 			byAccount[s.Account] = append(byAccount[s.Account], addon.Service{ID: s.ID, Offering: x.offering,
-				Stopped: slices.Contains(stops, s.Cause)})
+				Stopped: slices.Contains(stops, s.Cause) && x.known.Cause != projection.CauseInDebt,
+				Unpaid:  s.Cause == feed.BlockedUnpaid})
 			byID[s.ID] = s
 		}
 	}

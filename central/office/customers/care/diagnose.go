@@ -7,6 +7,7 @@ import (
 
 	"meridian/central/core/buckets"
 	"meridian/central/office/customers/care/status"
+	"meridian/central/office/platform/projection"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
@@ -36,7 +37,8 @@ func (f *overviewFacts) diagnose(now time.Time) status.Overview {
 			resuming[account.ID] += contract.Total(quote.Opening)
 			has[account.ID] = quote.Money
 		}
-		overLimit[account.ID] = overLimit[account.ID] || service.Cause == feed.BlockedOverLimit
+		inDebt := service.Cause == feed.BlockedUnpaid && x.offering != nil && x.offering.IntoDebt != ""
+		overLimit[account.ID] = overLimit[account.ID] || service.Cause == feed.BlockedOverLimit || inDebt
 		out.Services = append(out.Services, service)
 	}
 	f.estimateSuspensions(&out)
@@ -150,7 +152,7 @@ func (x *serviceFacts) diagnose(account *accountFacts, now time.Time) (status.Se
 		out.DownBps = standing.DownBps
 	}
 	if out.Cause == feed.BlockedUnpaid || out.State == status.Pending {
-		out.ToPay = unlessZero(account.funds.toPay(standing.Resume.Short))
+		out.ToPay = unlessZero(account.funds.on(x.offering).toPay(standing.Resume.Short))
 	}
 	return out, standing.Resume
 }
@@ -220,7 +222,7 @@ func (x *serviceFacts) estimatedStanding() *feed.Standing {
 		out.Blocked = feed.BlockedBarred
 	case x.known.Cause == "over_limit":
 		out.Blocked = feed.BlockedOverLimit
-	case x.known.Cause != "":
+	case x.known.Cause != "" && x.known.Cause != projection.CauseInDebt:
 		out.Blocked = feed.BlockedNoMoney
 	case x.known.Unpaid || x.estimate.Short > 0:
 		out.Blocked = feed.BlockedUnpaid

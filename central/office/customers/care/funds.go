@@ -8,6 +8,7 @@ import (
 	"meridian/central/core/buckets"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
+	"meridian/internal/pure/tariff"
 )
 
 // funds is an account's money as the centre knows it.
@@ -46,6 +47,14 @@ func (s *service) funds(ctx context.Context, tx store.Tx, account string, curren
 		out.debts += money.Amount(max(-free, 0))
 	}
 	return out, nil
+}
+
+// on returns the funds for a quote of a plan. If that charges into debt, its shortfall includes the debts already.
+func (f funds) on(plan *tariff.Offering) funds {
+	if plan != nil && plan.IntoDebt != "" {
+		f.debts = 0
+	}
+	return f
 }
 
 // toPay is the payment that makes up for a shortfall, in whole minor units.

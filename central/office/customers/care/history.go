@@ -50,7 +50,7 @@ type HistoryEntry struct {
 
 	Date      string `doc:"Of a warning: when the fee is due, or the new prices start." json:"date,omitempty"`
 	Threshold string `doc:"The name of the usage threshold that was crossed." json:"threshold,omitempty"`
-	Cause     string `doc:"Of a service that the credit limit stopped: over_limit or credit_used." json:"cause,omitempty"`
+	Cause     string `doc:"Of a service that the credit limit or a debt stopped: over_limit, credit_used or in_debt." json:"cause,omitempty"`
 
 	Object string `doc:"The id of the sales order, lead, ticket or mass change that the kind begins with." json:"object,omitempty"`
 	Number string `doc:"Its number." json:"number,omitempty"`

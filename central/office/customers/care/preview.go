@@ -49,6 +49,7 @@ type Preview struct {
 	Promotion  string             `doc:"The id of the promotion that comes with the sale." json:"promotion,omitempty"`
 
 	Short        bool     `doc:"The balance does not cover the charges." json:"short"`
+	IntoDebt     bool     `doc:"They are charged all the same." json:"into_debt,omitempty"`
 	NoUsageMoney bool     `doc:"The plan charges for usage, and no money is left for it." json:"no_usage_money"`
 	LimitNeeded  string   `doc:"Set if the account's fixed credit limit is too small: what the fees can reach." json:"limit_needed,omitempty" needs:"money:read"`
 	Warnings     []string `doc:"The same in sentences." json:"warnings,omitempty" needs:"money:read"`
@@ -95,7 +96,10 @@ func previewOf(q contract.Quote, from, to *tariff.Offering, f funds, sold string
 		out.Left = q.Left.String()
 		return out
 	}
-	out.ToPay = f.toPay(q.Short).String()
+	out.ToPay = f.on(to).toPay(q.Short).String()
+	if out.IntoDebt = q.IntoDebt && contract.Total(q.Opening) > 0; out.IntoDebt {
+		out.Warnings = append(out.Warnings, to.Name+" is charged all the same, and the account goes into debt")
+	}
 	out.Warnings = append(out.Warnings, fmt.Sprintf("the balance does not cover %s, which costs %s %s now: logins are refused until %s %s is paid",
 		to.Name, contract.Total(q.Opening), f.currency, out.ToPay, f.currency))
 	return out

@@ -31,7 +31,7 @@ type DiscountRequest struct {
 	Subscription string `json:"-" path:"id"`
 
 	Percent string `doc:"Off each recurring fee, as 12.5." form:"decimal" help:"{number} of percent off each fee" json:"percent,omitempty" maxLength:"20"`
-	Amount  string `doc:"Off each period of the plan's highest fee." form:"decimal" help:"{amount} off each period of the plan's highest fee" json:"amount,omitempty" maxLength:"30"`
+	Amount  string `doc:"Off each period of the plan's highest fee, or each month if that is taken daily." form:"decimal" help:"{amount} off each period of the plan's highest fee" json:"amount,omitempty" maxLength:"30"`
 	From    string `doc:"The first day on which a reduced fee may begin. The default is now." help:"first {day} on which a reduced fee may begin; the default is now" json:"from,omitempty"`
 	Until   string `doc:"The last such day, as 2027-06-30." help:"last {day} on which a reduced fee may begin" json:"until"`
 	Reason  string `doc:"Leave personal data out." help:"{text} for colleagues and the audit log" json:"reason" maxLength:"200"`

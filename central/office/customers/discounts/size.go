@@ -17,7 +17,7 @@ const secondsPerDay = 24 * 60 * 60
 // MonthlyFee is what a plan's fees cost in an average month.
 func MonthlyFee(plan *tariff.Offering) (sum money.Amount) {
 	for _, r := range plan.Recurring {
-		sum += contract.PerMonth(r.Price, r.Every)
+		sum += contract.MonthlyPrice(&r)
 	}
 	return sum
 }
@@ -37,8 +37,9 @@ func MonthlyOff(plan *tariff.Offering, d *contract.Discount) money.Amount {
 	if d.Follows() {
 		return min(MonthlyFee(plan), limit)
 	}
-	highest := slices.MaxFunc(plan.Recurring, func(a, b tariff.Recurring) int { return cmp.Compare(a.Price, b.Price) })
-	return contract.PerMonth(min(d.Amount, highest.Price), highest.Every)
+	byPrice := func(a, b tariff.Recurring) int { return cmp.Compare(a.ListPrice(), b.ListPrice()) }
+	highest := slices.MaxFunc(plan.Recurring, byPrice)
+	return contract.PerMonth(min(d.Amount, highest.ListPrice()), highest.Listed().Every)
 }
 
 // Large reports whether the last of a service's discounts takes more than half off for over three months. Earlier ones

@@ -213,7 +213,7 @@ func (p *Preview) sum(members []*member) error {
 
 func otherPeriods(plan, draft *tariff.Offering) bool {
 	return len(plan.Recurring) > 0 && slices.ContainsFunc(draft.Recurring, func(d tariff.Recurring) bool {
-		return !slices.ContainsFunc(plan.Recurring, func(p tariff.Recurring) bool { return p.Every == d.Every })
+		return !slices.ContainsFunc(plan.Recurring, func(p tariff.Recurring) bool { return p.Listed().Every == d.Listed().Every })
 	})
 }
 

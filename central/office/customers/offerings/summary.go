@@ -28,6 +28,9 @@ type Summary struct {
 	Usage      []Price     `doc:"Prices of usage beyond the allowances."                     json:"usage,omitempty"      needs:"money:read"`
 	Promotions []Promotion `doc:"Promotions that have not ended."                            json:"promotions,omitempty" needs:"money:read"`
 
+	IntoDebt     string `doc:"Which fees are charged although the balance lacks them." enum:"always,once" json:"into_debt,omitempty"`
+	WholePeriods bool   `doc:"A pause refunds nothing, and the rest of the period in which it ends is free." json:"whole_periods,omitempty"`
+
 	Parts []BundleShare `doc:"Of a bundle." json:"parts,omitempty"`
 
 	Term minterm.MinimumTerm `doc:"That a sale begins." json:"term,omitzero"`
@@ -51,6 +54,7 @@ type Fee struct {
 	Name  string `json:"name"`
 	Price string `doc:"A decimal in the offering's currency." json:"price"`
 	Every Every  `json:"every,omitzero"`
+	Daily bool   `doc:"The price is taken in daily shares." json:"daily,omitempty"`
 }
 
 // Allowance is volume, time, events or money that the plan includes.
@@ -91,9 +95,13 @@ func summarize(ctx context.Context, o *tariff.Offering, now time.Time) Summary {
 	s := Summary{
 		ID: o.ID, Version: o.Version, Name: naming.Of(ctx, o.Name, o.Names), Currency: string(o.Currency), Service: o.Service, ValidFrom: instant(o.ValidFrom),
 		DownBps: o.Profile.DownBps, UpBps: o.Profile.UpBps, Term: minterm.Of(o.Term),
+		IntoDebt: string(o.IntoDebt), WholePeriods: o.WholePeriods,
 	}
 	for _, r := range o.Recurring {
-		s.Fees = append(s.Fees, Fee{Name: naming.Of(ctx, r.Name, r.Names), Price: r.Price.String(), Every: everyOf(&r.Every)})
+		s.Fees = append(s.Fees, Fee{
+			Name: naming.Of(ctx, r.Name, r.Names), Price: r.ListPrice().String(), Every: everyOf(&r.Listed().Every),
+			Daily: r.InShares(),
+		})
 		for _, p := range r.Parts {
 			s.Parts = append(s.Parts, BundleShare{naming.Of(ctx, p.Name, p.Names), p.Percent.Text(), p.Without})
 		}

@@ -58,7 +58,11 @@ type part struct{ text, name string }
 
 func feeParts(ctx context.Context, s *Summary, fees []Fee) (out []part) {
 	for _, f := range fees {
-		out = append(out, part{phrase(ctx, web.Money(ctx, f.Price, s.Currency)+" "+f.Every.Text(ctx)), f.Name})
+		every := f.Every.Text(ctx)
+		if f.Daily {
+			every = web.T(ctx, "a month, taken daily")
+		}
+		out = append(out, part{phrase(ctx, web.Money(ctx, f.Price, s.Currency)+" "+every), f.Name})
 	}
 	return out
 }
@@ -137,6 +141,15 @@ func (s *Summary) Facts(ctx context.Context) (out []web.Fact) {
 		}
 	}
 	add(web.T(ctx, "Fee"), feeParts(ctx, s, s.Fees))
+	if s.IntoDebt != "" {
+		add(web.T(ctx, "If a prepaid balance lacks a fee"), []part{{text: web.T(ctx, map[tariff.DebtRule]string{
+			tariff.DebtAlways: web.Mark("Every fee is charged into debt"), tariff.DebtOnce: web.Mark("One fee is charged into debt"),
+		}[tariff.DebtRule(s.IntoDebt)])}})
+	}
+	if s.WholePeriods {
+		rule := web.T(ctx, "It refunds nothing, and the rest of the period in which it ends is free")
+		add(web.T(ctx, "A pause"), []part{{text: rule}})
+	}
 	for _, p := range s.Parts {
 		rule := web.T(ctx, "Ending it ends the whole bundle")
 		if p.Without != "" {

@@ -154,7 +154,8 @@ func (c *Catalog) Ceiling(id string, days int) (most money.Amount) {
 		for i := range o.Recurring {
 			fee := &o.Recurring[i]
 			renewals := 1 + days/max(shortest[fee.Every.Unit]*fee.Every.Count, 1)
-			sum += fee.Price * money.Amount(renewals)
+			february := fee.MonthlyPrice/28 + min(fee.MonthlyPrice, o.Currency.MinorUnit()) // has the highest daily shares
+			sum += max(fee.Price, february) * money.Amount(renewals)
 		}
 		most = max(most, sum)
 	}

@@ -71,7 +71,7 @@ func (l *Line) Horizon(renewals int) int64 {
 // NextFee returns the first bill after an instant that charges a new fee. Days that a pause has refunded and that
 // are charged again do not count. The bill is zero if there is none.
 func NextFee(bills []Bill, after int64) Bill {
-	isNew := func(s contract.Step) bool { return s.Kind == contract.Fee && !s.Resumed }
+	isNew := func(s contract.Step) bool { return s.Kind == contract.Fee && !s.Resumed && !s.Waived }
 	for _, b := range bills {
 		if b.At > after && b.Total >= 0 && slices.ContainsFunc(b.Steps, isNew) {
 			return b

@@ -65,7 +65,7 @@ func (l *Line) recoverContract() error {
 		state.Pause(min(over, l.stoppedSince()))
 	}
 	if from.Paused != 0 {
-		state.Interrupt(from.Paused)
+		plan.Interrupt(&state, from.Paused)
 	}
 	l.recovered = contract.Position{Plan: plan, State: &state, Barred: l.Barred, Now: l.now, Pauses: pauses}
 	if state.Activated == 0 && l.FirstDay != 0 && l.changed == 0 {
@@ -74,9 +74,9 @@ func (l *Line) recoverContract() error {
 	return err
 }
 
-func (l *Line) renew(available money.Amount) (err error) {
+func (l *Line) renew(available, debt money.Amount) (err error) {
 	x := l.recovered
-	x.Money, x.Facts = available, l.facts(nil)
+	x.Money, x.Debt, x.Facts = available, debt, l.facts(nil)
 	l.present, err = x.Renewed()
 	return err
 }

@@ -11,13 +11,18 @@ import (
 func ListPrices(o *tariff.Offering) (periods []tariff.Period, sums map[tariff.Period]money.Amount) {
 	sums = map[tariff.Period]money.Amount{}
 	for i := range o.Recurring {
-		fee := &o.Recurring[i]
+		fee := o.Recurring[i].Listed()
 		if !slices.Contains(periods, fee.Every) {
 			periods = append(periods, fee.Every)
 		}
 		sums[fee.Every] += fee.Price
 	}
 	return periods, sums
+}
+
+// TakenDaily reports whether all of a plan's list prices for a period are taken in daily shares.
+func TakenDaily(o *tariff.Offering, period tariff.Period) bool {
+	return !slices.ContainsFunc(o.Recurring, func(fee tariff.Recurring) bool { return fee.Every == period })
 }
 
 // UnpaidDays is how long a fee stays unpaid at most, with a monthly invoice that is due after two weeks.

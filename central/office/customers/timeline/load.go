@@ -303,17 +303,17 @@ func (l *loader) readLines(ctx context.Context) (map[string]*Line, error) {
 }
 
 // recoverContracts rebuilds the contracts. Where a fee is due that the ledger lacks, the balance decides whether the
-// region has charged it.
+// region has charged it. A plan that charges into debt always needs the balance.
 func (l *loader) recoverContracts(ctx context.Context, lines map[string]*Line) error {
 	var due []*Line
 	for _, line := range lines {
 		if err := line.recoverContract(); err != nil {
 			return err
 		}
-		if err := line.renew(0); err != nil {
+		if err := line.renew(0, 0); err != nil {
 			return err
 		}
-		if line.present.Unpaid {
+		if line.present.Unpaid || line.present.Plan.IntoDebt != "" {
 			due = append(due, line)
 		}
 	}
@@ -330,7 +330,7 @@ func (l *loader) recoverContracts(ctx context.Context, lines map[string]*Line) e
 		if b.UsageOnly { // fees do not use such a limit
 			b.Available = tariff.MaxPrice
 		}
-		if err := line.renew(b.Available); err != nil {
+		if err := line.renew(b.Available, b.Shortfall); err != nil {
 			return err
 		}
 		if !b.UsageOnly {

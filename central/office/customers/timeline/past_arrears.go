@@ -51,12 +51,12 @@ func (p *Period) keptInArrears(periods []*Period, at int64) (money.Amount, error
 func (p *Period) valueOfDays(days int64) (money.Amount, error) {
 	e := &p.entry
 	charged, of := cmp.Or(e.Days, p.days.Count(e.From, e.Until), 1), cmp.Or(e.Of, p.days.Length())
-	listed, err := p.Plan.Prorate(p.Fee.Price, charged, of)
+	listed, err := p.Plan.ListValue(p.Fee, e.From, charged, of)
 	if err != nil {
 		return 0, err
 	}
 	if listed == p.Value { // so that it is rounded once
-		return p.Plan.Prorate(p.Fee.Price, days, of)
+		return p.Plan.ListValue(p.Fee, e.From, days, of)
 	}
 	return p.Plan.Prorate(p.Value, days, charged)
 }

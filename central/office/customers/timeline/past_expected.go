@@ -20,7 +20,8 @@ func (p *Period) CutBookedAt() int64 { return p.entry.Cut.BookedAt }
 // Priced reports whether the period's price follows from a known version. The rest of a period after a pause does not.
 func (p *Period) Priced() bool {
 	known := p.entry.Version != 0 && p.entry.Version == p.Plan.Version
-	return known && !p.entry.Resumed && feeNamed(p.Plan.Offering, p.Component) != nil
+	waived := p.Plan.WholePeriods && p.entry.Paid+p.entry.Counted+p.entry.Off == 0
+	return known && !p.entry.Resumed && !waived && feeNamed(p.Plan.Offering, p.Component) != nil
 }
 
 func feeNamed(o *tariff.Offering, name string) *tariff.Recurring {
@@ -72,7 +73,9 @@ func (c *Catalog) Following(p *Period) (*Period, error) {
 	if e.Until <= from || sameFee(tariff.Held(c.Versions(held.ID), held.Version, e.Until), fee) == nil {
 		return nil, nil
 	}
-	e.Paid = fee.Price
+	if e.Paid, err = plan.ListValue(fee, from, 1, 1); err != nil {
+		return nil, err
+	}
 	if n := days.Count(from, e.Until); n < days.Length() && contract.Prorates(fee) {
 		e.Days, e.Of = n, days.Length()
 		if e.Paid, err = plan.Prorate(fee.Price, e.Days, e.Of); err != nil {

@@ -76,7 +76,7 @@ func DueBeforeAddOn(
 	services := []addon.Service{{ID: sold, Offering: addOn}}
 	for i := range subs {
 		if l := lines[subs[i].ID]; l != nil {
-			services = append(services, addon.Service{ID: l.ID, Offering: l.Held(), Stopped: l.lapsed})
+			services = append(services, addon.Service{ID: l.ID, Offering: l.Held(), Stopped: l.lapsed, Unpaid: l.lapsed})
 		}
 	}
 	waiting := addon.Suspended(services)

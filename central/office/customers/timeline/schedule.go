@@ -118,7 +118,8 @@ func (s *Schedule) at(at int64) (_ addon.Service, ok bool) {
 	for _, t := range s.tenures(s.orders) {
 		if t.Covers(at) {
 			o := t.Version(s.Catalog.versions[t.Offering], at)
-			return addon.Service{ID: s.ID, Offering: o, Stopped: barred || paused || s.lapsed}, true
+			ordered := barred || paused
+			return addon.Service{ID: s.ID, Offering: o, Stopped: ordered || s.lapsed, Unpaid: s.lapsed && !ordered}, true
 		}
 	}
 	return addon.Service{}, false

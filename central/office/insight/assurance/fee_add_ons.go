@@ -145,7 +145,8 @@ func (c *feeCheck) withoutPlan(h *history, f *verify.Fee, since *int64) func(end
 			free, over = orphan || refunds && state(start) == ended, true
 		case over || late > c.now || c.stateAt(h, late) == ended:
 		case now == stopped:
-			free = true
+			free = !f.Offering.WholePeriods
+		case f.Offering.IntoDebt == tariff.DebtAlways, f.Offering.WholePeriods:
 		default: // a renewal that is only on its way to the centre looks unpaid too
 			free = state(f.At) == unpaid && end <= c.now
 		}

@@ -41,7 +41,7 @@ func (s *scan) readPlans(ctx context.Context) error {
 func (p *plan) add(o *tariff.Offering) {
 	p.Offering, p.fee = *o, 0
 	for _, r := range o.Recurring {
-		p.fee += rounded(contract.PerMonth(r.Price, r.Every), o.Currency)
+		p.fee += rounded(contract.MonthlyPrice(&r), o.Currency)
 	}
 	p.prepaid = p.prepaid && slices.ContainsFunc(o.Recurring, func(r tariff.Recurring) bool { return r.Price > 0 && r.Due != tariff.Arrears })
 	for _, profile := range append([]tariff.NamedProfile{{Profile: o.Profile}}, o.Profiles...) {

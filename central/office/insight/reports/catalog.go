@@ -104,6 +104,7 @@ func texts(values []string) parameter { return parameter{"TEXT[]", append([]stri
 func monthlyFees(o *tariff.Offering, tax *runs.TaxSchedule, day time.Time) map[string]int64 {
 	fees := map[string]int64{"": 0}
 	for _, r := range o.BookedFees() {
+		r = *r.Listed()
 		net := r.Price - o.Currency.Round(money.Amount(tax.Included(o.ID, r.Tax, day).Included(int64(r.Price))))
 		fee := int64(o.Currency.Round(contract.PerMonth(net, r.Every)))
 		fees[r.Name] += fee

@@ -166,6 +166,9 @@ func (c *statusChanges) applyReply(r *statusRow, fee *feed.FeeStatus, at, now ti
 		c.end(r)
 	case fee.OverLimit:
 		c.cutOff(r, causeOverLimit, at, now)
+	case fee.InDebt: // the ledger will say when it resumes
+		r.Cause = CauseInDebt
+		c.setUnpaid(r, &at, at)
 	case fee.UnpaidSince != 0:
 		r.Cause = ""
 		c.setUnpaid(r, new(Instant(fee.UnpaidSince)), at)

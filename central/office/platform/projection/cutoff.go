@@ -17,6 +17,7 @@ import (
 const (
 	causeOverLimit  = "over_limit"  // a fee has exceeded the credit limit
 	causeCreditUsed = "credit_used" // nothing is left of the limit for usage
+	CauseInDebt     = "in_debt"     // the plan charges into debt, and the balance is negative
 )
 
 // cutOffRecheck is the longest wait between two checks of a service that its credit limit has stopped. The payment that

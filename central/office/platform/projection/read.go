@@ -164,7 +164,7 @@ type Status struct {
 	UnpaidSince  *time.Time `doc:"When that fee fell due." json:"unpaid_since,omitempty"`
 	PaidUntil    *time.Time `doc:"The end of the period that is paid in advance, if any." json:"paid_until,omitempty"`
 	AsOf         *time.Time `doc:"When the region last reported this. Absent until it has." json:"as_of,omitempty"`
-	Cause        string     `doc:"Set if the credit limit stops it: by a fee, or by usage." enum:"over_limit,credit_used" json:"cause,omitempty"`
+	Cause        string     `doc:"Set if its fees go on: a fee or usage has reached the credit limit, or the plan charges into debt." enum:"over_limit,credit_used,in_debt" json:"cause,omitempty"`
 }
 
 // Statuses returns the status of every given subscription, by id.

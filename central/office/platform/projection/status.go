@@ -160,7 +160,8 @@ type contractNote struct {
 }
 
 func (b *batch) noteContract(e *journal.Entry, t *terms) {
-	if e.Subscription == "" || !e.Kind.Fee() && e.Kind != journal.KindOrder && e.Kind != journal.KindBegun && e.Kind != journal.KindClosed {
+	notes := e.Kind == journal.KindOrder || e.Kind == journal.KindBegun || e.Kind == journal.KindClosed || e.NotesDebt()
+	if e.Subscription == "" || !e.Kind.Fee() && !notes {
 		return
 	}
 	n := contractNote{subscription: e.Subscription, at: earliest(time.UnixMicro(max(e.At, 0)), Instant(maxUnix)), kind: e.Kind, offering: e.Offering}

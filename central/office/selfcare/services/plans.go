@@ -65,6 +65,7 @@ type PlanPeriod struct {
 type PlanFee struct {
 	Amount string     `json:"amount"`
 	Every  PlanPeriod `json:"every"`
+	Daily  bool       `doc:"The amount is taken in daily shares." json:"daily,omitempty"`
 }
 
 // UsagePrice is the price of a quantity.
@@ -121,7 +122,7 @@ func (l *line) describe(o *tariff.Offering) ServicePlan {
 func feesOf(o *tariff.Offering) (fees []PlanFee) {
 	periods, sums := timeline.ListPrices(o)
 	for _, every := range periods {
-		fees = append(fees, PlanFee{Every: periodOf(&every), Amount: sums[every].String()})
+		fees = append(fees, PlanFee{Every: periodOf(&every), Amount: sums[every].String(), Daily: timeline.TakenDaily(o, every)})
 	}
 	return fees
 }

@@ -80,7 +80,13 @@ func feesText(ctx context.Context, fees []PlanFee, currency string) string {
 	if len(fees) == 0 {
 		return web.T(ctx, "No fixed fee")
 	}
-	return web.Join(ctx, db.Column(fees, func(f PlanFee) string { return per(ctx, web.Money(ctx, f.Amount, currency), f.Every) })...)
+	return web.Join(ctx, db.Column(fees, func(f PlanFee) string {
+		price := web.Money(ctx, f.Amount, currency)
+		if f.Daily {
+			return web.T(ctx, "{price} a month, taken daily", price)
+		}
+		return per(ctx, price, f.Every)
+	})...)
 }
 
 func usageText(ctx context.Context, p *ServicePlan) string {

@@ -17,6 +17,7 @@ import (
 	"meridian/central/office/customers/records"
 	"meridian/central/office/kit/change"
 	"meridian/central/office/kit/events"
+	"meridian/central/office/platform/projection"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
@@ -46,7 +47,7 @@ func topicOf(e *events.Event) *topic {
 		name = "invoice.credit_note"
 	case e.Kind == observe.OrderExecuted && e.Data["action"] == string(feed.ActionChange):
 		name = "plan.changed"
-	case e.Kind == events.ServiceSuspended && e.Data["cause"] != "":
+	case e.Kind == events.ServiceSuspended && e.Data["cause"] != "" && e.Data["cause"] != projection.CauseInDebt:
 		name = "service.limit_reached"
 	case e.Kind == events.PauseStarted && forDebt && !strings.HasPrefix(e.Data["pause"], "branch-"): // a takeover only continues it
 		name = string(events.ServiceSuspended)

@@ -224,6 +224,7 @@ func (l *loader) paidUntil(u *unit, sub *oldSubscription) int64 {
 func (l *loader) assumePaid(u *unit, sub *oldSubscription, out *imports.MigratedSubscription, o *tariff.Offering) {
 	extracted := l.pack.Branch.ExtractedAt
 	served := statusOf(&sub.Subscription) == "active" || statusOf(&sub.Subscription) == "blocked"
+	served = served || statusOf(&sub.Subscription) == statusSuspended && o.IntoDebt == tariff.DebtAlways
 	running := !sub.StartsAt.After(extracted) && (sub.EndsAt.IsZero() || sub.EndsAt.After(extracted))
 	if out.PaidUntil != 0 || !sub.PaidUntil.IsZero() || sub.Terms.Arrears || !served || !running {
 		return
@@ -281,13 +282,14 @@ func periodEnd(from time.Time, period string) time.Time {
 
 func fees(o *tariff.Offering) (sum money.Amount) {
 	for i := 0; o != nil && i < len(o.Recurring); i++ {
-		sum += o.Recurring[i].Price
+		sum += o.Recurring[i].ListPrice()
 	}
 	return sum
 }
 
 // credit converts an account's credit. In Meridian a lasting limit makes an account postpaid. The limit is on usage
-// only, so no fee uses it while the account pays on time. Credit with an end date becomes a promised payment.
+// only, so no fee uses it while the account pays on time, unless a plan charges into debt.
+// Credit with an end date becomes a promised payment.
 func (l *loader) credit(u *unit) buckets.Credit {
 	extracted := l.pack.Branch.ExtractedAt
 	switch {
@@ -305,7 +307,7 @@ func (l *loader) credit(u *unit) buckets.Credit {
 		}
 		return buckets.Credit{Promised: int64(u.CreditLimit)}
 	case u.CreditLimit != 0 && !u.Unlimited:
-		return buckets.Credit{Postpaid: true, UsageOnly: true, Limit: int64(u.CreditLimit)}
+		return buckets.Credit{Postpaid: true, UsageOnly: !l.chargesIntoDebt(u), Limit: int64(u.CreditLimit)}
 	}
 	var due, charged money.Amount
 	metered := false

@@ -50,6 +50,7 @@ func (l *loader) schedule(u *unit, sub *oldSubscription, out *imports.MigratedSu
 	case sub.StartsAt.After(now):
 		out.Barred, sub.Steps.UnbarAt = true, sub.StartsAt.Unix()
 	case sub.Steps.Pause:
+	case suspended && l.stoppedForDebt(u, o): // its region stops it, and goes on charging it
 	case suspended && !prepaidFee:
 		sub.Steps.Suspend = true
 		if u.Postpaid && u.Balance >= 0 {

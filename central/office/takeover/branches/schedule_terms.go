@@ -47,10 +47,10 @@ func (l *loader) scheduleDiscount(u *unit, sub *oldSubscription, paidUntil int64
 // reduced price, and Meridian rounds the reduction. So a percentage becomes an amount where the two differ.
 func fitDiscount(d *contract.Discount, o *tariff.Offering) bool {
 	if len(o.Recurring) > 1 {
-		covers := func(fee tariff.Recurring) bool { return fee.Price >= d.Amount }
+		covers := func(fee tariff.Recurring) bool { return fee.ListPrice() >= d.Amount }
 		return d.Amount == 0 || d.Percent == 0 && slices.ContainsFunc(o.Recurring, covers)
 	}
-	price, unit, rounding := o.Recurring[0].Price, o.Currency.MinorUnit(), o.Rounds()
+	price, unit, rounding := o.Recurring[0].ListPrice(), o.Currency.MinorUnit(), o.Rounds()
 	// Neither result exceeds the price, so neither overflows.
 	reduced, _ := money.MulDiv(int64(price), int64(tariff.Hundred-d.Percent), int64(tariff.Hundred), money.Floor)
 	unitsOff, _ := money.MulDiv(int64(price), int64(d.Percent), int64(tariff.Hundred)*int64(unit), rounding.Money())

@@ -201,7 +201,7 @@ func (r *liveReader) termsOf(ctx context.Context, tx store.Tx, id string) (liveT
 		price, _ := money.MulDiv(int64(fee.Price), s.Period, length(fee.Every),
 			money.HalfUp) // a published price is far from overflow
 		s.Price += money.Amount(price)
-		s.monthly += contract.PerMonth(fee.Price, fee.Every)
+		s.monthly += contract.MonthlyPrice(&fee)
 	}
 	s.List, s.Metered = s.Price, o.Metered()
 	s.AddOn, s.NoLogin, s.offering = o.IsAddOn(), !o.Access(), o

@@ -105,6 +105,8 @@ func feeText(ctx context.Context, fee status.Fee, price string) string {
 	months := map[tariff.PeriodUnit]int{tariff.Month: 1, tariff.Year: 12}[tariff.PeriodUnit(fee.Unit)] * fee.Count
 	days := map[tariff.PeriodUnit]int{tariff.Day: 1, tariff.Week: 7}[tariff.PeriodUnit(fee.Unit)] * fee.Count
 	switch {
+	case fee.Daily:
+		return web.T(ctx, "{price} a month, taken daily", price)
 	case months == 1:
 		return web.T(ctx, "{price} a month", price)
 	case months > 1:

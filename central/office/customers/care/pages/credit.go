@@ -14,6 +14,7 @@ import (
 	"meridian/central/office/customers/care/frame"
 	"meridian/central/office/kit/console"
 	"meridian/central/office/kit/events"
+	"meridian/central/office/platform/projection"
 	"meridian/internal/web"
 )
 
@@ -47,9 +48,13 @@ func creditEventText(ctx context.Context, e *care.HistoryEntry) string {
 	return web.T(ctx, "Changed to prepaid")
 }
 
-// cutOffText describes a service that the credit limit has stopped, or that has resumed after that.
+// cutOffText describes a service that a debt or the credit limit has stopped, or that has resumed after that.
 func cutOffText(ctx context.Context, e *care.HistoryEntry) string {
 	switch {
+	case e.Kind == string(events.ServiceResumed) && e.Cause == projection.CauseInDebt:
+		return web.T(ctx, "Service resumed: the debt is paid")
+	case e.Cause == projection.CauseInDebt:
+		return web.T(ctx, "Service stopped: the balance is negative")
 	case e.Kind == string(events.ServiceResumed):
 		return web.T(ctx, "Service resumed: the account is within its credit limit")
 	case e.Cause == "over_limit":

@@ -126,6 +126,7 @@ func Costs(r *console.Request, customer, account string, p *care.Preview) templ.
 		when(len(p.Plan.Parts) > 0, web.Notice(web.Info, "", bundles.Text(r, p.Plan.Parts))),
 		when(p.Short, web.Notice(web.Bad, web.T(r, "The balance does not cover this."),
 			web.T(r, "Logins will be refused until {amount} is paid.", web.Money(r, p.ToPay, p.Currency)), pay)),
+		when(p.IntoDebt, web.Notice(web.Warn, "", web.T(r, "The plan charges it all the same, so it becomes a debt."))),
 		limitNotice(r, customer, account, p),
 		when(p.NoUsageMoney,
 			web.Notice(web.Warn, "",

@@ -51,6 +51,8 @@ func priceOf(ctx context.Context, p status.Plan) (text string) {
 
 func feeText(ctx context.Context, fee status.Fee, price string) string {
 	switch {
+	case fee.Daily:
+		return web.T(ctx, "{price} a month, taken daily", price)
 	case fee.Unit == "month" && fee.Count == 1:
 		return web.T(ctx, "{price} a month", price)
 	case fee.Unit == "month" || fee.Unit == "year":

@@ -20,7 +20,7 @@ type BundlePart struct {
 func FeesOf(o *tariff.Offering) (out []Fee) {
 	periods, sums := timeline.ListPrices(o)
 	for _, p := range periods {
-		out = append(out, Fee{Amount: sums[p].String(), Unit: string(p.Unit), Count: p.Count})
+		out = append(out, Fee{Amount: sums[p].String(), Unit: string(p.Unit), Count: p.Count, Daily: timeline.TakenDaily(o, p)})
 	}
 	return out
 }

@@ -166,6 +166,7 @@ type Fee struct {
 	Amount string `json:"amount"`
 	Unit   string `doc:"The unit of the period, such as day or month." json:"unit"`
 	Count  int    `json:"count"`
+	Daily  bool   `doc:"The amount is taken in daily shares." json:"daily,omitempty"`
 }
 
 // Allowance is what is left of an included volume, time or count.

@@ -61,6 +61,7 @@ func termsOf(r *tariff.Recurring) *FeeTerms {
 	if r == nil {
 		return nil
 	}
+	r = r.Listed()
 	return &FeeTerms{Name: r.Name, Price: r.Price.String(), Count: r.Every.Count, Unit: string(r.Every.Unit)}
 }
 

@@ -176,9 +176,12 @@ func (b *batch) reductions(s *service, p *timeline.Period) []part {
 // priceFor returns what a fee would cost for a period of another.
 func priceFor(fee *tariff.Recurring, p *timeline.Period) money.Amount {
 	price := fee.Price
+	if fee.InShares() && p.Fee.InShares() {
+		price, _ = p.Plan.ListValue(fee, p.From.Unix(), 1, 1) // a published price cannot overflow
+	}
 	if fee.Every != p.Fee.Every {
 		const unit = 1000 * money.Micro
-		price = scaled(contract.PerMonth(fee.Price, fee.Every), unit, int64(contract.PerMonth(unit, p.Fee.Every)))
+		price = scaled(contract.MonthlyPrice(fee), unit, int64(contract.PerMonth(unit, p.Fee.Every)))
 	}
 	if days, of := p.Share(); of > 0 {
 		return scaled(price, days, of)

@@ -92,7 +92,10 @@ func dueFor(p *timeline.Period) (money.Amount, error) {
 
 func catalogPrice(p *timeline.Period) (money.Amount, error) {
 	if days, of := p.Share(); of > 0 {
-		return p.Plan.Prorate(p.Fee.Price, days, of)
+		return p.Plan.ListValue(p.Fee, p.From.Unix(), days, of)
+	}
+	if p.Fee.InShares() {
+		return p.Plan.ListValue(p.Fee, p.From.Unix(), 1, 1)
 	}
 	return p.Fee.Price, nil
 }

@@ -47,6 +47,7 @@ func plainWords() [][2]string {
 		{"has no rate", web.Mark("This tax code has no rate. Leave the field empty for the default tax.")},
 		{"list the offering's holidays", web.Mark("Enter the holidays below.")},
 		{"has nothing to refund", web.Mark("A fee that is charged at the end of the period has nothing to refund.")},
+		{"so it is always owed", web.Mark("This does not suit a fee that is charged at the end of the period.")},
 		{"a quantity from 1", web.Mark("Enter a number above zero.")},
 		{"allow at least one session", web.Mark("Enter a number above zero.")},
 		{"quota is in the main service", web.Mark("Add a price for the main service's data, or remove the data of the other service.")},

@@ -273,3 +273,27 @@ func TestARenamedExampleLosesItsIDAndTranslations(t *testing.T) {
 		t.Fatalf("%+v, %v", o, err)
 	}
 }
+
+func TestWaysOfCharging(t *testing.T) {
+	p := open(t, examples(t)["unlimited"])
+	p = p.submit("", "recurring[0].price", "310", "recurring[0].every", takenDaily, "into_debt", "always")
+	o, err := p.offering()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if fee := o.Recurring[0]; fee.MonthlyPrice.String() != "310.00" || o.IntoDebt != tariff.DebtAlways {
+		t.Errorf("the fee is %+v, and goes into debt %q", fee, o.IntoDebt)
+	}
+	p = p.submit("", "recurring[0].monthly_price", "")
+	_, err = p.offering()
+	if got := p.explained(err); !slices.Equal(got, []string{": Fill in this field."}) {
+		t.Errorf("without a price: %q", got)
+	}
+	o, err = p.submit("", "recurring[0].monthly_price", "70", "recurring[0].every", "week", "into_debt", "").offering()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if fee := o.Recurring[0]; fee.Price.String() != "70.00" || fee.Every.Unit != tariff.Week || o.IntoDebt != "" {
+		t.Errorf("the weekly fee is %+v, and goes into debt %q", fee, o.IntoDebt)
+	}
+}

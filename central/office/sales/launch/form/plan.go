@@ -90,9 +90,9 @@ func (f *Form) periods() (out []web.Option) {
 	return out
 }
 
-// period adds the inputs for how often a fee or an allowance recurs.
-func (f *Form) period(g *Group, p place, choices []web.Option) {
-	g.choice(p, "every", web.T(f.ctx, "Period"), choices).then(func() {
+// period adds the inputs for how often a fee or an allowance recurs. It returns that of the period.
+func (f *Form) period(g *Group, p place, choices []web.Option) *Input {
+	in := g.choice(p, "every", web.T(f.ctx, "Period"), choices).then(func() {
 		if every := p.text("every"); every == "" || every == "30 days" { // neither can follow the calendar
 			p.set("anchor", "")
 			p.set("day", "")
@@ -100,6 +100,7 @@ func (f *Form) period(g *Group, p place, choices []web.Option) {
 	})
 	g.choice(p, "anchor", web.T(f.ctx, "Periods start"),
 		options("anniversary", web.T(f.ctx, "On the day of activation"), "calendar", web.T(f.ctx, "With the calendar"))).more()
+	return in
 }
 
 func (f *Form) fees() {
@@ -107,14 +108,11 @@ func (f *Form) fees() {
 	s := f.section("fees", web.T(ctx, "Fees"), "")
 	for _, p := range f.top().each("recurring") {
 		g := s.group(f.title(p.node))
-		g.line(p, "price", web.T(ctx, "Fee"), f.money()).required()
-		f.period(g, p, f.periods())
+		f.feePrice(g, p)
 		f.named(g, p, web.T(ctx, "Name on the invoice"), charge)
-		g.line(p, "day", web.T(ctx, "First day of a calendar month"), decimal("")).moreIfEmpty()
-		g.choice(p, "proration", web.T(ctx, "A partial period costs"), options("none", web.T(ctx, "The whole fee"),
-			"actual-days", web.T(ctx, "By the day"), "fixed-30", web.T(ctx, "By the day, with 30 days in a month"))).more()
-		g.choice(p, "cancel", web.T(ctx, "Refund on cancellation"), options("none", web.T(ctx, "Nothing"),
-			"unused", web.T(ctx, "The unused part"), "full", web.T(ctx, "The whole fee"))).more()
+		if !inShares(p.node) {
+			f.partPeriods(g, p)
+		}
 		g.choice(p, "due", web.T(ctx, "Charged"), options("advance", web.T(ctx, "In advance"), "arrears",
 			web.T(ctx, "At the end of the period"))).more().then(func() {
 			if p.text("due") == "arrears" {
@@ -131,8 +129,21 @@ func (f *Form) fees() {
 		f.tax(g, p)
 		f.removable(g, p, charge)
 	}
+	if len(f.root.items("recurring")) > 0 || f.root.get("into_debt") != nil {
+		f.debt(s)
+	}
 	s.button("add fee", web.T(ctx, "Add a fee"), f.addFee)
 	s.button("add setup", web.T(ctx, "Add a setup fee"), func() { f.root.add("one_time", "name", f.fresh("setup fee"), "tax", f.taxCode()) })
+}
+
+// partPeriods adds the inputs for what a part of a fee's period costs.
+func (f *Form) partPeriods(g *Group, p place) {
+	ctx := f.ctx
+	g.line(p, "day", web.T(ctx, "First day of a calendar month"), decimal("")).moreIfEmpty()
+	g.choice(p, "proration", web.T(ctx, "A partial period costs"), options("none", web.T(ctx, "The whole fee"),
+		"actual-days", web.T(ctx, "By the day"), "fixed-30", web.T(ctx, "By the day, with 30 days in a month"))).more()
+	g.choice(p, "cancel", web.T(ctx, "Refund on cancellation"), options("none", web.T(ctx, "Nothing"),
+		"unused", web.T(ctx, "The unused part"), "full", web.T(ctx, "The whole fee"))).more()
 }
 
 // partners lists the shares of all charges. Choosing another charge moves a share.

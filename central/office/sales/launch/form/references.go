@@ -101,6 +101,7 @@ var notInID = regexp.MustCompile(`[^a-z0-9]+`)
 
 // complete adds the technical settings that a change has made necessary.
 func (f *Form) complete() {
+	f.dropPeriods()
 	if f.root.text("id") == "" {
 		f.root.set("id", plain().token(strings.Trim(notInID.ReplaceAllString(strings.ToLower(f.root.text("name")), "-"), "-")))
 	}

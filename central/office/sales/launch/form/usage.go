@@ -239,7 +239,7 @@ func (f *Form) allowances() {
 // addAllowance adds an allowance that renews with the first fee.
 func (f *Form) addAllowance(t traffic, name string) *node {
 	u, every, anchor := f.need(t), "month", "calendar"
-	if fees := f.root.items("recurring"); len(fees) > 0 {
+	if fees := f.root.items("recurring"); len(fees) > 0 && !inShares(fees[0]) {
 		every, anchor = cmp.Or(fees[0].text("every"), every), fees[0].text("anchor")
 	}
 	a := f.root.add("allowances", "name", f.fresh(name), "unit", string(t.unit), "every", sheet.Scalar(every), "anchor", plain().token(anchor))

@@ -110,7 +110,8 @@ func (e *engine) imagined(held *tariff.Offering) *tariff.Offering {
 	o := *held
 	o.Version, o.Recurring = o.Version+unpublished, slices.Clone(o.Recurring)
 	for i := range o.Recurring {
-		o.Recurring[i].Price = plusPercent(o.Recurring[i].Price, e.FeeChange, o.Currency.MinorUnit())
+		fee := &o.Recurring[i]
+		fee.SetListPrice(plusPercent(fee.ListPrice(), e.FeeChange, o.Currency.MinorUnit()))
 	}
 	return &o
 }

@@ -6,6 +6,7 @@ import (
 
 	"meridian/central/base/store"
 	"meridian/central/database/db"
+	"meridian/central/office/platform/projection"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/tariff"
 )
@@ -108,7 +109,7 @@ func (r *lineRow) line(findings []finding, orders []order) *line {
 		case f.Since == nil:
 			endOpen(l.lapses, f.At.UnixMicro())
 			endOpen(l.cutOffs, f.At.UnixMicro())
-		case f.Cause == "":
+		case f.Cause == "", f.Cause == projection.CauseInDebt:
 			l.lapses = append(l.lapses, span{f.Since.UnixMicro(), forever})
 		default:
 			l.cutOffs = append(l.cutOffs, span{f.Since.UnixMicro(), forever})

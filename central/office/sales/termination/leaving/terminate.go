@@ -26,7 +26,7 @@ import (
 // A paused service's status is not unpaid, and neither is that of an add-on that waits for its plan.
 const endable = ` FROM unpaid_spells AS u JOIN published.subscriptions AS s ON s.id = u.subscription
 	JOIN published.subscription_status AS t ON t.subscription = u.subscription
-	WHERE u.ended IS NULL AND u.began <= $1 AND s.created_at <= $1 AND t.unpaid AND t.cause = ''
+	WHERE u.ended IS NULL AND u.began <= $1 AND s.created_at <= $1 AND t.unpaid AND t.cause IN ('', 'in_debt')
 		AND NOT s.terminated AND NOT s.barred AND s.moving_to = ''
 		AND NOT EXISTS (SELECT 1 FROM published.payments AS p WHERE p.account = u.account AND p.at_us > $1)
 		AND NOT EXISTS (SELECT 1 FROM published.orders AS o WHERE o.account = u.account

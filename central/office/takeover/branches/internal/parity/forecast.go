@@ -44,11 +44,13 @@ type Funds struct {
 	PromisedUntil int64
 }
 
-func (f *Funds) at(t int64) money.Amount {
+func (f *Funds) at(t int64) money.Amount { return max(f.balance(t), 0) }
+
+func (f *Funds) balance(t int64) money.Amount {
 	if t < f.PromisedUntil {
-		return max(f.Lasting+f.Promised, 0)
+		return f.Lasting + f.Promised
 	}
-	return max(f.Lasting, 0)
+	return f.Lasting
 }
 
 // Forecaster keeps compiled offerings. The zero value is ready.
@@ -106,6 +108,10 @@ func (f *Forecaster) Forecast(now int64, funds Funds, services []Service) (err e
 		plan, err := f.catalog.Compile(s.Offering)
 		if err != nil {
 			return err
+		}
+		if plan.StopsAt(funds.balance(now)) {
+			s.stops = 1 // since before the cut-over
+			continue
 		}
 		sale := timeline.Sale{Plan: plan, At: max(now, s.StartsAt), Facts: contract.Facts{Discounts: s.Discounts}}
 		r := &running{Service: s, position: sale.TakenOver(s.PaidUntil)}
