@@ -130,8 +130,12 @@ func branchMappingCommand() *cobra.Command {
 		if err := writeBranchFile(out, func(w io.Writer) error { _, err := w.Write(found.Mapping.File()); return err }); err != nil {
 			return err
 		}
-		_, err = fmt.Fprintf(cmd.OutOrStdout(), "Wrote %s. Check its proposals. Open questions: %d%s\n", out,
+		text := fmt.Sprintf("Wrote %s. Check its proposals. Open questions: %d%s\n", out,
 			len(found.Questions), QuestionsOf(&found))
+		for _, name := range found.Mapping.LeftOut() {
+			text += "Left out: " + render.Text(name) + "\n"
+		}
+		_, err = io.WriteString(cmd.OutOrStdout(), text)
 		return err
 	}
 	return cmd

@@ -146,6 +146,7 @@ func (m *mapped) derive(row *tabular.Row) (err error) {
 	switch v := m.row.(type) {
 	case *Customer:
 		v.status, err = m.meaning(row, "status")
+		m.companyName(row, v)
 	case *Account:
 		v.Closed = v.Closed || m.stopped[v.Customer] == "closed"
 		for _, c := range m.layout["debt"] {
@@ -170,6 +171,20 @@ func (m *mapped) derive(row *tabular.Row) (err error) {
 		return m.direct(row, &v.Amount)
 	}
 	return err
+}
+
+// companyName makes a company of a customer who has such a name. The person's name then goes to the note.
+func (m *mapped) companyName(row *tabular.Row, c *Customer) {
+	for _, column := range m.layout["company_name"] {
+		name := row.Text(column.Header)
+		if name == "" {
+			continue
+		}
+		if c.Name != name {
+			c.Note = strings.TrimSpace(c.Name + "\n" + c.Note)
+		}
+		c.Name, c.Company = name, true
+	}
 }
 
 func (m *mapped) taxBasis(row *tabular.Row, p *Plan) error {

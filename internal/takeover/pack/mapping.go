@@ -91,7 +91,7 @@ func MappedTables() []string {
 
 // derivedFields exist only in a mapping. See mapped.derive.
 var derivedFields = map[string][]string{
-	"customers": {"status"}, "accounts": {"debt"}, "payments": {"direction"}, "charges": {"direction"},
+	"customers": {"status", "company_name"}, "accounts": {"debt"}, "payments": {"direction"}, "charges": {"direction"},
 	"plans": {"down_mbps", "up_mbps", "tax_included", "price_without_tax"}, "subscriptions": {"down_mbps", "up_mbps"},
 }
 
@@ -155,6 +155,22 @@ func (m *Mapping) Fields(table string) (fields []string) {
 		}
 	}
 	return fields
+}
+
+// LeftOut names the files and columns that are not read.
+func (m *Mapping) LeftOut() (names []string) {
+	for _, f := range m.Files {
+		if f.Table == Ignore {
+			names = append(names, f.File)
+			continue
+		}
+		for _, c := range f.Columns {
+			if c.Field == Ignore {
+				names = append(names, f.File+": "+c.Header)
+			}
+		}
+	}
+	return names
 }
 
 // HasOwnFields reports whether a table's columns can be the operator's own fields.

@@ -56,21 +56,23 @@ func guessTable(name string) string {
 // fieldWords are the usual headers of a field, in any table or in one. The name of a column of the subscriber import
 // stands for all its headers. A speed without a unit is never guessed.
 var fieldWords = map[string]string{
-	"customers.id":      "customerid clientid userid uid",
-	"customers.address": "street city zipcode postcode адрес улица город العنوان",
-	"customers.company": "category customertype kind",
-	"customers.number":  "accountid",
-	"accounts.id":       "accountid",
-	"plans.id":          "planid tariffid",
-	"subscriptions.id":  "serviceid subscriptionid",
-	"nas.address":       "ip iphost host ipaddress nasip nasname",
-	"invoices.number":   "invoicenumber",
+	"customers.id":           "customerid clientid userid uid",
+	"customers.address":      "street street1 street2 city zipcode postcode адрес улица город العنوان",
+	"customers.company":      "category customertype kind",
+	"customers.company_name": "organization organisation организация",
+	"customers.number":       "accountid customid",
+	"accounts.id":            "accountid",
+	"plans.id":               "planid tariffid",
+	"subscriptions.id":       "serviceid subscriptionid",
+	"nas.address":            "ip iphost host ipaddress nasip nasname",
+	"invoices.number":        "invoicenumber",
 
 	"name":         "firstname lastname surname title shortname фамилия название",
-	"email":        "emailaddress mail почта",
-	"tax_id":       "vatid vatnumber taxnumber инн",
+	"email":        "emails emailaddress mail почта",
+	"tax_id":       "companytaxid vatid vatnumber taxnumber инн",
+	"phone":        "phones",
 	"note":         "notes comment description комментарий примечание ملاحظات",
-	"since":        "dateadded created createdat registered startdate billingstartdate датаподключения",
+	"since":        "registrationdate dateadded created createdat registered startdate billingstartdate датаподключения",
 	"status":       "статус الحالة",
 	"customer":     "customerid clientid userid uid",
 	"account":      "accountid customerid clientid userid uid",
@@ -86,7 +88,7 @@ var fieldWords = map[string]string{
 	"down_mbps":    "downloadspeedmbps downloadmbps",
 	"up_mbps":      "uploadspeedmbps uploadmbps",
 	"plan":         "planid tariffid offering",
-	"login":        "servicelogin pppoelogin",
+	"login":        "servicelogin pppoelogin pppoeusername",
 	"password":     "servicepassword pppoepassword",
 	"ends_at":      "enddate billingenddate",
 	"paid_until":   "оплаченодо",
@@ -142,6 +144,7 @@ func guessField(table, header string, fields []string, taken map[string]bool) st
 	if key(header) == "netprice" { // it is an amount in most systems, and a flag in a package
 		return ""
 	}
+	header = strings.TrimSuffix(header, " (custom attribute)") // as UISP marks its own fields
 	for _, name := range []string{strings.ReplaceAll(header, "%", "percent"), header, tabular.SubscriberColumn(header)} {
 		if field := fieldNamed(table, name, fields, taken); field != "" {
 			return field

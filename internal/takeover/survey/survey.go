@@ -48,16 +48,15 @@ type file struct {
 }
 
 type column struct {
-	header  string
-	values  []string // the first different ones
-	matters bool
-	empty   []string // those of pack.UsualEmptyValues that it has
-	isNew   bool     // the earlier mapping lacks it, and it is not ignored
+	header string
+	values []string // the first different ones
+	empty  []string // those of pack.UsualEmptyValues that it has
+	isNew  bool     // the earlier mapping lacks it, and it is not ignored
 }
 
 func (f *file) read(headers []string, r *tabular.Reader) error {
 	for _, header := range headers {
-		f.columns = append(f.columns, column{header: header, matters: pack.MayMatter(header, r.Sample(header))})
+		f.columns = append(f.columns, column{header: header})
 	}
 	for row, err := range r.Rows() {
 		if err != nil || row.Line > maxRows {
@@ -205,7 +204,7 @@ func (f *file) propose(mapped *pack.MappedFile, fields []string) (questions []pa
 		if !known && fields != nil {
 			c.Field = guessField(mapped.Table, seen.header, fields, taken)
 			taken[c.Field], f.guessed = true, f.guessed || c.Field != ""
-			if c.Field == "" && !seen.matters {
+			if c.Field == "" && seen.holdsNothing() { // only a person may leave out a column that has data
 				c.Field = pack.Ignore
 			}
 			f.columns[i].isNew = c.Field != pack.Ignore
@@ -214,6 +213,9 @@ func (f *file) propose(mapped *pack.MappedFile, fields []string) (questions []pa
 	}
 	return questions
 }
+
+// holdsNothing reports whether a column is empty, or only numbers the rows of a table that needs no ids.
+func (c *column) holdsNothing() bool { return len(c.values) == 0 || key(c.header) == "id" }
 
 func (c *column) meanings(earlier pack.MappedColumn) map[string]string {
 	choices := pack.Choices(earlier.Field)

@@ -87,7 +87,7 @@ func TestAnUnknownSystemLoadsAsItIs(t *testing.T) {
 	defer p.Close()
 	m := settle(t, p, map[string]string{"Status=Blocked": "suspended", "Status=Inactive": "closed", "Status=Disabled": "closed",
 		"Billing type=Recurring": "yes", "Payment type=PayU": "card", "Type=Debit": "keep", "VAT": "ignore",
-		"Billing end date is": pack.LastCovered})
+		"Billing end date is": pack.LastCovered, "Portal login": "number", "Router": "ignore", "NAS IP": "ignore"})
 	if samples := fmt.Sprint(run(t, p, m).Samples); strings.Contains(samples, "haslo") || strings.Contains(samples, "secret") {
 		t.Errorf("the samples show a password: %s", samples)
 	}
@@ -117,6 +117,19 @@ func TestOneTableGivesCustomersAccountsAndServices(t *testing.T) {
 	wantRows(t, p, func(s pack.Subscription) []any { return []any{s.Account, s.Plan, s.Status} }, "[ann 7 active]", "[bob 7 closed]")
 	wantRows(t, p, func(p pack.Plan) []any { return []any{p.Price, p.DownKbps, p.NetPrice} }, "[69.00 2500 false]", "[50.00 10000 true]")
 	wantRows(t, p, func(c pack.Charge) []any { return []any{c.Amount} }, "[69.00]", "[-9.00]")
+}
+
+func TestAColumnWithValuesIsUsedOrAskedAbout(t *testing.T) {
+	p, _ := zipOf("clients.csv", "Id,First name,Last name,Company name,Street 1,City,Website,Fax,"+
+		"PPPoE Username (custom attribute),PPPoE Password (custom attribute)\n"+
+		"1,Ann,Lis,,Oak 1,Ely,,,ann,pw1\n2,Bob,Kot,Mill Ltd,Elm 2,Ely,mill.example,,mill,pw2\n")
+	m := settle(t, p, map[string]string{"Website": "ignore"})
+	if got, want := m.LeftOut(), []string{"clients.csv: Website", "clients.csv: Fax"}; !slices.Equal(got, want) {
+		t.Errorf("left out: %q, want %q", got, want)
+	}
+	wantRows(t, p, func(c pack.Customer) []any { return []any{c.Name, c.Company, c.Address, c.Note} },
+		"[Ann Lis false Oak 1, Ely ]", "[Mill Ltd true Elm 2, Ely Bob Kot]")
+	wantRows(t, p, func(s pack.Subscription) []any { return []any{s.Login, s.Password} }, "[ann pw1]", "[mill pw2]")
 }
 
 func TestTheNextExtractAsksOnlyAboutWhatHasChanged(t *testing.T) {

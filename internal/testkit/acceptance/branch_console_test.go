@@ -205,6 +205,7 @@ func (x *consoleTakeover) fromTables(ip string) {
 	x.b.Check("branch-tables")
 	for label, answer := range map[string]string{"Currency": "PLN", "Time zone": "Europe/Warsaw", "VAT": "ignore", "Type: Debit": "keep",
 		"Status: Blocked": "suspended", "Status: Inactive": "closed", "Status: Disabled": "closed",
+		"Portal login": "ignore", "Router": "ignore", "NAS IP": "ignore",
 		"Billing type: Recurring": "yes", "Payment type: PayU": "card", "The date in Billing end date is": "first_uncovered_day"} {
 		x.b.Fill(label, answer)
 	}

@@ -65,6 +65,7 @@ func mappingWords() map[string]string {
 		"group":            web.Mark("Group for waves"),
 		"price":            web.Mark("Price"),
 		"tax_included":     web.Mark("The price includes tax"),
+		"company_name":     web.Mark("Company name"),
 		"period":           web.Mark("Period of the fee"),
 		"down_kbps":        web.Mark("Download, kbit/s"),
 		"up_kbps":          web.Mark("Upload, kbit/s"),
