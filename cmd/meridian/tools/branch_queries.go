@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -15,15 +16,26 @@ import (
 )
 
 func branchQueriesCommand() *cobra.Command {
-	return &cobra.Command{
+	var system string
+	systems := strings.Join(extract.QuerySystems(), ", ")
+	cmd := &cobra.Command{
 		Use: "queries", Short: "Print a commented file of SQL queries, to extract from any database", Args: cobra.NoArgs,
-		Long:    "Adapt it to the old system's tables, and pass it to `branch extract --queries`. See docs/admin/migration-sources.md.",
-		Example: cli.Examples("branch queries"),
+		Long:    "Adapt it to the old system's tables, and pass it to `branch extract --queries`. See docs/admin/migration-queries.md.",
+		Example: cli.Examples("branch queries", "branch queries --system ubilling"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			_, err := io.WriteString(cmd.OutOrStdout(), extract.QueryTemplate)
+			text := extract.QueryTemplate
+			if system != "" {
+				text = extract.SystemQueries(system)
+			}
+			if text == "" {
+				return exitcode.Misuse("--system is %q, which is not read by queries: use one of %s", system, systems)
+			}
+			_, err := io.WriteString(cmd.OutOrStdout(), text)
 			return err
 		},
 	}
+	cmd.Flags().StringVar(&system, "system", "", "print the queries of the reader with this `name`: "+systems)
+	return cmd
 }
 
 func readQueriesFile(name string) (string, error) {

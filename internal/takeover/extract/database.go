@@ -259,3 +259,5 @@ func (x *extraction) names(table, key, name string) map[string]string {
 	}
 	return names
 }
+
+func ignoreRow([]sql.NullString) bool { return true }

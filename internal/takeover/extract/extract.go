@@ -26,15 +26,18 @@ import (
 // Options say what to read, and what the source does not know about itself.
 type Options struct {
 	System   string
-	Source   string // a mysql:// or postgres:// URL; for mikrotik, a file; for Queries, also files of tables
+	Source   string // a mysql:// or postgres:// URL; for mikrotik, a file; for queries, also files or an API's URL
 	Queries  string // the content of a file of queries, in place of System
 	Scratch  string // if NeedsScratch: the URL of an empty private PostgreSQL, as its superuser
-	Password string // of the database, unless the URL has it
+	Password string // of the database or the API key, unless the URL has it
 	Name     string
 	Currency string
 	Zone     string // of the source's local times
 	Encoding string // of text that is not UTF-8
 	Key      string // ABillS's secretkey
+	// DateOrder and Decimal settle the dates and amounts of input tables in files, as in tabular.Options.
+	DateOrder string
+	Decimal   string
 	// SwapSpeeds is for an ABillS whose octets_direction is server.
 	SwapSpeeds bool
 	// HistoryFrom is a date. Earlier sessions are left out, and earlier money is summed up in earlier_balance.
@@ -56,18 +59,20 @@ var ErrUnreachable = errors.New("cannot open the source")
 
 // Systems lists the readers.
 func Systems() []string {
-	return []string{"freeradius", "daloradius", "abills", "utm5", "phpnuxbill", "mikrotik"}
+	return append([]string{"freeradius", "daloradius", "abills", "utm5", "phpnuxbill", "mikrotik"}, QuerySystems()...)
 }
 
 // extraction is one run.
 type extraction struct {
 	Options
+	queryFile
 	zone    *time.Location
 	charset charset.Charset
 	from    time.Time
 	db      *database
-	queries map[string]query // by table
-	unclear []string         // columns of files; see unclearKind
+	words   map[string]bool // see queriesName
+	unclear []string        // columns of files; see unclearKind
+	unread  []string        // sentences that name the files and columns which no query reads
 	out     io.Writer
 	w       *pack.Writer
 	err     error
@@ -81,6 +86,9 @@ type extraction struct {
 	rounded  int
 	dust     big.Rat
 }
+
+// queryText returns the operator's file of queries, or else the system's own, if it has one.
+func (o Options) queryText() string { return cmp.Or(o.Queries, SystemQueries(o.System)) }
 
 // Validate checks the options without opening the source.
 func (o Options) Validate() error {
@@ -118,11 +126,18 @@ func (o Options) prepare() (*extraction, error) {
 	}
 	if o.Queries != "" {
 		x.System = queriesSystem
-		if x.queries, err = parseQueries(o.Queries); err != nil {
+	}
+	if o.queryText() != "" {
+		if x.queryFile, err = parseQueries(o.queryText()); err != nil {
 			return nil, fmt.Errorf("--queries: %w", err)
 		}
 	}
-	if o.NeedsScratch() {
+	if err := x.fileOptions().Options().Validate(); err != nil {
+		return nil, err
+	}
+	if o.readsAPI() {
+		_, err = newSplynxAPI(o)
+	} else if o.NeedsScratch() {
 		if _, err := os.Stat(o.Source); err != nil { // it would quote a mistyped URL with its password
 			return nil, errors.New("--from is neither a database URL nor a folder, ZIP file or workbook that can be read: correct it")
 		}
@@ -150,10 +165,13 @@ func Run(ctx context.Context, w io.Writer, o Options) (Summary, error) {
 		}
 		defer x.db.close()
 	}
-	map[string]func(*extraction){
+	read := map[string]func(*extraction){
 		"freeradius": readFreeRADIUS, "daloradius": readFreeRADIUS, "abills": readABillS, "utm5": readUTM5, "phpnuxbill": readNuxBill, "mikrotik": readMikroTik,
-		queriesSystem: readQueries,
-	}[x.System](x)
+	}[x.System]
+	if x.queries != nil {
+		read = readQueries
+	}
+	read(x)
 	defer x.w.Discard()
 	for _, n := range x.routers {
 		x.writeNAS(n)

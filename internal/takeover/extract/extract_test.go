@@ -172,6 +172,9 @@ func find[T pack.Row](t *testing.T, p *pack.Package, match func(T) bool) T {
 func TestReaders(t *testing.T) {
 	server := mariadbtest.Start(t)
 	t.Run("queries", func(t *testing.T) { queriesOverMySQL(t, server) })
+	t.Run("ubilling", func(t *testing.T) { readsUbilling(t, server) })
+	t.Run("settings of Stargazer", func(t *testing.T) { infersStargazersSettings(t, server) })
+	t.Run("floats", func(t *testing.T) { readsFloats(t, server) })
 	data, _ := generate(t, "package", true)
 	want := facts(t, open(t, data), "u000010")
 	const noBilling = "contact price balance history "

@@ -62,20 +62,24 @@ func FuzzValues(f *testing.F) {
 // Whatever the file, each query is a SELECT that stays the same when the file is written again.
 func FuzzQueryFile(f *testing.F) {
 	f.Add(QueryTemplate)
+	for _, system := range QuerySystems() {
+		f.Add(SystemQueries(system))
+	}
 	f.Add("\ufeff--TABLE : Customers\r\n/* a */ (select 1)\r-- table: accounts\n# b\nWITH\n-- table: subscriptions\nSELECT")
 	f.Fuzz(func(t *testing.T, file string) {
-		queries, err := parseQueries(file)
+		parsed, err := parseQueries(file)
 		if err != nil {
 			return
 		}
+		queries := parsed.queries
 		written := []byte("\ufeff")
 		for table, q := range queries {
 			written = fmt.Appendf(written, "-- table: %s\n%s\n", table, q.sql)
 		}
 		again, err := parseQueries(string(written))
 		for table, q := range queries {
-			if q.line < 1 || !selectStatement.MatchString(q.sql) || again[table].sql != q.sql {
-				t.Fatalf("%s: %+v became %+v, %v", table, q, again[table], err)
+			if q.line < 1 || !selectStatement.MatchString(q.sql) || again.queries[table].sql != q.sql {
+				t.Fatalf("%s: %+v became %+v, %v", table, q, again.queries[table], err)
 			}
 		}
 	})

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -25,6 +24,7 @@ type queryReader struct {
 
 func readQueries(x *extraction) {
 	r := &queryReader{extraction: x}
+	r.expandQueries()
 	r.setZone()
 	r.prepareMySQL()
 	runQuery(r, func(b pack.Branch) { r.branch = b })
@@ -37,7 +37,7 @@ func readQueries(x *extraction) {
 	copyQuery[pack.Access](r)
 	copyQuery[pack.NAS](r)
 	copyQuery[pack.Invoice](r)
-	runQuery(r, x.payment)
+	runQuery(r, r.namedPayment)
 	runQuery(r, x.charge)
 	runQuery(r, func(s pack.Session) {
 		if s.Stop.IsZero() || !s.Stop.Before(x.from) {
@@ -49,6 +49,10 @@ func readQueries(x *extraction) {
 	copyQuery[pack.BankAccount](r)
 	runQuery(r, x.problem)
 	x.explainUnclear()
+	for _, text := range x.unread {
+		x.changed(pack.Origin{}, "", "%s", text)
+		x.note("Left out: %s.", text)
+	}
 	for name, t := range x.db.tables {
 		if x.queriesName(name) {
 			x.noteEngine(t)
@@ -56,14 +60,20 @@ func readQueries(x *extraction) {
 	}
 }
 
+// namedPayment classifies a method that the query gives by the old system's name for it.
+func (r *queryReader) namedPayment(p pack.Payment) {
+	if p.Method != "" && !slices.Contains(pack.Choices("method"), strings.ToLower(p.Method)) {
+		r.classify(&p, p.Method, "")
+	}
+	r.payment(p)
+}
+
 // queriesName reports whether any query has a word, which is in lower case.
 func (x *extraction) queriesName(word string) bool {
-	for _, q := range x.queries {
-		if slices.Contains(strings.FieldsFunc(strings.ToLower(q.sql), notOfName), word) {
-			return true
-		}
+	if x.words == nil {
+		x.words = x.queryFile.allWords()
 	}
-	return false
+	return x.words[word]
 }
 
 // setZone makes SQL's date functions work in the branch's zone. MySQL knows zones only if they were loaded into it.
@@ -95,8 +105,7 @@ func runQuery[T pack.Row](r *queryReader, visit func(T)) {
 	if !has || r.err != nil {
 		return
 	}
-	statement := strings.ReplaceAll(q.sql, "{as_of}", strconv.FormatInt(r.At.Unix(), 10))
-	err := scanQuery(r, table, statement, visit)
+	err := scanQuery(r, table, q.sql, visit)
 	if err == nil {
 		err = r.db.checkWarnings()
 	}

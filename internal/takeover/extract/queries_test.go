@@ -45,6 +45,8 @@ func TestQueries(t *testing.T) {
 	t.Run("example", func(t *testing.T) { workedExample(t, scratch("")) })
 	t.Run("template", func(t *testing.T) { templateOverFiles(t, scratch) })
 	t.Run("thousands", func(t *testing.T) { thousandsInFiles(t, scratch) })
+	t.Run("uisp", func(t *testing.T) { readsUISP(t, scratch) })
+	t.Run("splynx", func(t *testing.T) { readsSplynx(t, scratch) })
 	t.Run("postgresql", func(t *testing.T) {
 		o := options("", scratch("SET TIME ZONE UTC;"+fmt.Sprintf(clientsTable, "float4", "timestamp", "timestamptz")))
 		queriesOverDatabase(t, o)

@@ -19,7 +19,8 @@ func (r *queryReader) prepareMySQL() {
 	if !r.db.mysql {
 		return
 	}
-	r.fail(r.db.scan("SET max_error_count = 65535", 0, nil))
+	r.fail(r.db.scan("SET sql_notes = 0", 0, nil))
+	_ = r.db.scan("SET max_error_count = 65535", 0, nil) // MySQL 8 allows it only to administrators, and keeps 1024
 	var charsets []string
 	for name, t := range r.db.tables {
 		for column, c := range t.columns {

@@ -20,8 +20,16 @@ import (
 	"meridian/internal/takeover/pack"
 )
 
-// NeedsScratch reports whether the source is files of tables, which Run loads into the database Scratch.
-func (o Options) NeedsScratch() bool { return o.Queries != "" && !strings.Contains(o.Source, "://") }
+// NeedsScratch reports whether the source is files of tables or an API, which Run loads into the database Scratch.
+func (o Options) NeedsScratch() bool {
+	files := o.Queries != "" && !strings.Contains(o.Source, "://")
+	return files || o.System == "uisp" || o.readsAPI()
+}
+
+// fileOptions says how the files of tables are written.
+func (o Options) fileOptions() *pack.Mapping {
+	return &pack.Mapping{Encoding: o.Encoding, DateOrder: o.DateOrder, Decimal: o.Decimal}
+}
 
 func notOfName(c rune) bool { return c != '_' && !unicode.IsLetter(c) && !unicode.IsDigit(c) }
 
@@ -41,31 +49,23 @@ func scratchName(file string) string {
 	return ""
 }
 
-// loadScratch loads the files that the queries name. It returns the URL of a user who can only read them.
+// loadScratch loads the tables that the queries name. It returns the URL of a user who can only read them.
 func (x *extraction) loadScratch(ctx context.Context) (string, error) {
 	source, err := sourceURL(x.Scratch)
 	if err != nil {
 		return "", errors.New("files of tables need a scratch database")
 	}
-	files, err := pack.OpenTables(x.Source)
-	if err != nil {
-		return "", err
-	}
-	defer func() { _ = files.Close() }() // they were only read
 	conn, err := pgx.Connect(ctx, x.Scratch)
 	if err != nil {
 		return "", fmt.Errorf("open the scratch database: %w", err)
 	}
 	defer func() { _ = conn.Close(ctx) }() // every statement has committed
-	for _, file := range files.Exported() {
-		name := scratchName(file)
-		if name != "" && !x.queriesName(name) {
-			x.note("No query reads %s, whose table would be %s.", file, name)
-		} else if name != "" {
-			if err := x.loadFile(ctx, conn, files, file); err != nil {
-				return "", fmt.Errorf("load %s: %w", file, err)
-			}
-		}
+	load := x.loadFiles
+	if x.readsAPI() {
+		load = x.loadAPI
+	}
+	if err := load(ctx, conn); err != nil {
+		return "", err
 	}
 	user, password := "reader_"+strings.ToLower(rand.Text()), rand.Text()
 	_, err = conn.Exec(ctx, fmt.Sprintf(
@@ -77,8 +77,33 @@ func (x *extraction) loadScratch(ctx context.Context) (string, error) {
 	return source.String(), nil
 }
 
+func (x *extraction) loadFiles(ctx context.Context, conn *pgx.Conn) error {
+	files, err := pack.OpenTables(x.Source)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = files.Close() }() // they were only read
+	others, err := x.loadInputFiles(ctx, conn, files)
+	if err != nil {
+		return err
+	}
+	for _, file := range others {
+		switch name := scratchName(file); {
+		case x.queriesName(name) && !x.isInput(name):
+			if err := x.loadFile(ctx, conn, files, file); err != nil {
+				return fmt.Errorf("load %s: %w", file, err)
+			}
+		case x.inputs != nil:
+			x.unread = append(x.unread, "the file "+file+" is not read, since its columns fit no input table")
+		default:
+			x.note("No query reads %s, whose table would be %s.", file, name)
+		}
+	}
+	return nil
+}
+
 func (x *extraction) loadFile(ctx context.Context, conn *pgx.Conn, files *pack.Package, file string) error {
-	return files.Explore(ctx, file, &pack.Mapping{Encoding: x.Encoding}, func(headers []string, r *tabular.Reader) error {
+	return files.Explore(ctx, file, x.fileOptions(), func(headers []string, r *tabular.Reader) error {
 		t := scratchTable{name: pgx.Identifier{scratchName(file)}, headers: headers, kinds: make([]string, len(headers))}
 		err := t.load(ctx, conn, r)
 		for i, kind := range t.kinds {

@@ -1,4 +1,5 @@
--- Queries for `meridian branch extract --queries FILE`. docs/admin/migration-sources.md describes every column.
+-- Queries for `meridian branch extract --queries FILE`. docs/admin/migration-sources.md describes every column,
+-- and docs/admin/migration-queries.md the rest.
 --
 -- Each heading below is followed by one SELECT in the source's own SQL, or in PostgreSQL's for files of tables.
 -- Replace the invented names before AS and after FROM, and delete what the old system does not have.

@@ -67,7 +67,9 @@ func firstMatch(name, otherwise string, pairs ...string) string {
 
 // methodOf classifies a payment method by the name that the site gave it. It is empty for an unknown one.
 func methodOf(name string) string {
-	return firstMatch(name, "", "bonus", "bonus", "бонус", "bonus", "correct", "adjustment", "adjust", "adjustment", "коррект", "adjustment",
+	return firstMatch(name, "", "cashback", "bonus", "cashless", "bank", "безготів", "bank", "готів", "cash",
+		"кориг", "adjustment", "термин", "other", "термін", "other", "paypal", "other", "custom", "other",
+		"bonus", "bonus", "бонус", "bonus", "correct", "adjustment", "adjust", "adjustment", "коррект", "adjustment",
 		"перерасч", "adjustment", "card", "card", "карт", "card", "bank", "bank", "wire", "bank", "банк", "bank",
 		"безнал", "bank", "cash", "cash", "налич", "cash",
 		"check", "other", "cheque", "other", "deposit", "other", "voucher", "other", "other", "other")
