@@ -19,11 +19,13 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	limits "meridian/internal/format/bounded"
 )
 
 const (
-	apiPageRows    = 2000
-	maxAPIResponse = 256 << 20 // bytes
+	apiPageRows    = 500      // of up to 100 fields, within limits.MaxJSONValues
+	maxAPIResponse = 64 << 20 // bytes
 	apiTimeout     = 5 * time.Minute
 	// eachCustomer in an input's path stands for each id of the input table customers.
 	eachCustomer = "{customer}"
@@ -97,12 +99,24 @@ func (api *splynxAPI) get(ctx context.Context, path string, query url.Values, re
 	default:
 		return fmt.Errorf("the server responds with status %d: check --from, and try again", response.StatusCode)
 	}
-	decoder := json.NewDecoder(io.LimitReader(response.Body, maxAPIResponse))
-	decoder.UseNumber()
-	if err := decoder.Decode(result); err != nil {
+	if err := decodeResponse(response.Body, result); err != nil {
 		return fmt.Errorf("the response is not the expected JSON (%w): check that --from is Splynx", err)
 	}
 	return nil
+}
+
+// decodeResponse keeps numbers as they are written, so that no amount passes through a float.
+func decodeResponse(body io.Reader, result any) error {
+	data, err := io.ReadAll(io.LimitReader(body, maxAPIResponse))
+	if err != nil {
+		return err
+	}
+	decoder, err := limits.JSONDecoder(data)
+	if err != nil {
+		return err
+	}
+	decoder.UseNumber()
+	return decoder.Decode(result)
 }
 
 // pages returns a function that gets the next part of a list, and nothing at its end. A server may send fewer rows than

@@ -87,7 +87,7 @@ func (x *extraction) expandQueries() {
 	for table, q := range x.queries {
 		q.sql = x.expand(q.sql, values)
 		if with != nil {
-			q.sql = "WITH " + strings.Join(with, ",\n") + "\nSELECT * FROM " + subquery(q.sql) + " result"
+			q.sql = "WITH " + strings.Join(with, ",\n") + ",\nresult AS " + subquery(q.sql) + " TABLE result"
 		}
 		x.queries[table] = q
 	}

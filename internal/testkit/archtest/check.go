@@ -260,6 +260,9 @@ func inSQLHome(dir string) bool {
 }
 
 func (c *checker) sqlFile(f *file) {
+	if path.Dir(f.path) == "internal/takeover/extract/systems" {
+		return // these run on other systems' databases and exports, never on the centre's
+	}
 	if !inSQLHome(path.Dir(f.path)) {
 		c.report(f.path, "sql", "SQL lives in central/database/cockroach")
 	}
