@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// Chart is data for BarChart and LineChart. Values are not negative. They only place marks: an exact amount
-// belongs in Series.Texts.
+// Chart is data for BarChart and LineChart. Only lines can have negative values. Values only place marks: an
+// exact amount belongs in Series.Texts.
 type Chart struct {
 	Title  string   // for screen readers; put the chart in a Card for a visible title
 	Axis   string   // what the labels are, such as "Day"
@@ -38,18 +38,20 @@ type bar struct {
 
 type tick struct{ x, anchor, text string }
 
-func (s Series) at(i int) float64 {
+func (s Series) at(i int) float64 { return max(s.signed(i), 0) }
+
+func (s Series) signed(i int) float64 {
 	if i >= len(s.Values) || math.IsNaN(s.Values[i]) || math.IsInf(s.Values[i], 0) {
 		return 0
 	}
-	return max(s.Values[i], 0)
+	return s.Values[i]
 }
 
 func (s Series) text(ctx context.Context, i int) string {
 	if i < len(s.Texts) {
 		return s.Texts[i]
 	}
-	return Decimal(ctx, coordinate(s.at(i)))
+	return Decimal(ctx, coordinate(s.signed(i)))
 }
 
 func coordinate(v float64) string { return strconv.FormatFloat(math.Round(v*100)/100, 'f', -1, 64) }
@@ -68,7 +70,7 @@ func (c Chart) top(stacked bool) float64 {
 		sum := 0.0
 		for _, s := range c.Series {
 			if !stacked {
-				sum = 0
+				sum = max(-s.signed(i), 0)
 			}
 			sum += s.at(i)
 			highest = max(highest, sum)
@@ -86,9 +88,21 @@ func (c Chart) top(stacked bool) float64 {
 	return 10 * power
 }
 
+// bottom returns the value at the foot of the plot. With negative values, zero is in the middle.
+func (c Chart) bottom(stacked bool) float64 {
+	negative := func(s Series) bool { return slices.ContainsFunc(s.Values, func(v float64) bool { return v < 0 }) }
+	if stacked || !slices.ContainsFunc(c.Series, negative) {
+		return 0
+	}
+	return -c.top(false)
+}
+
 func (c Chart) scale(ctx context.Context, stacked bool) []string {
-	top := c.top(stacked)
+	top, bottom := c.top(stacked), c.bottom(stacked)
 	label := func(v float64) string { return Decimal(ctx, strconv.FormatFloat(v, 'f', -1, 32)) }
+	if bottom < 0 {
+		return []string{label(top), "0", label(bottom)}
+	}
 	return []string{label(top), label(top / 2), "0"}
 }
 
@@ -112,12 +126,12 @@ func (c Chart) bars(ctx context.Context) []bar {
 
 func (c Chart) points(s Series) string {
 	var b strings.Builder
-	top := c.top(false)
+	top, bottom := c.top(false), c.bottom(false)
 	for i := range c.Labels {
 		if i < len(s.Values) && math.IsNaN(s.Values[i]) { // it has no figure
 			continue
 		}
-		fmt.Fprintf(&b, "%s,%s ", coordinate(c.centre(i)), coordinate(plotSize-s.at(i)/top*plotSize))
+		fmt.Fprintf(&b, "%s,%s ", coordinate(c.centre(i)), coordinate((top-s.signed(i))/(top-bottom)*plotSize))
 	}
 	return b.String()
 }

@@ -27,7 +27,7 @@ func (c *ctl) branch() *cobra.Command {
 		"\"meridian branch extract\" makes the package to upload. See docs/admin/migration.md."
 	cmd.AddCommand(
 		c.branchList("plans", "List the old plans and their offerings",
-			"key id name price period in_arrears down_kbps subscriptions offering"),
+			"key id name price period in_arrears way fits down_kbps subscriptions offering"),
 		c.branchList("duplicates", "List the customers who may be duplicates", "key name other_name existing matched_by decision"),
 		c.branchOutcomes(), c.branchMapping(), c.branchShadow(), c.branchStatement(), c.branchRegion(), c.branchDelete(),
 		c.branchList("collisions", "List the logins and contract numbers that are already taken",
@@ -37,7 +37,8 @@ func (c *ctl) branch() *cobra.Command {
 			"key cause login old new nas reason sources waiver", "cause"),
 		c.branchList("changes", "List the old system's open changes to accounts that have moved", "source kind message value until remedy", "only"),
 		c.branchList("bars", "List the bars that stand for a pause or an end", "source subscription message value remedy", "only"),
-		c.branchList("accounts", "Compare each account of a run with the old system", "source number class old new note", "class"),
+		c.branchList("accounts", "Compare each account of a run with the old system",
+			"source number class old new months note key", "class", "cause"),
 		c.branchList("bills", "List each account's next three bills beside its last old one",
 			"source number last_day last_total next cause", "cause"),
 		c.branchList("problems", "List the rows that a run could not carry over", "severity row account message remedy", "severity"))

@@ -106,6 +106,9 @@ func (c *ctl) printBranchRun(cmd *cobra.Command, b branchclient.Client, run bran
 		}
 		fmt.Fprintf(&out, row, t.Name, t.Old, t.New, t.OldAmount, t.NewAmount)
 	}
+	if result.Replay != nil {
+		writeReplay(&out, run.Branch, result.Replay)
+	}
 	for _, note := range result.Notes {
 		fmt.Fprintf(&out, "Note: %s\n", render.Text(note))
 	}
@@ -125,6 +128,21 @@ func (c *ctl) printBranchRun(cmd *cobra.Command, b branchclient.Client, run bran
 		err = b.Get(cmd.Context(), "/access", &found)
 	}
 	return cmp.Or(err, unexplainedAccess(&found))
+}
+
+func writeReplay(out *strings.Builder, branch string, found *branches.Replay) {
+	fmt.Fprintf(out, "\nMonths compared since %s, over all accounts: %d\n", found.From, found.Months)
+	for i, c := range found.Causes {
+		if i == 0 {
+			out.WriteString("\nCAUSE\tACCOUNTS\tWAIVED\tDIFFERENCE\n")
+		}
+		fmt.Fprintf(out, "%s\t%d\t%d\t%s. %s\n", c.Cause, c.Accounts, c.Accepted, c.Title, c.Fix)
+	}
+	for _, p := range found.Ways {
+		fmt.Fprintf(out, "\nPlan %s is charged as %s, but %s fits better. More accounts agree then: %d\n",
+			render.Text(p.Name), p.Present, p.Way, p.Accounts)
+		fmt.Fprintf(out, "  meridian ctl branch map %s --way %s=%s\n", branch, p.Plan, p.Way)
+	}
 }
 
 // printBranchResult prints value for a program, or text with aligned tabs for a person.
@@ -173,8 +191,8 @@ func (c *ctl) adviseBranch(cmd *cobra.Command, b branchclient.Client) error {
 		nextstep.Access: {"fix or waive each group of access differences", "access BRANCH",
 			"differences BRANCH --cause CAUSE", "waive BRANCH CAUSE --reason TEXT"},
 		nextstep.Parallel: {"agree on the thresholds, and compare the charges", "settings BRANCH", "parallel BRANCH"},
-		nextstep.Differences: {"correct the causes of the no-go and repeat the parallel run, or override it",
-			"accounts BRANCH --step parallel --class unexplained", "wave BRANCH --count 50 --override REASON"},
+		nextstep.Differences: {"correct the causes of the no-go and repeat the parallel run, or waive them",
+			"accounts BRANCH --step parallel --cause CAUSE", "waive BRANCH CAUSE --reason TEXT"},
 		nextstep.Pilot: {"move a pilot group", "wave BRANCH --name Pilot --count 50"},
 		nextstep.Wave:  {"upload a new extract if this one is old, and move more accounts", "wave BRANCH --group GROUP", "wave BRANCH --rest"},
 		nextstep.Finished: {"all accounts have moved; when the old system is switched off, upload a last extract to book its late payments",

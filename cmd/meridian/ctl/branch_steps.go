@@ -65,54 +65,69 @@ func (c *ctl) branchSettings() *cobra.Command {
 }
 
 func (c *ctl) branchMap() *cobra.Command {
-	var pairs []string
+	var pairs, ways []string
 	var grandfather bool
 	cmd := c.onBranch("map BRANCH", "Step 2: find the old plans, duplicates and login collisions, and map the plans",
 		"--plan 3=fibre-100 --grandfather", func(cmd *cobra.Command, b branchclient.Client, _ []string) error {
-			var plans []branches.MapRequest
-			for _, pair := range pairs {
-				at := strings.LastIndex(pair, "=")
-				if at < 0 {
-					return exitcode.Misuse("--plan is %q: write KEY=OFFERING, with a key from meridian ctl branch plans", pair)
+			for _, pair := range slices.Concat(pairs, ways) {
+				if !strings.Contains(pair, "=") {
+					return exitcode.Misuse("%q lacks =: write KEY=OFFERING after --plan and KEY=WAY after --way, "+
+						"with a key from meridian ctl branch plans", pair)
 				}
-				plans = append(plans, branches.MapRequest{Plan: pair[:at], Offering: pair[at+1:]})
 			}
 			var branch branches.Branch
 			err := b.Get(cmd.Context(), "", &branch)
 			run := nextstep.Latest(&branch, branches.KindMap)
 			current := run.State == branches.Done && branch.Package != nil && run.Package == branch.Package.Number
-			if err == nil && (!current || len(plans) == 0 && !grandfather) {
+			if err == nil && (!current || len(pairs)+len(ways) == 0 && !grandfather) {
 				run, err = b.Run(cmd.Context(), "/maps", nil)
 			}
 			if err == nil {
-				err = mapBranchPlans(cmd, b, plans, grandfather)
+				err = mapBranchPlans(cmd, b, pairs, ways, grandfather)
 			}
 			return c.printBranchRun(cmd, b, run, err)
 		})
 	cmd.Flags().StringArrayVar(&pairs, "plan", nil,
 		"move an old plan's subscribers to an offering, as `KEY=OFFERING`; the plan's id also serves as KEY; may be repeated")
+	cmd.Flags().StringArrayVar(&ways, "way", nil,
+		"keep an old plan's price with another way of charging, as `KEY=WAY`; may be repeated")
 	cmd.Flags().BoolVar(&grandfather, "grandfather", false, "publish an offering with the old price for each plan that is not mapped")
 	return cmd
 }
 
-func mapBranchPlans(cmd *cobra.Command, b branchclient.Client, plans []branches.MapRequest, grandfather bool) error {
+func mapBranchPlans(cmd *cobra.Command, b branchclient.Client, pairs, ways []string, grandfather bool) error {
 	var known struct{ Items []branches.Plan }
 	if err := b.Get(cmd.Context(), "/plans?limit=1000", &known); err != nil {
 		return err
 	}
-	for _, in := range plans {
-		if i := slices.IndexFunc(known.Items, func(p branches.Plan) bool { return p.ID == in.Plan && !p.Variant }); i >= 0 {
-			in.Plan = known.Items[i].Key
+	split := func(pair string) (key, value string) {
+		at := strings.LastIndex(pair, "=")
+		if i := slices.IndexFunc(known.Items, func(p branches.Plan) bool { return p.ID == pair[:at] && !p.Variant }); i >= 0 {
+			return known.Items[i].Key, pair[at+1:]
 		}
-		if err := b.Post(cmd.Context(), "/plans", in, nil); err != nil {
+		return pair[:at], pair[at+1:]
+	}
+	for _, pair := range pairs {
+		key, offering := split(pair)
+		if err := b.Post(cmd.Context(), "/plans", branches.MapRequest{Plan: key, Offering: offering}, nil); err != nil {
+			return err
+		}
+	}
+	for _, pair := range ways {
+		key, way := split(pair)
+		if err := grandfatherPlans(cmd, b, branches.GrandfatherRequest{Plans: []string{key}, Way: way}); err != nil {
 			return err
 		}
 	}
 	if !grandfather {
 		return nil
 	}
+	return grandfatherPlans(cmd, b, branches.GrandfatherRequest{})
+}
+
+func grandfatherPlans(cmd *cobra.Command, b branchclient.Client, in branches.GrandfatherRequest) error {
 	var out branches.Decided
-	err := b.Post(cmd.Context(), "/plans/grandfather", nil, &out)
+	err := b.Post(cmd.Context(), "/plans/grandfather", in, &out)
 	for _, id := range out.Proposals {
 		cmd.PrintErrln("Some offerings wait for approval. Before the dry run, another admin must run: meridian ctl proposal approve " + id)
 	}
@@ -154,7 +169,7 @@ func (c *ctl) branchCheck() *cobra.Command {
 
 func (c *ctl) branchWaive() *cobra.Command {
 	var in branches.WaiveRequest
-	cmd := c.onBranch("waive BRANCH KEY...", "Accept findings, or access differences by key or cause, with a reason",
+	cmd := c.onBranch("waive BRANCH KEY...", "Accept findings, or differences by key or cause, with a reason",
 		"--reason 'Staff line, approved by the director'",
 		func(cmd *cobra.Command, b branchclient.Client, keys []string) error {
 			in.Keys = keys
@@ -183,9 +198,9 @@ func (c *ctl) branchDryRun() *cobra.Command {
 func (c *ctl) branchParallel() *cobra.Command {
 	var in branches.ParallelRequest
 	cmd := c.onBranch("parallel BRANCH",
-		"Step 5: rate a past period and compare it with the old charges; exit 1 on a no-go",
+		"Step 5: replay the past year and compare it with the old system's; exit 1 on a no-go",
 		"--from 2026-11-01 --to 2026-11-30", c.branchStep("/parallel-runs", &in))
-	cmd.Flags().StringVar(&in.From, "from", "", "the first `day`, in the branch's time zone (default: the last whole month before the extract)")
+	cmd.Flags().StringVar(&in.From, "from", "", "the first `day`, in the branch's time zone (default: the last twelve whole months)")
 	cmd.Flags().StringVar(&in.To, "to", "", "the last `day`")
 	cmd.MarkFlagsRequiredTogether("from", "to")
 	return cmd

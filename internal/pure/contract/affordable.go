@@ -29,7 +29,8 @@ func (p *Plan) Affordable(s *State, f *Facts, have money.Amount, after int64) (a
 // proratedClocks returns the clocks of the fees in advance whose price depends on the day of resuming.
 func (p *Plan) proratedClocks(s *State) (clocks []clock) {
 	for _, l := range p.terms(s) {
-		if l.fee.Due != tariff.Arrears && !daily(l.fee) && prorates(l.rule(l.fee)) {
+		varies := l.fee.InShares() || !daily(l.fee) && prorates(l.rule(l.fee))
+		if l.fee.Due != tariff.Arrears && varies {
 			clocks = append(clocks, p.clock(l.fee, l.Anchor))
 		}
 	}

@@ -60,53 +60,10 @@ func (s *service) listDifferences(ctx context.Context, c *call, in differencesRe
 	if out, err = readLines[Difference](ctx, s, c.tx, c.branch.latest(KindDryRun).list(differenceList), "", in.Cause, in.Page); err != nil {
 		return out, err
 	}
-	waivers, err := db.Rows[decision](ctx, c.tx, "read waivers", `SELECT key, value, decided_by, decided_at FROM branch_decisions
-		WHERE branch = $1 AND kind = $2 AND key = ANY($3::TEXT[]) AND value <> ''`, in.Branch, differenceList,
-		db.Column(out.Items, func(d Difference) string { return d.Key }))
+	keys := db.Column(out.Items, func(d Difference) string { return d.Key })
+	waivers, err := readWaivers(ctx, c.tx, in.Branch, differenceList, keys)
 	for i := range out.Items {
-		if k := slices.IndexFunc(waivers, func(w decision) bool { return w.Key == out.Items[i].Key }); k >= 0 {
-			out.Items[i].Waiver = &Waiver{Reason: waivers[k].Value, By: waivers[k].DecidedBy, At: waivers[k].DecidedAt.UTC()}
-		}
+		out.Items[i].Waiver = waivers[out.Items[i].Key]
 	}
 	return out, err
-}
-
-// waiveAny waives findings, or access differences. A cause stands for the differences that the dry run lists under it,
-// so its waiver does not cover logins that differ later.
-func (s *service) waiveAny(ctx context.Context, c *call, in WaiveRequest) (out Decided, err error) {
-	isAccess := func(key string) bool { return strings.HasPrefix(key, differenceKey) || parity.CauseOf(key).Name != "" }
-	if !slices.ContainsFunc(in.Keys, isAccess) {
-		return s.waive(ctx, c, in)
-	}
-	reason := strings.TrimSpace(in.Reason)
-	if in.Withdraw {
-		reason = ""
-	} else if reason == "" {
-		return out, fault.Bad("reason", "", "a waiver needs a reason", "say why the difference is accepted")
-	}
-	if err := c.branch.idle(); err != nil {
-		return out, err
-	}
-	run, err := c.branch.current(KindDryRun)
-	if err != nil {
-		return out, err
-	}
-	known, err := db.Values[string](ctx, c.tx, "find differences", `SELECT topic FROM branch_lines WHERE run = $1 AND topic = ANY($2::TEXT[])
-		UNION SELECT key FROM branch_lines WHERE run = $1 AND key = ANY($2::TEXT[])`, run.list(differenceList), in.Keys)
-	if err != nil {
-		return out, err
-	}
-	for _, key := range in.Keys {
-		if !slices.Contains(known, key) {
-			return out, fault.Bad("keys", key, "the dry run has no access difference with this key or cause",
-				"take it from the list of differences, and waive findings separately")
-		}
-	}
-	c.After = map[string]any{differenceList: in.Keys, "decision": reason}
-	n, err := db.Exec(ctx, c.tx, "waive differences", `INSERT INTO branch_decisions (branch, kind, key, value, decided_by, decided_at)
-		SELECT DISTINCT $3::TEXT, $4::TEXT, key, $5::TEXT, $6::TEXT, $7::TIMESTAMPTZ FROM branch_lines
-		WHERE run = $1 AND (topic = ANY($2::TEXT[]) OR key = ANY($2::TEXT[]))
-		ON CONFLICT (branch, kind, key) DO UPDATE SET value = excluded.value, decided_by = excluded.decided_by, decided_at = excluded.decided_at`,
-		run.list(differenceList), in.Keys, in.Branch, differenceList, reason, c.User.Login, s.Now())
-	return Decided{Count: int(n)}, err
 }

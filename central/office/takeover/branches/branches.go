@@ -167,7 +167,7 @@ type WaveRequest struct {
 // ParallelRequest is the request of POST /v1/branches/{id}/parallel-runs.
 type ParallelRequest struct {
 	Ref
-	From string `doc:"The first day. The default period is the last whole month before the extract." format:"date" json:"from,omitempty"`
+	From string `doc:"The first day. The default period is the last twelve whole months before the extract." format:"date" json:"from,omitempty"`
 	To   string `doc:"The last day." format:"date" json:"to,omitempty"`
 }
 
@@ -194,6 +194,7 @@ type Result struct {
 	OtherBills int64            `doc:"How many of them the old system would have billed otherwise." json:"other_bills,omitempty"`
 
 	NoMoney    bool                  `doc:"Of a map: the source keeps no money, so a wave needs no parallel run." json:"no_money,omitempty"`
+	Replay     *Replay               `doc:"Of a parallel run." json:"replay,omitempty"`
 	Statements []acquisition.Figures `doc:"Of a statement: that of a package, then that of the live branch." json:"statements,omitempty"`
 }
 
@@ -233,6 +234,9 @@ type Plan struct {
 	Arrears  bool   `doc:"The fee is due at the end of its period." json:"in_arrears,omitempty"`
 	Calendar bool   `doc:"Its periods begin on the 1st, also after a late payment." json:"calendar,omitempty"`
 
+	Way  string `doc:"How it is charged, by the package or as it was grandfathered, such as calendar+debt." json:"way,omitempty"`
+	Fits string `doc:"A way that fits its past better. Grandfathering takes it." json:"fits,omitempty"`
+
 	terms pack.Plan // while its package is read
 }
 
@@ -247,6 +251,7 @@ type MapRequest struct {
 type GrandfatherRequest struct {
 	Ref
 	Plans []string `doc:"Keys. The default is every plan that has subscriptions and is not mapped." json:"plans,omitempty"`
+	Way   string   `doc:"How to charge the named plans, such as calendar+debt. The default is the way that fits each best." json:"way,omitempty" maxLength:"100"`
 }
 
 // Decisions about a duplicate.
@@ -306,7 +311,7 @@ type Waiver struct {
 // WaiveRequest is the request of POST /v1/branches/{id}/waivers.
 type WaiveRequest struct {
 	Ref
-	Keys     []string `doc:"Keys of findings; or keys or causes of access differences." json:"keys" maxItems:"1000" minItems:"1"`
+	Keys     []string `doc:"Keys of findings; or keys or causes of access differences, or of a parallel run's." json:"keys" maxItems:"1000" minItems:"1"`
 	Reason   string   `json:"reason,omitempty" maxLength:"500"`
 	Withdraw bool     `doc:"Remove the waivers." json:"withdraw,omitempty"`
 }
@@ -335,6 +340,7 @@ type AccountLine struct {
 	New      string  `json:"new"`
 	Note     string  `doc:"What explains a difference." json:"note,omitempty"`
 	Totals   []Total `doc:"What else differs." json:"totals,omitempty"`
+	Replayed
 }
 
 // Severities of a problem.

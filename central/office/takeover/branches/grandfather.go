@@ -2,6 +2,7 @@ package branches
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,7 +10,6 @@ import (
 	"strings"
 
 	"meridian/central/base/fault"
-	"meridian/central/database/db"
 	"meridian/central/office/billing/runs"
 	"meridian/central/office/takeover/branches/parallel"
 	"meridian/internal/format/sheet"
@@ -21,7 +21,7 @@ import (
 // staysNet reports whether the plan's offering gets net prices, which a prepaid account cannot have.
 func (p *Plan) staysNet() bool { return p.NetPrice && !p.Prepaid }
 
-func (p *Plan) draft(prefix string, b *pack.Branch) (tariff.Offering, error) {
+func (p *Plan) draft(id string, b *pack.Branch) (tariff.Offering, error) {
 	price, err := money.Parse(p.Price)
 	perMB, errMB := money.Parse(p.PricePerMB)
 	if err = errors.Join(err, errMB); err != nil {
@@ -33,10 +33,10 @@ func (p *Plan) draft(prefix string, b *pack.Branch) (tariff.Offering, error) {
 	currency := money.Currency(b.Currency)
 	row := pack.Plan{
 		ID: p.ID, Name: p.Name, Period: p.Period, DownKbps: p.DownKbps, UpKbps: p.UpKbps, IncludedMB: p.IncludedMB,
-		Service: p.Service, Arrears: p.Arrears, TaxRate: p.TaxRate, NetPrice: p.NetPrice && p.Prepaid,
-		Price: price, PricePerMB: perMB, Calendar: p.Calendar,
+		Service: p.Service, TaxRate: p.TaxRate, NetPrice: p.NetPrice && p.Prepaid,
+		Price: price, PricePerMB: perMB,
 	}
-	o, err := parallel.Draft(prefix+p.Key, row, currency, b.Zone)
+	o, err := parallel.Draft(id, p.way().Apply(row), currency, b.Zone)
 	o.Profile.SessionLimit = int(min(max(p.Sessions, 1), tariff.MaxSessions))
 	return o, err
 }
@@ -87,9 +87,18 @@ func (s *service) grandfather(ctx context.Context, c *call, in GrandfatherReques
 	if err != nil {
 		return out, err
 	}
+	if in.Way != "" && len(in.Plans) == 0 {
+		return out, fault.Bad("way", in.Way, "a way of charging needs its plans", "name their keys")
+	}
 	var drafts []drafted
+	var ids []string
 	for _, p := range plans {
-		o, err := p.draft(prefix, &opened.Branch)
+		id, err := s.takeWay(ctx, c, &p, in.Way, prefix)
+		if err != nil {
+			return out, err
+		}
+		ids = append(ids, id)
+		o, err := p.draft(id, &opened.Branch)
 		if err != nil {
 			return out, fault.Bad("plans", p.Key, fmt.Sprintf("no offering can be drafted from plan %q: %v", p.Name, err),
 				"map this plan to an offering first")
@@ -107,9 +116,24 @@ func (s *service) grandfather(ctx context.Context, c *call, in GrandfatherReques
 		return out, err
 	}
 	out.Count = len(plans)
-	c.After = map[string]any{"offerings": db.Column(plans,
-		func(p Plan) string { return prefix + p.Key }), "proposals": out.Proposals}
+	c.After = map[string]any{"offerings": ids, "proposals": out.Proposals}
 	return out, nil
+}
+
+// takeWay gives a plan the way of charging that was asked for, or else the one that fits best. It returns the id of the
+// plan's offering. Each way that replaces the package's has an offering of its own, because accounts may have moved.
+func (s *service) takeWay(ctx context.Context, c *call, p *Plan, asked, prefix string) (id string, _ error) {
+	taken, err := readDecisions(ctx, c.tx, c.branch.ID, takenWays)
+	name := cmp.Or(asked, taken[p.Key].Value, p.Fits)
+	if err != nil || name == "" {
+		return prefix + p.Key, err
+	}
+	way, err := parallel.ParseWay(name)
+	if err != nil {
+		return "", err
+	}
+	p.charge(way.String())
+	return fmt.Sprintf("%s%s-w%d", prefix, p.Key, way), s.remember(ctx, c, takenWays, p.Way, p.Key)
 }
 
 // publish returns the proposals that wait for approval. Free offerings go apart, so that their approval delays no other.

@@ -43,8 +43,11 @@ func subject(kind string, ids ...string) string {
 	return string(text)
 }
 
-func (p Problem) line() line     { return line{list: problemList, class: p.Severity, value: p} }
-func (a AccountLine) line() line { return line{list: accountList, class: a.Class, value: a} }
+func (p Problem) line() line { return line{list: problemList, class: p.Severity, value: p} }
+
+func (a AccountLine) line() line {
+	return line{list: accountList, class: a.Class, topic: a.Cause, key: a.Key, value: a}
+}
 
 // list is the stored name of one of a run's lists. A nil run has empty lists.
 func (r *Run) list(name string) string {
@@ -92,15 +95,23 @@ func deleteLines(ctx context.Context, tx store.Tx, lists []string) (more bool, e
 }
 
 // readLines reads a page of a list. An empty class or topic is any.
-func readLines[T any](ctx context.Context, s *service, tx store.Tx, list, class, topic string, page api.Page) (out api.List[T], err error) {
+func readLines[T any](
+	ctx context.Context, s *service, tx store.Tx, list, class, topic string, page api.Page,
+) (api.List[T], error) {
+	return findLines[T](ctx, s, tx, line{list: list, class: class, topic: topic}, page)
+}
+
+// findLines reads a page of the lines that have the list, class, topic and key of a pattern, where it has them.
+func findLines[T any](ctx context.Context, s *service, tx store.Tx, like line, page api.Page) (out api.List[T], _ error) {
 	type row struct {
 		N      int64
 		Sealed []byte
 	}
 	where := db.Where{Args: []any{page.Limit + 1}}
-	where.And(`run = ?`, list)
-	where.Filter(`class = ?`, class)
-	where.Filter(`topic = ?`, topic)
+	where.And(`run = ?`, like.list)
+	where.Filter(`class = ?`, like.class)
+	where.Filter(`topic = ?`, like.topic)
+	where.Filter(`key = ?`, like.key)
 	var after int64
 	if err := db.ParseCursor(page.After, &after); err != nil {
 		return out, err
@@ -114,7 +125,7 @@ func readLines[T any](ctx context.Context, s *service, tx store.Tx, list, class,
 	found := api.ListOf(rows, page.Limit, func(r row) string { return db.Cursor(r.N) })
 	out = api.List[T]{Items: make([]T, len(found.Items)), Next: found.Next}
 	for i, r := range found.Items {
-		text, err := s.DataKey.Open(sealPurpose, list, r.Sealed)
+		text, err := s.DataKey.Open(sealPurpose, like.list, r.Sealed)
 		if err == nil {
 			err = json.Unmarshal(text, &out.Items[i])
 		}
@@ -144,6 +155,8 @@ type accountsRequest struct {
 	RunRef
 	api.Page
 	Class string `doc:"Such as blocked or unexplained." json:"-" query:"class"`
+	Cause string `doc:"Of a parallel run's difference." json:"-" query:"cause"`
+	Key   string `doc:"Of a parallel run's difference." json:"-" query:"key"`
 }
 
 func (s *service) listAccounts(ctx context.Context, c *call, in accountsRequest) (out api.List[AccountLine], err error) {
@@ -151,7 +164,11 @@ func (s *service) listAccounts(ctx context.Context, c *call, in accountsRequest)
 	if err != nil {
 		return out, err
 	}
-	return readLines[AccountLine](ctx, s, c.tx, r.list(accountList), in.Class, "", in.Page)
+	like := line{list: r.list(accountList), class: in.Class, topic: in.Cause, key: in.Key}
+	if out, err = findLines[AccountLine](ctx, s, c.tx, like, in.Page); err != nil || r.Kind != KindParallel {
+		return out, err
+	}
+	return out, addReplayWaivers(ctx, c.tx, in.Branch, out.Items)
 }
 
 type problemsRequest struct {

@@ -38,7 +38,7 @@ func inBatches[T pack.Row](ctx context.Context, p *pack.Package, fn func([]T) er
 
 // mapPackage lists what people have to decide: plans, duplicates and login collisions.
 func (w *worker) mapPackage(ctx context.Context) error {
-	plans, err := readPlans(ctx, w.pack)
+	plans, err := w.readPlans(ctx)
 	if err != nil {
 		return err
 	}
@@ -100,6 +100,9 @@ func (w *worker) mapPackage(ctx context.Context) error {
 		return err
 	}
 	held.noteAddOns()
+	if err := w.fitWays(ctx, plans.list); err != nil {
+		return err
+	}
 	for _, p := range plans.list {
 		p.Attributes, p.Shaped = cmp.Or(common[p], ordered[p]).String(), p.SpeedUnknown && common[p].Shaped()
 		if err := w.emit(ctx, line{list: planList, key: p.Key, value: p}); err != nil {

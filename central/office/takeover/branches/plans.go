@@ -12,12 +12,17 @@ import (
 	"meridian/central/api"
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
+	"meridian/central/office/takeover/branches/parallel"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/takeover/pack"
 )
 
 // maxGrandfathered is how many plans one request publishes.
 const maxGrandfathered = 500
+
+// takenWays is the kind of the rows of branch_decisions that say in which way a plan was grandfathered. That way replaces
+// the package's.
+const takenWays = "ways"
 
 // digest makes a stable key.
 func digest(parts ...any) string {
@@ -28,14 +33,21 @@ func digest(parts ...any) string {
 // oldPlans are a package's plans and their variants.
 type oldPlans struct {
 	byID     map[string]pack.Plan
+	ways     map[string]decision // in which they were grandfathered, by key
 	variants map[pack.Plan]*Plan
 	list     []*Plan
 	problems []Problem
 }
 
-func readPlans(ctx context.Context, p *pack.Package) (*oldPlans, error) {
+func (w *worker) readPlans(ctx context.Context) (*oldPlans, error) {
 	o := &oldPlans{byID: map[string]pack.Plan{"": {ID: "none", Name: "No plan"}}, variants: map[pack.Plan]*Plan{}}
-	return o, each(ctx, p, func(row pack.Plan, bad *pack.RowError) error {
+	if err := w.read(ctx, func(ctx context.Context, tx store.Tx) (err error) {
+		o.ways, err = readDecisions(ctx, tx, w.branch.ID, takenWays)
+		return err
+	}); err != nil {
+		return o, err
+	}
+	return o, each(ctx, w.pack, func(row pack.Plan, bad *pack.RowError) error {
 		if _, repeated := o.byID[row.ID]; bad != nil {
 			o.problems = append(o.problems, badRow(Warning, row.Origin, bad))
 		} else if repeated {
@@ -82,10 +94,31 @@ func (o *oldPlans) of(sub *pack.Subscription) *Plan {
 		if p.Calendar {
 			parts = append(parts, "calendar")
 		}
-		v.Key = slug(p.ID) + digest(parts...)[:10]
+		if p.Daily || p.IntoDebt != "" || p.WholeMonths {
+			parts = append(parts, p.Daily, p.IntoDebt, p.WholeMonths)
+		}
+		v.Key, v.Way = slug(p.ID)+digest(parts...)[:10], parallel.WayOf(&p).String()
+		v.charge(o.ways[v.Key].Value)
 		o.variants[p], o.list = v, append(o.list, v)
 	}
 	return o.variants[p]
+}
+
+// way returns how a plan is charged. The map of release 0.5.0 says only whether that is in arrears.
+func (p *Plan) way() parallel.Way {
+	if way, err := parallel.ParseWay(p.Way); err == nil {
+		return way
+	}
+	return parallel.WayOf(&pack.Plan{Arrears: p.Arrears})
+}
+
+// charge replaces the plan's way of charging, unless the name is empty.
+func (p *Plan) charge(name string) {
+	if name != "" {
+		p.Way, p.Fits = name, ""
+		p.terms = p.way().Apply(p.terms)
+		p.Arrears, p.Calendar = p.terms.Arrears, p.terms.Calendar
+	}
 }
 
 // severalSessions returns 0 for a limit of one session.
@@ -129,9 +162,15 @@ func (s *service) listPlans(ctx context.Context, c *call, in pageRequest) (api.L
 	if err != nil {
 		return out, err
 	}
+	ways, err := readDecisions(ctx, c.tx, in.Branch, takenWays)
+	if err != nil {
+		return out, err
+	}
 	mapped, err := readDecisions(ctx, c.tx, in.Branch, planList)
 	for i := range out.Items {
-		out.Items[i].Offering = mapped[out.Items[i].Key].Value
+		p := &out.Items[i]
+		p.Offering, p.Way = mapped[p.Key].Value, p.way().String()
+		p.charge(ways[p.Key].Value)
 	}
 	return out, err
 }

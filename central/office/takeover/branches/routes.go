@@ -78,7 +78,7 @@ func (s *service) register() {
 	readtx.Get(env, readOp("/{id}/findings", "list-branch-findings", "List the findings of the latest check"), onBranch(s, s.listFindings))
 	api.GetFile(a, readOp("/{id}/findings.xlsx", "export-branch-findings", "Download the findings as a workbook", access.PersonalRead),
 		"application/vnd.openxmlformats-officedocument.spreadsheetml.sheet", s.exportFindings)
-	api.Post(a, writeOp("/{id}/waivers", "waive-branch-findings", "Waive findings or access differences, or withdraw waivers"), onBranch(s, s.waiveAny))
+	api.Post(a, writeOp("/{id}/waivers", "waive-branch-findings", "Waive findings or differences, or withdraw waivers"), onBranch(s, s.waiveAny))
 
 	api.Post(a, writeOp("/{id}/dry-runs", "dry-run-branch", "Reconcile a load without storing it"), s.starter(KindDryRun))
 	readtx.Get(env, readOp("/{id}/bills", "list-branch-bills",

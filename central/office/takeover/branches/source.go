@@ -201,15 +201,17 @@ const (
 func statusOf(sub *pack.Subscription) string { return cmp.Or(strings.ToLower(sub.Status), "active") }
 
 // fold writes a login as the old system compared it.
-func (s *source) fold(login string) string {
-	if s.pack.Branch.IgnoreCase {
+func (s *source) fold(login string) string { return foldLogin(s.pack, login) }
+
+func foldLogin(p *pack.Package, login string) string {
+	if p.Branch.IgnoreCase {
 		return strings.ToLower(strings.TrimRight(login, " "))
 	}
 	return login
 }
 
 func (s *source) readSubscriptions(ctx context.Context, closed []bool, wanted map[string]bool) (onPlan []bool, err error) {
-	plans, err := readPlans(ctx, s.pack)
+	plans, err := s.readPlans(ctx)
 	for i := 0; err == nil && i < len(plans.problems); i++ {
 		err = s.report(ctx, "", plans.problems[i])
 	}

@@ -87,6 +87,11 @@ func (p *partition[T]) flush(f *spoolFile) error {
 
 // read gives each row of partition n to its account, in the order in which they were added.
 func (s *spool[T]) read(f *spoolFile, n int, units []unit, give func(*unit, T)) error {
+	return s.each(f, n, func(i int, row T) { give(&units[i], row) })
+}
+
+// each calls fn for each row of partition n, with the position of its account in the partition.
+func (s *spool[T]) each(f *spoolFile, n int, fn func(int, T)) error {
 	if n >= len(*s) {
 		return nil
 	}
@@ -108,7 +113,7 @@ func (s *spool[T]) read(f *spoolFile, n int, units []unit, give func(*unit, T)) 
 			return err
 		}
 		for _, r := range rows {
-			give(&units[r.Account%partitionSize], r.Row)
+			fn(int(r.Account%partitionSize), r.Row)
 		}
 	}
 	return nil

@@ -92,7 +92,7 @@ func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
 	b.See("Some bills will differ", "Compare Meridian's charges") // the plan home has another price
 	b.Click("New parallel run")
 	runStep(b, "Compare charges")
-	b.See("No-go", "1 / 30 > 1%", "the offering's price differs")
+	b.See("No-go", "1 / 30 > 1%", "The new plan has other prices")
 	b.Check("branch-parallel")
 	b.Click("Settings")
 	b.Fill("Accounts with an unexplained difference, at most", "5")

@@ -136,7 +136,7 @@ func (v *view) differences(cause string, top, above templ.Component) error {
 // waiveAccess accepts a group of differences, or withdraws its waiver.
 func (v *view) waiveAccess() error {
 	var found branches.Access
-	cause, back, title := v.Query("cause"), v.page+accessPage, web.T(v, "Waiver")
+	cause := v.Query("cause")
 	err := v.Get(v.route+"/access", &found)
 	group := slices.DeleteFunc(found.Causes, func(c branches.Cause) bool { return c.Cause != cause || c.Expected })
 	if err != nil {
@@ -145,16 +145,21 @@ func (v *view) waiveAccess() error {
 	if len(group) == 0 {
 		return fault.Missing("cause", cause, "the group of differences", "choose it from the list")
 	}
-	if v.Submitted() &&
-		v.Submit(v.route+"/waivers", branches.WaiveRequest{Keys: []string{cause}, Reason: v.Form.Get("reason"),
-			Withdraw: v.Form.Confirmed()}, nil) {
+	return v.waiverForm(cause, accessPage, group[0].Unexplained == 0, v.causeTable(group, "", false))
+}
+
+// waiverForm waives the differences of a key or a cause, or withdraws their waiver. page is that of their list.
+func (v *view) waiverForm(key, page string, waived bool, table templ.Component) error {
+	back, title := v.page+page, web.T(v, "Waiver")
+	in := branches.WaiveRequest{Keys: []string{key}, Reason: v.Form.Get("reason"), Withdraw: v.Form.Confirmed()}
+	if v.Submitted() && v.Submit(v.route+"/waivers", in, nil) {
 		return v.Redirect(back, web.T(v, "The decision was saved."))
 	}
-	table := v.causeTable(group, "", false)
-	if group[0].Unexplained == 0 {
-		return v.form(title, accessPage, confirm(v.Form, web.Confirmation{Label: web.T(v, "Withdraw the waiver"), Cancel: back}, "", table))
+	if waived {
+		withdraw := web.Confirmation{Label: web.T(v, "Withdraw the waiver"), Cancel: back}
+		return v.form(title, page, confirm(v.Form, withdraw, "", table))
 	}
-	return v.form(title, accessPage, fields(v.Form, table, web.T(v, "Waive"), back,
+	return v.form(title, page, fields(v.Form, table, web.T(v, "Waive"), back,
 		web.Field{Name: "reason", Label: web.T(v, "Reason"), Required: true, Autofocus: true,
-			Hint: web.T(v, "The waiver covers the logins that are listed now. Your name is stored with the reason.")}))
+			Hint: web.T(v, "The waiver covers the differences that are listed now. Your name is stored with the reason.")}))
 }

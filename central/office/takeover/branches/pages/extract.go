@@ -43,7 +43,7 @@ func (v *view) afterUpload(p *branches.Package) error {
 	if p.State != branches.Ready {
 		return v.Redirect(v.page+tablesPage, "")
 	}
-	return v.launch("/maps")
+	return v.launch("/maps", nil)
 }
 
 func (v *view) files(field string) []*multipart.FileHeader {

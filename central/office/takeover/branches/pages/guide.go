@@ -25,7 +25,7 @@ func (v *view) steps() []step {
 		{branches.KindMap, web.T(v, "Map"), web.T(v, "Give each old plan a new one, and review duplicate customers.")},
 		{branches.KindCheck, web.T(v, "Check"), web.T(v, "Look for fraud and bad data.")},
 		{branches.KindDryRun, web.T(v, "Dry run"), web.T(v, "Try the load, and compare its counts, its money and who would be online. Nothing is loaded.")},
-		{branches.KindParallel, web.T(v, "Parallel run"), web.T(v, "Rate a past period, and compare it with the old charges. Nobody is charged or notified.")},
+		{branches.KindParallel, web.T(v, "Parallel run"), web.T(v, "Replay each account's past year, and compare it with the old system's. Nobody is charged or notified.")},
 		{branches.KindWave, web.T(v, "Cut over"), web.T(v, "Move the accounts in waves, starting with a pilot group.")},
 		{branches.KindRollBack, web.T(v, "Roll back"), web.T(v, "If a wave goes wrong, hand its accounts back to the old system.")},
 	}
@@ -118,8 +118,8 @@ func (v *view) advice() templ.Component {
 		return say(web.Info, web.T(v, "Compare Meridian's charges with the old system's."), v.change(web.T(v, "New parallel run"), "/new-parallel-run"))
 	case nextstep.Differences:
 		return say(web.Warn,
-			web.T(v, "The parallel run is a no-go. Correct the causes and repeat it, or give a reason to start a wave anyway."),
-			show("/parallel?class=unexplained"))
+			web.T(v, "The parallel run is a no-go. Correct each cause and repeat the run, or waive it."),
+			show(parallelPage))
 	case nextstep.Pilot:
 		return say(web.OK, web.T(v, "The branch is ready. Move a small pilot group first."), v.change(web.T(v, "New wave"), "/new-wave"))
 	case nextstep.Wave:
@@ -160,9 +160,9 @@ func (v *view) follow(run branches.Run) error {
 }
 
 // launch starts a run that has no form.
-func (v *view) launch(route string) error {
+func (v *view) launch(route string, body any) error {
 	var run branches.Run
-	if err := v.Post(v.route+route, nil, &run); err != nil {
+	if err := v.Post(v.route+route, body, &run); err != nil {
 		return v.RedirectWith(v.page, web.Bad, v.Explain(err))
 	}
 	return v.follow(run)
@@ -173,7 +173,7 @@ func (v *view) start() error {
 	if !known {
 		return fault.Bad("step", v.Query("step"), "this step is not known", "use map, check or dry-run")
 	}
-	return v.launch(route)
+	return v.launch(route, nil)
 }
 
 // progress reloads itself until the run has ended, and then opens its result.

@@ -11,6 +11,7 @@ import (
 	"meridian/central/office/takeover/branches"
 	"meridian/central/office/takeover/branches/internal/parity"
 	"meridian/central/office/takeover/branches/nextstep"
+	"meridian/central/office/takeover/branches/parallel"
 	"meridian/internal/takeover/oldreply"
 	"meridian/internal/web"
 )
@@ -46,11 +47,11 @@ func (v *view) planColumns() []web.Column[branches.Plan] {
 			if p.NetPrice {
 				c.Note = web.Join(v, c.Note, web.T(v, "plus {rate}% tax", web.Decimal(v, p.TaxRate)))
 			}
-			if p.Arrears {
-				c.Note = web.Join(v, c.Note, web.T(v, "in arrears"))
+			if way := cmp.Or(p.Fits, p.Way); way != parallel.Anniversary {
+				c.Note = web.Join(v, c.Note, v.way(way))
 			}
-			if p.Calendar {
-				c.Note = web.Join(v, c.Note, web.T(v, "from the 1st"))
+			if p.Fits != "" {
+				c.Note = web.Join(v, c.Note, web.T(v, "as its past shows"))
 			}
 			if p.PricePerMB != "" && p.PricePerMB != "0.00" {
 				c.Note = web.Join(v, c.Note, web.T(v, "{price} per MB after {count} MB", web.Decimal(v, p.PricePerMB), web.Number(v, p.IncludedMB)))
@@ -134,7 +135,7 @@ func (v *view) grandfather() error {
 	var out branches.Decided
 	if v.Form.Confirmed() && v.Submit(v.route+"/plans/grandfather", nil, &out) {
 		if len(out.Proposals) > 0 {
-			return v.RedirectWith(v.page+"/map", web.Warn, web.T(v, "Some plans wait for approval. A second admin must approve them before the dry run."))
+			return v.awaitApproval()
 		}
 		return v.Redirect(v.page+"/map", web.T(v, "The mapping was saved."))
 	}
@@ -144,6 +145,11 @@ func (v *view) grandfather() error {
 	}
 	return v.form(web.T(v, "Keep the old prices"), "/map", confirm(v.Form, web.Confirmation{Label: web.T(v, "Publish plans"), Cancel: v.page + "/map"},
 		web.T(v, "Each of these gets a new plan with its old price and speed."), web.Table(v.planColumns(), plans, web.T(v, "Every plan is mapped."))))
+}
+
+func (v *view) awaitApproval() error {
+	text := web.T(v, "Some plans wait for approval. A second admin must approve them before the dry run.")
+	return v.RedirectWith(v.page+"/map", web.Warn, text)
 }
 
 func (v *view) duplicates() error {

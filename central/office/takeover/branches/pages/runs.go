@@ -1,13 +1,13 @@
 package pages
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/a-h/templ"
 
 	"meridian/central/office/kit/console"
 	"meridian/central/office/takeover/branches"
-	"meridian/central/office/takeover/branches/parallel"
 	"meridian/internal/web"
 )
 
@@ -33,11 +33,12 @@ func (v *view) totals(run branches.Run) templ.Component {
 	}, run.Result.Totals, "")
 }
 
-func (v *view) accountList(run branches.Run, top, above templ.Component, classes ...string) error {
+func (v *view) accountList(run branches.Run, top, above templ.Component) error {
+	classes := v.options(branches.Equal, branches.Differs, branches.Blocked)
 	type row = branches.AccountLine
 	return console.List[row]{Title: v.branch.Name, Header: top, Above: above, Personal: true,
 		Path:    web.Path(v.route, "runs", run.Kind, itoa(run.Number), "accounts"),
-		Filters: []web.Field{{Name: "class", Label: web.T(v, "Result"), Options: v.options(classes...)}},
+		Filters: []web.Field{{Name: "class", Label: web.T(v, "Result"), Options: classes}},
 		Columns: []web.Column[row]{
 			{Title: web.T(v, "Old account"), Cell: func(l row) web.Cell {
 				c := web.ID(l.Source)
@@ -109,7 +110,7 @@ func (v *view) reconciliation(run branches.Run, top templ.Component) error {
 	if strings.HasSuffix(v.HTTP.URL.Path, "/problems") {
 		return v.problemList(run, top, above)
 	}
-	return v.accountList(run, top, above, branches.Equal, branches.Differs, branches.Blocked)
+	return v.accountList(run, top, above)
 }
 
 func (v *view) dryRun() error {
@@ -125,7 +126,8 @@ func (v *view) thresholds(s branches.Settings) string {
 func (v *view) about(run branches.Run) string {
 	parts := []string{web.DateTime(v, run.CreatedAt), run.CreatedBy, run.Request.Reason}
 	if p := run.Request.Parallel; p != nil && p.From != "" {
-		parts = append(parts, web.T(v, "From {first} to {last}", web.Day(v, p.From), web.Day(v, p.To)))
+		first := cmp.Or(run.Result.Replay, &branches.Replay{From: p.From}).From
+		parts = append(parts, web.T(v, "From {first} to {last}", web.Day(v, first), web.Day(v, p.To)))
 	}
 	if s := run.Request.Thresholds; s != nil {
 		parts = append(parts, v.thresholds(*s))
@@ -134,26 +136,4 @@ func (v *view) about(run branches.Run) string {
 		parts = append([]string{v.waveName(run)}, append(parts, w.Override)...)
 	}
 	return web.Join(v, parts...)
-}
-
-func (v *view) parallel() error {
-	run, top := v.latest(branches.KindParallel), v.top(branches.KindParallel, v.change(web.T(v, "New parallel run"), "/new-parallel-run"))
-	if run.State != branches.Done {
-		return v.pending(run, top)
-	}
-	return v.accountList(run, top, result(v, run, v.totals(run)), parallel.Equal, parallel.Rounding, parallel.Explained, parallel.Unexplained)
-}
-
-func (v *view) newParallel() error {
-	var run branches.Run
-	if v.Submitted() && v.Submit(v.route+"/parallel-runs", web.Bind(v, v.Form, branches.ParallelRequest{}), &run) {
-		return v.follow(run)
-	}
-	limits := web.Notice(web.Info, "", v.thresholds(v.branch.Settings), web.Action{Label: web.T(v, "Settings"), Href: v.page + "/settings"})
-	return v.form(web.T(v, "New parallel run"), "/parallel", fields(v.Form, limits, web.T(v, "Compare charges"), v.page+"/parallel",
-		web.Field{
-			Name: "from", Label: web.T(v, "First day"), Type: "date",
-			Hint: web.T(v, "Leave both days empty for the last whole month before the extract."),
-		},
-		web.Field{Name: "to", Label: web.T(v, "Last day"), Type: "date"}))
 }

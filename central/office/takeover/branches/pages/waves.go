@@ -65,7 +65,7 @@ func (v *view) wave() error {
 	return v.reconciliation(run, top)
 }
 
-func (v *view) resume() error { return v.launch(web.Path("/waves", v.Param("number"), "resume")) }
+func (v *view) resume() error { return v.launch(web.Path("/waves", v.Param("number"), "resume"), nil) }
 
 func (v *view) newWave() error {
 	f, title := v.Form, web.T(v, "New wave")

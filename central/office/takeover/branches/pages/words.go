@@ -7,7 +7,7 @@ import (
 )
 
 // words are the labels of the API's classes, severities, totals and kinds. The catalogs also translate the titles of
-// the check's rules and the causes in a parallel run.
+// the check's rules and the causes of differences.
 func words() map[string]string {
 	return map[string]string{
 		"equal": web.Mark("Equal"), "differs": web.Mark("Differs"), "blocked": web.Mark("Held back"),
@@ -132,6 +132,9 @@ func contractWords() map[string]string {
 		"price_without_tax":   web.Mark("Price without tax"),
 		"in_arrears":          web.Mark("Is charged at the period's end"),
 		"calendar":            web.Mark("Is charged for calendar months"),
+		"daily":               web.Mark("Is charged in daily shares"),
+		"into_debt":           web.Mark("Is charged into debt"),
+		"whole_months":        web.Mark("A pause leaves months whole"),
 		"discount_percent":    web.Mark("Discount, %"),
 		"discount_amount":     web.Mark("Discount as an amount"),
 		"discount_until":      web.Mark("End of the discount"),

@@ -1,18 +1,15 @@
-// Package parallel rates a branch's fees and usage for a past period, and compares the result with what the old
-// system charged. It stores nothing. It also drafts offerings from old plans.
+// Package parallel replays an old account's past months under Meridian's rules: its own payments on their days, from the
+// balance that it had. It compares the charges and the days online with the old system's, and finds the way of charging
+// that fits each plan. It stores nothing. It also drafts offerings from old plans.
 package parallel
 
 import (
-	"cmp"
-	"context"
-	"errors"
 	"fmt"
-	"math/big"
+	"slices"
 	"time"
 
 	"meridian/central/base/fault"
 	"meridian/internal/pure/money"
-	"meridian/internal/pure/tariff"
 	"meridian/internal/takeover/pack"
 )
 
@@ -20,41 +17,43 @@ import (
 const (
 	Equal       = "equal"
 	Rounding    = "rounding"  // within one minor unit for each old charge
-	Explained   = "explained" // known causes account for the whole difference
+	Explained   = "explained" // its cause needs no decision
 	Unexplained = "unexplained"
 )
 
-// MaxDays bounds a period.
-const MaxDays = 366
+const (
+	// MaxDays bounds a period.
+	MaxDays       = 366
+	defaultMonths = 12
+)
 
-// Line compares one account's charges.
+// Line compares one account with the old system.
 type Line struct {
 	Account, Number, Customer string
-	Class                     string
-	Note                      string // causes, separated by "; "
-	Old, New                  money.Amount
+	Class, Cause, Note        string
+	Old, New                  money.Amount // the charges
+	Gap                       money.Amount // the months' differences without their signs, so that they cannot cancel out
+	CutOff, Served            int          // days on which only the old system served, and only Meridian would have
+	Months                    []Pair       // the charges of the months that were compared
+	Balances                  []Pair       // at the end of each day; only the first account of each cause has them
 }
 
-// Total sums the accounts of one class.
-type Total struct {
-	Class    string
-	Accounts int64
+// Pair is an amount in both systems, for the day or the month that begins at an instant.
+type Pair struct {
+	At       int64
 	Old, New money.Amount
 }
 
-// Summary is the result of a run.
-type Summary struct {
-	Classes []Total      // equal, rounding, explained, unexplained
-	Gap     money.Amount // the unexplained differences without their signs, so that they cannot cancel out
-	Notes   []string
-}
-
-// Period returns the start of the first day and the end of the last. Without days, it is the last whole month before
-// the extract.
+// Period returns the start of the first day and the end of the last. Without days, it has the last twelve whole months
+// before the extract, or as many as the package's history covers.
 func Period(b pack.Branch, zone *time.Location, first, last string) (from, until time.Time, err error) {
 	year, month, _ := b.ExtractedAt.In(zone).Date()
 	from, until = time.Date(year, month-1, 1, 0, 0, 0, 0, zone), time.Date(year, month, 1, 0, 0, 0, 0, zone)
-	if first != "" || last != "" {
+	if first == "" && last == "" {
+		for n := 1; n < defaultMonths && !from.AddDate(0, -1, 0).Before(b.HistoryFrom); n++ {
+			from = from.AddDate(0, -1, 0)
+		}
+	} else {
 		const remedy = "give both the first and the last day, like 2026-11-30"
 		if from, err = time.ParseInLocation(time.DateOnly, first, zone); err != nil || from.Year() < 2000 {
 			return from, until, fault.Bad("from", first, "this is not a valid date", remedy)
@@ -75,73 +74,89 @@ func Period(b pack.Branch, zone *time.Location, first, last string) (from, until
 	return from, until, err
 }
 
-// Run compares the charges dated from the time from, and before until. offeringOf returns nil for a subscription whose
-// plan is not mapped. emit receives every account, in the order of the file.
-func Run(
-	ctx context.Context, p *pack.Package, from, until time.Time, offeringOf func(pack.Subscription) *tariff.Offering,
-	emit func(Line) error,
-) (Summary, error) {
-	r := &run{p: p, from: from.Unix(), until: until.Unix(), offeringOf: offeringOf,
-		accounts: map[string]*account{}, mapped: map[string]*rater{}, drafts: map[pack.Plan]*rater{}}
-	s := Summary{Classes: []Total{{Class: Equal}, {Class: Rounding}, {Class: Explained}, {Class: Unexplained}}}
-	if err := r.read(ctx); err != nil {
-		return s, err
-	}
-	err := each(ctx, r, func(row pack.Account) error {
-		line := r.compare(cmp.Or(r.accounts[row.ID], &account{}), row.Closed || !row.ClosedAt.IsZero())
-		line.Account, line.Number, line.Customer = row.ID, row.Number, row.Customer
-		delete(r.accounts, row.ID)
-		for i := range s.Classes {
-			if t := &s.Classes[i]; t.Class == line.Class {
-				t.Accounts++
-				r.add(&t.Old, line.Old)
-				r.add(&t.New, line.New)
-			}
-		}
-		if line.Class == Unexplained {
-			r.add(&s.Gap, max(line.Old-line.New, line.New-line.Old))
-		}
-		return emit(line)
-	})
-	for _, a := range r.accounts {
-		r.skipped += a.charges + len(a.subscriptions)
-	}
-	if r.skipped > 0 {
-		s.Notes = append(s.Notes, fmt.Sprintf("%d rows were not compared, because they are malformed or have no account: the dry run lists them", r.skipped))
-	}
-	if err == nil && r.overflow {
-		err = errors.New("the charges are too large to add up: correct the amounts in the package")
-	}
-	return s, err
+// Replay replays the accounts of one package.
+type Replay struct {
+	from, until, extracted int64
+	zone                   *time.Location
+	currency               money.Currency
+	termsOf                func(*pack.Subscription, time.Time) *Terms
+	prices                 []money.Amount // of all plans, with tax
+
+	days      []int64 // the start of each day, and the end of the last
+	monthEnds []int   // the last day of each month
+	offerings map[string]*pricer
+	drafts    map[pack.Plan]*pricer
+
+	overdraws bool // the old system has charged prepaid accounts into debt
+	onlyVotes bool
+	tallies   map[string]*tally // by the plan's key
+	votes     [wayCount]int     // of all plans
+	drawn     map[string]bool   // the causes that have an example
 }
 
-// NoGo returns the reasons against a cut-over. The thresholds are percentages, as decimals.
-func (s Summary) NoGo(maxAccounts, maxMoney string) (reasons []string, err error) {
-	accountLimit, err1 := money.Parse(maxAccounts)
-	moneyLimit, err2 := money.Parse(maxMoney)
-	if err := cmp.Or(err1, err2); err != nil {
-		return nil, fmt.Errorf("read the thresholds: %w", err)
+// New prepares the replay of a period. termsOf returns nil for a subscription whose plan is unknown.
+func New(
+	b *pack.Branch, plans map[string]pack.Plan, from, until time.Time, termsOf func(*pack.Subscription, time.Time) *Terms,
+) *Replay {
+	r := &Replay{
+		from: from.Unix(), until: until.Unix(), extracted: b.ExtractedAt.Unix(), zone: from.Location(),
+		currency: money.Currency(b.Currency), termsOf: termsOf,
+		offerings: map[string]*pricer{}, drafts: map[pack.Plan]*pricer{}, tallies: map[string]*tally{}, drawn: map[string]bool{},
 	}
-	var accounts, unexplained int64
-	var old money.Amount
-	for _, t := range s.Classes {
-		accounts, old = accounts+t.Accounts, old+t.Old
-		if t.Class == Unexplained {
-			unexplained = t.Accounts
+	for _, p := range plans {
+		r.prices = append(r.prices, p.WithTax(p.Price, b.Currency))
+	}
+	for d := 0; from.AddDate(0, 0, d).Before(until); d++ {
+		r.days = append(r.days, from.AddDate(0, 0, d).Unix())
+		if next := from.AddDate(0, 0, d+1); next.Day() == 1 || !next.Before(until) {
+			r.monthEnds = append(r.monthEnds, d)
 		}
 	}
-	if old <= 0 {
-		return []string{"the old system charged nothing in this period, so there is nothing to compare"}, nil
-	}
-	if exceeds(unexplained, accounts, accountLimit) {
-		reasons = append(reasons, "too many accounts have an unexplained difference"+fmt.Sprintf(": %d / %d > %s%%", unexplained, accounts, maxAccounts))
-	}
-	if exceeds(int64(s.Gap), int64(old), moneyLimit) {
-		reasons = append(reasons, "too much money is unexplained"+fmt.Sprintf(": %s / %s > %s%%", s.Gap, old, maxMoney))
-	}
-	return reasons, nil
+	r.days = append(r.days, r.until)
+	return r
 }
 
-func exceeds(part, whole int64, percent money.Amount) bool {
-	return big.NewRat(part, whole).Cmp(big.NewRat(int64(percent), 100*money.Micro)) > 0
+// From returns the start of the period.
+func (r *Replay) From() time.Time { return time.Unix(r.from, 0).In(r.zone) }
+
+// dayOf returns the number of the period's day that is closest to an instant.
+func (r *Replay) dayOf(at int64) int {
+	d, exact := slices.BinarySearch(r.days, at)
+	if !exact {
+		d--
+	}
+	return min(max(d, 0), len(r.days)-2)
+}
+
+// Compare replays a batch of accounts, and returns a line for each. The larger the batch, the better it can tell a way of
+// charging from an odd account.
+func (r *Replay) Compare(accounts []Account) []Line {
+	lines := make([]Line, len(accounts))
+	for i, v := range r.judgeAll(accounts) {
+		lines[i] = v.line()
+	}
+	return lines
+}
+
+// Fit replays only as many accounts of a batch as Proposals needs.
+func (r *Replay) Fit(accounts []Account) {
+	r.onlyVotes = true
+	r.judgeAll(accounts)
+	r.onlyVotes = false
+}
+
+func (r *Replay) judgeAll(accounts []Account) []verdict {
+	const leastShare = 50 // one account in so many; fewer may have had credit
+	overdrawn := 0
+	for i := range accounts {
+		if accounts[i].sort(); accounts[i].overdrawn() {
+			overdrawn++
+		}
+	}
+	r.overdraws = r.overdraws || overdrawn*leastShare > len(accounts)
+	verdicts := make([]verdict, len(accounts))
+	for i := range accounts {
+		verdicts[i] = r.judge(&accounts[i])
+	}
+	return verdicts
 }

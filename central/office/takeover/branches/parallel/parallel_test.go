@@ -1,144 +1,196 @@
 package parallel
 
 import (
-	"bytes"
-	"cmp"
-	"errors"
-	"fmt"
-	"strings"
+	"slices"
 	"testing"
 	"time"
 
 	"meridian/internal/pure/money"
-	"meridian/internal/pure/tariff"
 	"meridian/internal/takeover/pack"
-	"meridian/internal/takeover/sample"
 )
 
-const cent = money.Micro / 100
+const eur = money.Micro
 
-// day is midnight in Moscow, in 2026.
-func day(month time.Month, d int) time.Time { return time.Date(2026, month, d, -3, 0, 0, 0, time.UTC) }
+// on is midnight in Moscow, in 2026.
+func on(month time.Month, d int) time.Time { return time.Date(2026, month, d, 0, 0, 0, 0, moscow) }
 
-func must(t *testing.T, errs ...error) {
-	t.Helper()
-	if err := errors.Join(errs...); err != nil {
-		t.Fatal(err)
+var moscow, _ = time.LoadLocation("Europe/Moscow")
+
+// firsts are fees on the 1st of each month from January on. An amount of 0 leaves the month out.
+func firsts(amounts ...money.Amount) (fees []Entry) {
+	for i, amount := range amounts {
+		if amount != 0 {
+			fees = append(fees, charge(Fee, on(time.Month(i+1), 1), amount*eur))
+		}
 	}
+	return fees
+}
+
+func charge(kind EntryKind, at time.Time, amount money.Amount) Entry {
+	return Entry{At: at.Unix(), Amount: amount, Kind: kind, Service: NoService}
+}
+
+func online(from, until time.Time, megabytes int64) []Session {
+	return []Session{{Start: from.Unix(), Stop: until.Unix(), Bytes: megabytes * megabyte}}
+}
+
+// replay compares January to June, by an extract of 10 July. The plan cheap is mapped to the offering of flat.
+func replay(t *testing.T, accounts ...Account) ([]Line, []Proposal) {
+	t.Helper()
+	plans := map[string]pack.Plan{
+		"flat": {Price: 20 * eur}, "cheap": {Price: 15 * eur}, "thirty": {Price: 10 * eur, Period: "720 hours"},
+		"metered": {Price: 5 * eur, IncludedMB: 100, PricePerMB: eur / 50}, "arrears": {Price: 750 * eur, Arrears: true},
+		"lost": {Price: 20 * eur}, "tv": {Price: 6 * eur, AddOn: true},
+	}
+	termsOf := func(sub *pack.Subscription, at time.Time) *Terms {
+		terms := &Terms{Key: sub.Plan, Plan: plans[sub.Plan]}
+		terms.Plan.Price = sub.OldPrice(terms.Plan, at, "EUR")
+		mapped := terms.Plan
+		if sub.Plan == "cheap" {
+			mapped = plans["flat"]
+		}
+		o, err := Draft(sub.Plan+mapped.Price.String(), mapped, "EUR", "Europe/Moscow")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if sub.Plan != "lost" {
+			terms.Offering = &o
+		}
+		return terms
+	}
+	r := New(&pack.Branch{Currency: "EUR", ExtractedAt: on(7, 10)}, plans, on(1, 1), on(7, 1), termsOf)
+	return r.Compare(accounts), r.Proposals()
 }
 
 func TestAccountsAreClassed(t *testing.T) {
 	type sub = pack.Subscription
+	steady := firsts(20, 20, 20, 20, 20, 20, 20)
+	and := func(fees []Entry, more ...Entry) []Entry { return slices.Concat(fees, more) }
+	var twentieths, thirties []Entry
+	for n := range 6 {
+		twentieths = append(twentieths, charge(Fee, on(time.Month(n+1), 20), 750*eur))
+	}
+	for n := range 7 {
+		thirties = append(thirties, charge(Fee, on(1, 5+30*n), 10*eur))
+	}
+	type result struct {
+		class, cause string
+		charged      money.Amount
+		months       int
+	}
 	cases := []struct {
-		name       string
-		sub        sub
-		megabytes  map[time.Time]int64
-		fee, other money.Amount // in cents, charged in March
-		want       string
+		name     string
+		sub      sub
+		history  []pack.PastState
+		entries  []Entry
+		sessions []Session
+		broke    bool // its balance at the extract is 0, and not 1000.00
+		want     result
 	}{
-		{"a fee", sub{}, nil, 2000, 0, "equal 20.00"},
-		{"a cent less", sub{}, nil, 1999, 0, "rounding 20.00"},
-		{"two cents less", sub{}, nil, 1998, 0, "unexplained 20.00"},
-		{"charged twice", sub{}, nil, 4000, 0, "unexplained 20.00"},
-		{"billed on the 31st", sub{PaidUntil: day(5, 31)}, nil, 2000, 0, "equal 20.00"},
-		{"due on the 1st and 31st", sub{Plan: "thirty", PaidUntil: day(4, 30)}, nil, 2000, 0, "equal 20.00"},
-		{"a repair", sub{}, nil, 2000, 500, "explained 20.00 " + causeOther},
-		{"a repair hides nothing", sub{}, nil, 0, 500, "unexplained 20.00"},
-		{"a new price", sub{Plan: "cheap"}, nil, 1500, 0, "explained 20.00 " + causePrice},
-		{"a new price hides nothing", sub{Plan: "cheap"}, nil, 1700, 0, "unexplained 20.00"},
-		{"free", sub{FreeUntil: day(6, 1)}, nil, 0, 0, "explained 20.00 " + causeFree},
-		{"joined", sub{Since: day(3, 16)}, nil, 1032, 0, "explained 20.00 " + causeJoined},
-		{"joined later", sub{Since: day(4, 2)}, nil, 0, 0, "equal 0.00"},
-		{"blocked", sub{Status: "blocked"}, nil, 700, 0, "explained 20.00 " + causeStopped},
-		{"expired", sub{PaidUntil: day(2, 1)}, nil, 0, 0, "equal 0.00"},
-		{"expired but online", sub{PaidUntil: day(2, 1)}, map[time.Time]int64{day(3, 5): 1}, 0, 0, "unexplained 20.00"},
-		{"over the allowance", sub{Plan: "metered"}, map[time.Time]int64{day(2, 20): 900, day(3, 5): 80, day(3, 9): 70, day(4, 2): 900}, 600, 0, "equal 6.00"},
-		{"allowance used in February", sub{Plan: "metered", PaidUntil: day(4, 15)},
-			map[time.Time]int64{day(2, 20): 100, day(3, 5): 80, day(3, 20): 90}, 660, 0, "equal 6.60"},
-		{"not mapped", sub{Plan: "lost"}, nil, 0, 0, "unexplained 0.00 " + causeUnmapped},
+		{name: "fees", entries: steady, want: result{Equal, "", 120 * eur, 6}},
+		{name: "a cent less", entries: and(firsts(20, 20, 0, 20, 20, 20, 20), charge(Fee, on(3, 1), 20*eur-eur/100)),
+			want: result{Rounding, "", 120 * eur, 6}},
+		{name: "one fee too low", entries: firsts(20, 20, 17, 20, 20, 20, 20), want: result{Unexplained, CauseMore, 120 * eur, 6}},
+		{name: "charged twice", entries: and(steady, charge(Fee, on(3, 1), 20*eur)), want: result{Unexplained, CauseLess, 120 * eur, 6}},
+		{name: "another price all along", entries: firsts(17, 17, 17, 17, 17, 17, 17), want: result{Unexplained, CauseMore, 120 * eur, 6}},
+		{name: "a repair", entries: and(steady, charge(OtherCharge, on(3, 7), 5*eur)), want: result{Equal, "", 125 * eur, 6}},
+		{name: "a change that only the fees show", entries: firsts(15, 15, 15, 20, 20, 20, 20), want: result{Equal, "", 105 * eur, 3}},
+		{name: "a change in the history", entries: firsts(10, 10, 10, 20, 20, 20, 20),
+			history: []pack.PastState{{Time: on(1, 1), Price: new(money.Amount(10 * eur))}, {Time: on(4, 1), Plan: "flat"}},
+			want:    result{Equal, "", 90 * eur, 6}},
+		{name: "a discount that has ended", sub: sub{DiscountPercent: "50", DiscountUntil: on(3, 1)},
+			entries: firsts(10, 10, 20, 20, 20, 20, 20), want: result{Equal, "", 100 * eur, 6}},
+		{name: "a change after the period", entries: firsts(15, 15, 15, 15, 15, 15, 20), want: result{Explained, CauseNoMonths, 90 * eur, 0}},
+		{name: "a new price", sub: sub{Plan: "cheap"}, entries: firsts(15, 15, 15, 15, 15, 15, 15), want: result{Explained, CausePrice, 120 * eur, 6}},
+		{name: "a new price hides nothing", sub: sub{Plan: "cheap"}, entries: firsts(15, 15, 17, 15, 15, 15, 15),
+			want: result{Unexplained, CauseMore, 120 * eur, 6}},
+		{name: "a late invoice", entries: and(firsts(20, 20, 0, 20, 20, 20, 20), charge(Fee, on(3, 4), 20*eur)),
+			want: result{Explained, CauseDays, 120 * eur, 6}},
+		{name: "a month without fee or session", entries: firsts(20, 20, 0, 20, 20, 20, 20), want: result{Explained, CauseAssumed, 100 * eur, 6}},
+		{name: "a month online without a fee", entries: firsts(20, 20, 0, 20, 20, 20, 20), sessions: online(on(2, 20), on(4, 5), 1),
+			want: result{Unexplained, CauseMore, 120 * eur, 6}},
+		{name: "blocked", sub: sub{Status: "blocked", PaidUntil: on(4, 1)}, entries: firsts(20, 20, 20), want: result{Equal, "", 60 * eur, 6}},
+		{name: "a pause that refunded nothing", entries: steady,
+			history: []pack.PastState{{Time: on(3, 10), Status: "paused"}, {Time: on(3, 20), Status: "active"}},
+			want:    result{Unexplained, CauseWay, 120*eur - 6_450_000, 6}},
+		{name: "out of money", sub: sub{PaidUntil: on(4, 1)}, entries: firsts(20, 20, 20), broke: true, want: result{Equal, "", 60 * eur, 6}},
+		{name: "online without money", sub: sub{PaidUntil: on(4, 1)}, entries: firsts(20, 20, 20), broke: true,
+			sessions: online(on(4, 5), on(4, 9), 1), want: result{Unexplained, CauseCutOff, 60 * eur, 6}},
+		{name: "off with money", entries: steady, want: result{Unexplained, CauseServed, 120 * eur, 6},
+			history: []pack.PastState{{Time: on(3, 10), Status: "suspended"}, {Time: on(3, 20), Status: "active"}}},
+		{name: "thirty days", sub: sub{Plan: "thirty", PaidUntil: on(8, 3)}, entries: thirties, want: result{Equal, "", 60 * eur, 6}},
+		{name: "in arrears on the 20th", sub: sub{Plan: "arrears", PaidUntil: on(6, 20)}, entries: twentieths,
+			want: result{Equal, "", 4500 * eur, 6}},
+		{name: "over the allowance", sub: sub{Plan: "metered"}, entries: and(firsts(5, 5, 5, 5, 5, 5, 5), charge(Usage, on(3, 9), eur)),
+			sessions: online(on(3, 5), on(3, 9), 150), want: result{Equal, "", 31 * eur, 6}},
+		{name: "usage that was not charged", sub: sub{Plan: "metered"}, entries: firsts(5, 5, 5, 5, 5, 5, 5),
+			sessions: online(on(3, 5), on(3, 9), 150), want: result{Unexplained, CauseUsage, 31 * eur, 6}},
+		{name: "not mapped", sub: sub{Plan: "lost"}, entries: steady, want: result{Unexplained, CauseUnmapped, 120 * eur, 6}},
 	}
-	var file bytes.Buffer
-	w := pack.NewWriter(&file, pack.Branch{Name: "North", Currency: "EUR", Zone: "Europe/Moscow", ExtractedAt: day(4, 10)})
-	offerings := map[string]*tariff.Offering{}
-	for _, plan := range []pack.Plan{{ID: "flat", Price: 2000 * cent}, {ID: "cheap", Price: 1500 * cent}, {ID: "free"},
-		{ID: "thirty", Price: 1000 * cent, Period: "720 hours"}, {ID: "metered", Price: 500 * cent, IncludedMB: 100, PricePerMB: 2 * cent}} {
-		o, err := Draft(plan.ID, plan, "EUR", "Europe/Moscow")
-		must(t, err, pack.Add(w, plan))
-		offerings[plan.ID] = &o
-	}
-	offerings["cheap"] = offerings["flat"]
 	for _, c := range cases {
-		s := c.sub
-		s.ID, s.Account, s.Login, s.Plan, s.PaidUntil = c.name, c.name, c.name, cmp.Or(s.Plan, "flat"), cmp.Or(s.PaidUntil, day(5, 1))
-		must(t, pack.Add(w, s), pack.Add(w, pack.Account{ID: c.name, Customer: "1"}),
-			pack.Add(w, pack.Charge{ID: "march", Account: c.name, Time: day(3, 1), Amount: c.fee * cent}),
-			pack.Add(w, pack.Charge{ID: "april", Account: c.name, Time: day(4, 1), Amount: 99 * cent}))
-		if c.other != 0 {
-			must(t, pack.Add(w, pack.Charge{ID: "repair", Account: c.name, Time: day(3, 7), Amount: c.other * cent, Kind: "other"}))
+		if c.sub.Plan == "" {
+			c.sub.Plan = "flat"
 		}
-		for at, n := range c.megabytes {
-			must(t, pack.Add(w, pack.Session{Login: c.name, Start: at, Stop: at.Add(time.Hour), UpBytes: megabyte, DownBytes: (n - 1) * megabyte}))
+		if c.sub.PaidUntil.IsZero() {
+			c.sub.PaidUntil = on(8, 1)
+		}
+		a := Account{Prepaid: true, Services: []Service{{c.sub, c.history}}, Entries: slices.Clone(c.entries), Sessions: c.sessions}
+		if !c.broke {
+			a.Balance = 1000 * eur
+		}
+		lines, _ := replay(t, a)
+		if got := (result{lines[0].Class, lines[0].Cause, lines[0].New, len(lines[0].Months)}); got != c.want {
+			t.Errorf("%s: got %+v, want %+v", c.name, got, c.want)
 		}
 	}
-	must(t, w.Close())
-	p, err := pack.Read(bytes.NewReader(file.Bytes()), int64(file.Len()))
-	must(t, err)
-	from, until, err := Period(p.Branch, p.Location(), "", "")
-	must(t, err)
-	got := map[string]string{}
-	sum, err := Run(t.Context(), p, from, until, func(s sub) *tariff.Offering { return offerings[s.Plan] }, func(l Line) error {
-		got[l.Account] = strings.TrimSpace(fmt.Sprint(l.Class, " ", l.New, " ", l.Note))
-		return nil
+}
+
+func TestOneInvoiceForSeveralServicesIsReplayedFromItsLastChange(t *testing.T) {
+	services := []Service{
+		{Subscription: pack.Subscription{Plan: "flat", PaidUntil: on(8, 1)}},
+		{Subscription: pack.Subscription{Plan: "tv", PaidUntil: on(8, 1), Since: on(5, 1)}},
+	}
+	lines, _ := replay(t, Account{Services: services, Entries: firsts(15, 15, 20, 20, 26, 26, 26)})
+	if l := lines[0]; l.Class != Equal || len(l.Months) != 4 || l.New != 122*eur {
+		t.Errorf("got %+v", l)
+	}
+}
+
+func TestFeesInArrearsAreNamed(t *testing.T) {
+	service := Service{Subscription: pack.Subscription{Plan: "flat", PaidUntil: on(7, 1)}}
+	lines, proposals := replay(t, Account{Services: []Service{service}, Entries: firsts(20, 20, 20, 20, 20, 20, 20)})
+	if lines[0].Cause != CauseWay || len(proposals) != 1 || !proposals[0].Way.Has(Arrears) || proposals[0].Accounts != 1 {
+		t.Errorf("the cause is %q, and the proposals are %+v", lines[0].Cause, proposals)
+	}
+}
+
+func TestOneOddAccountChangesNoPlan(t *testing.T) {
+	service := []Service{{Subscription: pack.Subscription{Plan: "flat", PaidUntil: on(8, 1)}}}
+	accounts := make([]Account, 10)
+	for i := range accounts {
+		accounts[i] = Account{Prepaid: true, Services: service, Entries: firsts(20, 20, 20, 20, 20, 20, 20)}
+	}
+	accounts[0].Balance = -50 * eur
+	lines, proposals := replay(t, accounts...)
+	if lines[0].Cause != CauseLess || len(proposals) != 0 {
+		t.Errorf("the cause is %q, and the proposals are %+v", lines[0].Cause, proposals)
+	}
+}
+
+func FuzzParseWay(f *testing.F) {
+	for _, seed := range []string{"anniversary", "debt+calendar", "daily+arrears", "+", ""} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		way, err := ParseWay(text)
+		if again, _ := ParseWay(way.String()); err == nil && again != way {
+			t.Errorf("%q is read as %s, and that as %s", text, way, again)
+		}
 	})
-	must(t, err)
-	for _, c := range cases {
-		if got[c.name] != c.want {
-			t.Errorf("%s: got %q, want %q", c.name, got[c.name], c.want)
-		}
-	}
-	if sum.Gap != (2+2000+1500+300+2000)*cent || sum.Classes[3].Accounts != 6 {
-		t.Errorf("summary %+v", sum)
-	}
-}
-
-func TestCleanSampleIsEqualInEveryMonth(t *testing.T) {
-	for month := time.January; month <= time.December; month++ {
-		var file bytes.Buffer
-		_, err := sample.Write(&file, "package", sample.Options{
-			Subscribers: 100, Months: 6, Clean: true, Zone: "Europe/Berlin", At: day(month, 2), Seed: uint64(month),
-		})
-		must(t, err)
-		p, err := pack.Read(bytes.NewReader(file.Bytes()), int64(file.Len()))
-		must(t, err)
-		offerings := map[string]*tariff.Offering{}
-		for plan, bad := range pack.Rows[pack.Plan](t.Context(), p) {
-			o, err := Draft(plan.ID, plan, "EUR", p.Branch.Zone)
-			must(t, bad, err)
-			offerings[plan.ID] = &o
-		}
-		from, until, err := Period(p.Branch, p.Location(), "", "")
-		must(t, err)
-		sum, err := Run(t.Context(), p, from, until, func(s pack.Subscription) *tariff.Offering { return offerings[s.Plan] }, func(Line) error { return nil })
-		if err != nil || sum.Classes[0].Accounts != 100 || sum.Classes[0].New == 0 {
-			t.Errorf("%s: %+v, %v", month, sum, err)
-		}
-	}
-}
-
-func TestThresholds(t *testing.T) {
-	s := Summary{Classes: []Total{{Class: Equal, Accounts: 99, Old: 990}, {Class: Unexplained, Accounts: 1, Old: 10}}, Gap: 5}
-	for limits, want := range map[[2]string]int{{"1", "0.5"}: 0, {"0.99", "0.5"}: 1, {"1", "0.49"}: 1, {"0", "0"}: 2} {
-		if reasons, err := s.NoGo(limits[0], limits[1]); err != nil || len(reasons) != want {
-			t.Errorf("%v: %q, %v", limits, reasons, err)
-		}
-	}
-	if reasons, _ := (Summary{}).NoGo("100", "100"); len(reasons) != 1 {
-		t.Error("a period without charges is a go")
-	}
 }
 
 func TestRefusals(t *testing.T) {
-	b := pack.Branch{HistoryFrom: day(2, 1), ExtractedAt: day(4, 10)}
+	b := pack.Branch{HistoryFrom: on(2, 1), ExtractedAt: on(4, 10)}
 	for _, days := range [][2]string{
 		{"2026-03-01", ""}, {"", "2026-03-01"}, {"2026-03-02", "2026-03-01"}, {"2026-01-01", "2026-03-01"},
 		{"2026-03-01", "2026-04-10"},
