@@ -171,6 +171,9 @@ func (s *State) followPlans(sub *Subscription, wanted map[string]feed.Pause) (re
 		if sub.Version++; !sub.stopped() && sub.Contract.Activated != 0 {
 			sub.Lapsed = true // until what begins now is paid
 		}
+		if o := s.inForce(sub, now); o.WholePeriods && sub.Lapsed && has.Cause == addon.PlanUnpaid {
+			s.fees(o).Lapse(&sub.Contract, now) // a late payment makes no period free
+		}
 		s.wakeGarden(sub)
 		return true
 	}

@@ -156,3 +156,16 @@ func TestImportedDebtorWaitsForTheLease(t *testing.T) {
 	r.want("charged", r.netOf("old"), 0)
 	r.want("service", r.blockedOf("old"), feed.BlockedUnpaid)
 }
+
+func TestLatePayerPaysTheWholeAddOn(t *testing.T) {
+	o := intoDebt("")
+	r := inJuly(t, o)
+	tv := intoDebt("")
+	tv.ID, tv.RequiresService, tv.WholePeriods, tv.Recurring[0].Price = "tv", "internet", true, 60*eur
+	r.addService("extra", tv)
+	r.passToDay("2027-08-06")
+	r.want("the add-on while its plan is unpaid", r.netOf("extra"), 60*eur)
+	r.lease(feed.Lease{Granted: 1000 * eur})
+	r.tick(2)
+	r.want("the add-on after the payment", r.netOf("extra"), 120*eur)
+}
