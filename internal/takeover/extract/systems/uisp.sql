@@ -3,7 +3,7 @@
 
 -- input table: clients
 -- A client's row is followed by a row for each service, which has no id.
-id required, balance money required, service required, custom_id, name, first_name, last_name, company_name,
+id int required, balance money required, service required, custom_id, name, first_name, last_name, company_name,
 company_tax_id, company_registration_number, emails, phones, address, street_1, street_2, city, zip_code, state,
 invoice_street_1, note, registration_date date, is_lead, archived ~is_archived, language ~language_custom_attribute,
 login ~(service_)?((ppp|pppoe|radius)_?)?(user|user_?name|login)_custom_attribute,
@@ -24,11 +24,11 @@ exit_fee money ~service_early_termination_fee.*
 
 -- input table: invoices
 number required, created_date date required, total money required, amount_due money required, due_date date, status,
-taxes money, client_id, client_name, client_address,
+taxes money, client_id int, client_name, client_address,
 client_firstname, client_lastname, client_company_name -- the plugin's export has these for the name
 
 -- optional input table: payments
-client_id required, created_date time required, amount_numeric money required, currency, method, note, admin_name
+client_id int required, created_date time required, amount_numeric money required, currency, method, note, admin_name
 
 -- optional input table: plans
 -- Written by hand, since UISP exports no plans.
@@ -228,7 +228,7 @@ FROM {people} p ORDER BY line
 
 -- table: accounts
 -- A client who came after the first exported invoice has a whole history, which the check can compare with the balance.
-SELECT id, id AS customer, coalesce(custom_id, id) AS number, coalesce(balance, 0) AS balance, true AS postpaid,
+SELECT id, id AS customer, coalesce(custom_id, id::text) AS number, coalesce(balance, 0) AS balance, true AS postpaid,
        CASE WHEN registration_date > (SELECT min(created_date) FROM {bills} b)
                  AND EXISTS (SELECT FROM {payments} p) THEN 0
             ELSE coalesce(balance, 0) - coalesce(paid, 0) + coalesce(billed, 0) END AS earlier_balance,
@@ -269,12 +269,12 @@ ORDER BY r.line
 SELECT address, secret, name, lower(vendor) AS vendor FROM {nas} n
 
 -- table: invoices
-SELECT client || '/' || number AS id, number, client AS account, created_date AS date, due_date AS due, total,
+SELECT concat(client, '/', number) AS id, number, client AS account, created_date AS date, due_date AS due, total,
        amount_due AS open
 FROM {bills} b WHERE client IS NOT NULL ORDER BY line
 
 -- table: charges
-SELECT client || '/' || number AS id, client AS account, created_date AS time, total AS amount, 'fee' AS kind,
+SELECT concat(client, '/', number) AS id, client AS account, created_date AS time, total AS amount, 'fee' AS kind,
        'invoices:' || number AS source
 FROM {bills} b WHERE client IS NOT NULL ORDER BY line
 
