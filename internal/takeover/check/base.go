@@ -72,6 +72,7 @@ type subscription struct {
 	charged                     lastCharge
 	since, freeUntil, paidUntil int64
 	lastStart, lastStop         int64
+	pausedAt, activeAt          int64 // the latest of its history
 	boundMAC, usedMAC           uint64
 	address                     netip.Addr
 	line, sessionLine           int32

@@ -93,7 +93,8 @@ func Run(ctx context.Context, p *pack.Package) (Report, error) {
 		c.skip("the source keeps no money", BelowListPrice, EndlessCredit, BalanceMismatch)
 	}
 	for _, step := range []func(context.Context) error{
-		c.readPlans, c.readAccounts, c.readSubscriptions, c.readCharges, c.readPayments, c.readSessions, c.readOthers,
+		c.readPlans, c.readAccounts, c.readSubscriptions, c.readHistory,
+		c.readCharges, c.readPayments, c.readSessions, c.readOthers,
 	} {
 		if err := step(ctx); err != nil {
 			return Report{}, err

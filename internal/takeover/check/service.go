@@ -123,6 +123,9 @@ func (c *checker) billedUntil(s *subscription) int64 {
 	if s.paidUntil != 0 && s.freeUntil == 0 {
 		until = min(until, nextFee)
 	}
+	if s.pausedAt != 0 && s.activeAt > s.pausedAt { // the rest of the period after a pause may be free
+		until = max(until, s.activeAt+period)
+	}
 	for _, last := range []lastCharge{s.charged, s.account.charged} {
 		if last.at != 0 {
 			periods := min(max(int64(last.amount/s.price), 1), 1000) // several may be charged at once
