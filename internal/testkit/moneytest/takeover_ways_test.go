@@ -16,7 +16,7 @@ type prepaidBranches struct {
 	services map[string]takenLine // by login
 }
 
-type takenLine struct{ ID, Account, Login, Status string }
+type takenLine struct{ ID, Account, Login, State string }
 
 func (p *prepaidBranches) readServices() {
 	var list struct{ Items []takenLine }
@@ -69,8 +69,8 @@ func (p *prepaidBranches) compare(balances bool) {
 	for _, b := range p.old {
 		for _, a := range b.Accounts {
 			s, day := p.services[a.Login], b.Today.Format(time.DateOnly)
-			if online := s.Status == "active"; online != b.Online(a) {
-				p.t.Errorf("%s: %s is %s, and in the old system %+v", day, a.Login, s.Status, *a)
+			if online := s.State == "active"; online != b.Online(a) {
+				p.t.Errorf("%s: %s is %s, and in the old system %+v", day, a.Login, s.State, *a)
 			}
 			if !balances {
 				continue
