@@ -104,6 +104,6 @@ func valueOf(c *observe.Change, permission access.Permission) Value {
 func follows(kind payments.AdjustmentKind) bool {
 	return slices.Contains([]payments.AdjustmentKind{
 		payments.InvoiceTax, payments.PaidFor, payments.PaidBy, payments.DepositHeld, payments.DepositReleased,
-		payments.RefundReduced, payments.WriteOffReversed,
+		payments.RefundReduced, payments.WriteOffReversed, payments.CashbackReversed,
 	}, kind)
 }

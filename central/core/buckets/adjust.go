@@ -16,6 +16,7 @@ const (
 
 	RefundReduced    ClaimKind = "refund_reduced"
 	WriteOffReversed ClaimKind = "write_off_reversed"
+	CashbackReversed ClaimKind = "cashback_reversed"
 )
 
 // SecurityDeposits is the account of the general ledger for the deposits that customers will get back.
@@ -43,6 +44,8 @@ func (k ClaimKind) Counterpart() string {
 		return journal.CreditNotes
 	case WriteOffReversed:
 		return journal.BadDebt
+	case CashbackReversed:
+		return journal.Allowances
 	case PaidFor:
 		return journal.Transfers
 	}

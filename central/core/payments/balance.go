@@ -156,5 +156,9 @@ func (s *Service) BonusesTx(ctx context.Context, tx store.Tx, account string, cu
 			bonuses -= t.Amount
 		}
 	}
-	return money.Amount(max(bonuses, 0)), nil
+	if bonuses <= 0 {
+		return 0, nil
+	}
+	reversed, err := s.cashbacksReversed(ctx, tx, account)
+	return max(money.Amount(bonuses)-reversed, 0), err
 }

@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
+	"meridian/central/core/buckets"
 	"meridian/central/core/orders"
 	feedrow "meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
@@ -14,7 +16,10 @@ import (
 )
 
 // A cashback is a top-up bonus that belongs to an account, whatever its plans. The centre works out its amount, and the
-// home gives it and takes it back like the bonus of a promotion.
+// home gives it like the bonus of a promotion. Unlike that bonus, it is taken back even if it was spent.
+
+// CashbackReversed debits an account with the cashback of a payment that was reversed.
+const CashbackReversed = AdjustmentKind(buckets.CashbackReversed)
 
 // CashbackStore is a Store that keeps the accounts' shares of each payment.
 type CashbackStore interface {
@@ -93,8 +98,9 @@ func partOf(amount money.Amount, n, d int64, currency money.Currency) money.Amou
 	return (money.Amount(exact) + unit/2) / unit * unit
 }
 
-// cashbackBack orders the home to take back a cashback's share of all that is reversed of its payment.
-func (s *Service) cashbackBack(ctx context.Context, tx store.Tx, p *Payment, back money.Amount) error {
+// cashbackBack withdraws a cashback's share as the reversed part of its payment grows from before to back. While the
+// home has not confirmed the cashback, it cannot be debited, so the home is ordered to take it back.
+func (s *Service) cashbackBack(ctx context.Context, tx store.Tx, p *Payment, before, back money.Amount) error {
 	given, ok, err := s.Orders.FindTx(ctx, tx, feedrow.Cashback(p.ID))
 	if err != nil {
 		return fmt.Errorf("read the cashback of payment %s: %w", p.ID, err)
@@ -103,15 +109,34 @@ func (s *Service) cashbackBack(ctx context.Context, tx store.Tx, p *Payment, bac
 		return nil
 	}
 	share := partOf(given.Amount, int64(back), int64(p.Amount), p.Currency)
-	if share == 0 {
+	more := share - partOf(given.Amount, int64(before), int64(p.Amount), p.Currency)
+	if more == 0 {
 		return nil
 	}
-	order := feedrow.Order{
-		ID: given.ID + "/" + back.String(), Subscription: given.Subscription, Action: feedrow.ActionTakeBack,
-		NotBefore: given.NotBefore, Payment: given.Payment, Amount: share, Reason: "payment " + p.ID + " was taken back",
+	id, reason := given.ID+"/"+back.String(), "payment "+p.ID+" was taken back"
+	if given.Status == orders.Executed {
+		_, err = s.AdjustTx(ctx, tx, Adjustment{Key: id, Account: p.Account, Kind: CashbackReversed, Amount: more, Reason: reason})
+	} else {
+		_, err = s.Orders.PlaceTx(ctx, tx, feedrow.Order{
+			ID: id, Subscription: given.Subscription, Action: feedrow.ActionTakeBack, NotBefore: given.NotBefore,
+			Payment: given.Payment, Amount: share, Reason: reason,
+		})
 	}
-	if _, err := s.Orders.PlaceTx(ctx, tx, order); err != nil {
-		return fmt.Errorf("order the cashback of payment %s back: %w", p.ID, err)
+	if err != nil {
+		return fmt.Errorf("take back the cashback of payment %s: %w", p.ID, err)
 	}
 	return nil
+}
+
+// cashbacksReversed sums what the centre has debited of an account's cashbacks.
+func (s *Service) cashbacksReversed(ctx context.Context, tx store.Tx, account string) (money.Amount, error) {
+	st, ok := s.movements(tx)
+	if !ok {
+		return 0, nil
+	}
+	sums, err := st.MovementSums(ctx, account, math.MaxInt64)
+	if err != nil {
+		return 0, fmt.Errorf("sum the reversed cashbacks of account %s: %w", account, err)
+	}
+	return -sums[string(CashbackReversed)], nil
 }

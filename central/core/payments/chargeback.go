@@ -68,10 +68,6 @@ func (s *Service) ChargebackTx(ctx context.Context, tx store.Tx, in Taken) (buck
 	if in.Amount > left || left <= 0 {
 		return buckets.Claim{}, fault.New(fault.Conflict, "amount", in.Amount.String(), "only "+left.String()+" of this payment can still be charged back", "give at most that amount, or check the payment id")
 	}
-	// The cashback goes first, or the claim would take it from the home as if it were the customer's money.
-	if err := s.cashbackBack(ctx, tx, &p[0], money.Amount(before)+in.Amount); err != nil {
-		return buckets.Claim{}, err
-	}
 	claim, err := s.claim(ctx, tx, &states[0], buckets.Claim{
 		ID: s.NewID(), Bucket: p[0].Bucket, Account: p[0].Account, Unit: states[0].Unit, Kind: buckets.Chargeback,
 		Payment: p[0].ID, Amount: int64(in.Amount), At: s.Now().UnixMicro(), Reason: in.Reason,
@@ -80,6 +76,9 @@ func (s *Service) ChargebackTx(ctx context.Context, tx store.Tx, in Taken) (buck
 		return claim, err
 	}
 	if err := s.notifyReversed(ctx, tx, &p[0], &claim); err != nil {
+		return claim, err
+	}
+	if err := s.cashbackBack(ctx, tx, &p[0], money.Amount(before), money.Amount(before)+in.Amount); err != nil {
 		return claim, err
 	}
 	return claim, s.bonusBack(ctx, tx, &p[0], money.Amount(before)+in.Amount)

@@ -90,6 +90,7 @@ func englishEntries() entryWords {
 			"debt_paid":        "{amount} of the account's money paid earlier unpaid charges. The balance did not change.",
 
 			"refund_reduced":     "{amount} of a refund was debited again, because a credit note had already given it back: {reason}.",
+			"cashback_reversed":  "A cashback of {amount} was withdrawn: {reason}.",
 			"write_off_reversed": "A write-off of {amount} was reversed, because the debt was paid or refunded: {reason}.",
 			"debt_refunded":      "{amount} was returned for unpaid charges that were paid and then reversed. The balance did not change.",
 
@@ -178,6 +179,7 @@ func russianEntries() entryWords {
 			"debt_paid":        "Суммой {amount} с лицевого счёта погашены прежние неоплаченные начисления. Баланс не изменился.",
 
 			"refund_reduced":     "Из возврата удержано {amount}, так как эта сумма уже возвращена по кредит-ноте: {reason}.",
+			"cashback_reversed":  "Кешбэк {amount} отозван: {reason}.",
 			"write_off_reversed": "Списание долга на {amount} отменено, так как долг оплачен или начисление возвращено: {reason}.",
 			"debt_refunded":      "Возвращено {amount} за начисления, которые были погашены, а затем отменены. Баланс не изменился.",
 
@@ -266,6 +268,7 @@ func arabicEntries() entryWords {
 			"debt_paid":        "سُدّدت رسوم سابقة غير مدفوعة بمبلغ {amount} من أموال الحساب. لم يتغير الرصيد.",
 
 			"refund_reduced":     "خُصم {amount} من المبلغ المسترد لأنه أُعيد سابقاً بإشعار دائن: {reason}.",
+			"cashback_reversed":  "سُحب استرداد نقدي قدره {amount}: {reason}.",
 			"write_off_reversed": "أُلغي شطب دين قدره {amount} لأن الدين سُدّد أو رُدّت رسومه: {reason}.",
 			"debt_refunded":      "أُعيد {amount} عن رسوم سُدّدت ثم أُلغيت. لم يتغير الرصيد.",
 

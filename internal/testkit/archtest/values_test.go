@@ -74,6 +74,7 @@ func TestNothingIsGivenAroundTheGate(t *testing.T) {
 		"sales/mass imposeMove":             "announceMove gives the taper",
 		"sales/changes/moves giveDiscounts": "the same; a move has no set-up charge by rule",
 		"sales/equipment moveDeposit":       "it returns what it took",
+		"sales/equipment moveDeposits":      "it moves a deposit between billing systems, and the balance stays",
 		"payments/intake PayOutTx":          "it returns the customer's own money",
 		"billing/invoices adjust":           "its callers are checked",
 		"billing/invoices save":             "it moves payments between accounts, and reverses write-offs",

@@ -55,16 +55,18 @@ func TestACashbackPaysFeesAndGoesWithItsPayment(t *testing.T) {
 	c.do("/v1/accounts/"+account+"/cashback/end", object{}, nil)
 	pay("ended")
 	c.want("a payment after the end", c.balance(account), "100.00")
-	pay("spent")
 	_, _, payment = pay("spent")
 
 	w.advance(object{"to": "2028-05-02"})
 	c, _, account = w.imported("pays")
 	c.want("100.00 have paid a fee of 110.00", []any{c.state(), c.balance(account)}, "[[{active}] 0.00]")
 	c, _, account = w.imported("spent")
-	c.do("/v1/deposits", object{"account": account, "amount": "0.04", "method": "card"}, nil) // it earns no cent
 	c.do("/v1/chargebacks", object{"payment": payment, "reason": "test"}, nil)
-	c.want("after a fee and a reversal", c.balance(account), "0.04")
+	c.do("/v1/accounts/"+account+"/invoices", object{}, nil)
+	owed, _ := c.openItems(account)
+	c.want("the balance and the open items after an invoiced fee and a reversal", []amount{c.balance(account), owed}, "[-110.00 110.00]")
+	c.want("the statement's line", (&customer{client: c.client, site: c.site, t: t, id: account}).statementLines("cashback_reversed"), "[-10.00]")
+	c.want("the cost of the cashbacks that stay", c.trialBalance()["EUR expense/allowance"], "20.00")
 	w.verify()
 }
 

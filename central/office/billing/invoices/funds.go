@@ -29,6 +29,7 @@ const otherFundRows = `
 			amount, CASE kind WHEN 'write_off_reversed' THEN 0 ELSE at_us END, CASE kind WHEN 'write_off' THEN key ELSE '' END, ''
 		FROM centre_movements WHERE account = ANY($1::TEXT[]) AND key NOT LIKE '` + OffsetKey + `%'
 			AND (kind IN ('write_off', 'write_off_reversed', 'payout', 'late_fee', 'migration_credit', 'migration_debit', 'deposit_held', 'deposit_released')
+				OR kind = 'cashback_reversed'
 				OR kind IN ('invoice_tax', 'debit_note', 'credit_note') AND key NOT LIKE 'invoice/%')
 	UNION ALL SELECT account, 'owed', kind, total, 0, '', '' FROM invoice_shares WHERE account = ANY($1::TEXT[]) AND kind IN ('opening_debt', 'deposit')
 	UNION ALL SELECT account, 'other', '', total, 0, '', '' FROM invoice_shares WHERE account = ANY($1::TEXT[]) AND kind IN ('chargeback', 'other_debt')

@@ -89,7 +89,10 @@ func (s *Service) Payable(ctx context.Context, tx store.Tx, account string, free
 }
 
 // noCharges are the kinds of debits that buy nothing, so they spend no gift.
-var noCharges = []string{"deposit_held", "gift_out", string(payments.RefundReduced), string(payments.WriteOffReversed)}
+var noCharges = []string{
+	"deposit_held", "gift_out", string(payments.RefundReduced), string(payments.WriteOffReversed),
+	string(payments.CashbackReversed),
+}
 
 func (f *flow) isCharge() bool {
 	return f.Amount < 0 && f.Cash == 0 && f.Gift == 0 && !slices.Contains(noCharges, f.Kind)

@@ -196,6 +196,7 @@ func cashSteps() []fact {
 	payments := slices.DeleteFunc(paymentFacts(), func(f fact) bool { return f.imported })
 	return append(payments, bonusFacts(),
 		moved(`'invoice_tax'`, columns{"tax": `0 - x.amount`}),
+		moved(`'cashback_reversed'`, columns{"bonuses": `x.amount`}),
 		moved(`'payout'`, columns{"paid_out": `0 - x.amount`}),
 		moved(`'write_off', 'write_off_reversed'`, columns{"write_offs": `x.amount`}).givenBy(movementSource),
 		positions(periodEnd(), `1`),

@@ -166,6 +166,7 @@ func codeNames() map[string]string {
 		"debit": web.Mark("Ordered debit"), "correction": web.Mark("Correction"), "expiry": web.Mark("Expired balance"), "late_fee": web.Mark("Late fee"),
 		"manual_charge": web.Mark("Manual charge"), "manual_credit": web.Mark("Manual credit"), "debit_note": web.Mark("Debit note"),
 		"credit_note": web.Mark("Credit note"), "write_off": web.Mark("Write-off"), "payout": web.Mark("Payout"), "adjustment": web.Mark("Adjustment"),
+		"cashback_reversed":  web.Mark("Bonus withdrawn"),
 		"write_off_reversed": web.Mark("Write-off reversed"), "refund_reduced": web.Mark("Refund already credited"),
 		"discount": web.Mark("Personal discount"), "own_price": web.Mark("Own price"), "waived_fee": web.Mark("Waived exit fee"),
 		"backdating": web.Mark("Backdated end"), "outage": web.Mark("Outage credit"), "later_days": web.Mark("Credit for other months"),

@@ -199,7 +199,8 @@ func kindOf(kind string) string {
 		"bonus": "bonus", "given": "bonus", "bonus_back": "bonus_ended", "expired": "bonus_ended", "late_fee": "late_fee", "invoice_tax": "tax",
 		"manual_credit": "credit", "credit_note": "credit", "write_off": "credit", "payout": "payout",
 		"paid_for_account": "company", "paid_by_account": "company",
-		"refund_reduced": "refund_reduced", "write_off_reversed": "write_off_reversed",
+		"cashback_reversed": "bonus_ended",
+		"refund_reduced":    "refund_reduced", "write_off_reversed": "write_off_reversed",
 		"opening_balance": "brought_forward", "opening_debt": "brought_forward", "migration_credit": "brought_forward", "migration_debit": "brought_forward",
 	}[kind], "adjustment")
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"meridian/central/core/access"
 	"meridian/central/office/billing/postpaid"
 	"meridian/central/office/sales/equipment"
 	"meridian/central/office/support/tickets"
@@ -174,4 +175,21 @@ func TestTheAccessComparisonPaysForTheNextPlan(t *testing.T) {
 	f.run("/dry-runs", "{}")
 	f.Contains(f.differences(), "wrong ")
 	f.Lacks(f.differences(), "right ")
+}
+
+func TestBrowserStaffSeeAndEndACashback(t *testing.T) {
+	t.Parallel()
+	c := testkit.Start(t)
+	f := newBranch(t, c.Centre, "cash")
+	f.take(time.Now(), []any{
+		pack.Customer{ID: "ann", Name: "Ann"}, pack.Account{ID: "ann", Customer: "ann", CashbackPercent: "7.5"}, service("ann"),
+	})
+	account := f.accounts(f.run("/waves", everyone))["ann"].Account
+	b := c.Browser(access.Admin)
+	b.Open("/console/customers/" + f.Text(`SELECT customer FROM accounts WHERE id = $1`, account) + "/credit")
+	b.See("7.5", "of each payment, as a bonus")
+	b.Click("End cashback")
+	b.Click("End cashback")
+	b.See("The cashback was ended.")
+	f.Equal("the cashback", f.cashback(account), "")
 }

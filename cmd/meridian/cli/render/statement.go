@@ -190,7 +190,7 @@ func (l *statementLine) describe() string {
 		return with("Refund already credited", l.Text)
 	case "write_off_reversed":
 		return with("Write-off reversed", l.Text)
-	case "bonus_back":
+	case "bonus_back", "cashback_reversed":
 		return with("Bonus withdrawn", l.Text)
 	case "given":
 		return with("Allowance", l.Text)

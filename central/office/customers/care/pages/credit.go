@@ -27,7 +27,8 @@ func adjustmentName(kind string) string {
 		payments.WriteOff: web.Mark("Debt written off"), payments.Payout: web.Mark("Payout"),
 		payments.DepositHeld: web.Mark("Equipment deposit"), payments.DepositReleased: web.Mark("Deposit returned"),
 		payments.RefundReduced: web.Mark("Refund already credited"), payments.WriteOffReversed: web.Mark("Write-off reversed"),
-		payments.PaidFor: web.Mark("Paid for another account"), payments.PaidBy: web.Mark("Paid by another account"),
+		payments.CashbackReversed: web.Mark("Bonus withdrawn"),
+		payments.PaidFor:          web.Mark("Paid for another account"), payments.PaidBy: web.Mark("Paid by another account"),
 		payments.MigrationCredit: web.Mark("Migration of a balance"), payments.MigrationDebit: web.Mark("Migration of a balance"),
 	}[payments.AdjustmentKind(kind)], web.Mark("Adjustment"))
 }
