@@ -71,3 +71,56 @@ func TestAPlanOrderedInTheOldSystemIsChargedFromItsDay(t *testing.T) {
 	}
 	w.verify()
 }
+
+// Each way of charging has a plan of 300.00 and one of 620.00 a month, in whole periods.
+func TestANextPlanGoesWithEachWayOfCharging(t *testing.T) {
+	t.Parallel()
+	w := givenBackCases{outageCases{newOutageWorld(t), nil}}
+	const monthly = "price: %d, every: month, anchor: calendar"
+	plans, mapping := "id,price,calendar\n", "map ways"
+	for way, terms := range map[string][2]string{
+		"debt":  {monthly, "into_debt: always\n"},
+		"once":  {monthly, "into_debt: once\n"},
+		"daily": {"monthly_price: %d", ""},
+	} {
+		for _, price := range []int{300, 620} {
+			id := fmt.Sprint(way, price)
+			w.post("/v1/offerings", feePlanIn("UTC", id, fmt.Sprintf(terms[0], price))+"whole_periods: true\n"+terms[1])
+			plans += fmt.Sprintf("%s,%d,yes\n", id, price)
+			mapping += fmt.Sprintf(" --plan %s=%[1]s", id)
+		}
+	}
+	cases := []struct{ login, balance, row, next, on2May string }{ // row: plan, status, paid_until, paused_until
+		{"owes", "-620", "debt620,suspended,2028-05-01,", "debt300", "-920.00"},
+		{"up", "0", "debt300,,2028-05-01,", "debt620", "-620.00"},
+		{"thawed", "300", "debt620,paused,2028-04-01,2028-04-20", "debt300", "0.00"},
+		{"frozen", "300", "debt620,paused,2028-04-01,2028-05-20", "debt300", "300.00"},
+		{"stopped", "-620", "once620,suspended,2028-04-01,", "once300", "-620.00"},
+		{"first", "0", "once620,,2028-05-01,", "once300", "-300.00"},
+		{"daily", "1000", "daily300,,2028-04-11,", "daily620", "760.00"}, // 20 days at 10.00, and two at 20.00
+	}
+	tables := map[string]string{
+		"branch":        "name,currency,time_zone,extracted_at\nways,EUR,UTC," + april(10, 2, 0).Format(time.RFC3339) + "\n",
+		"plans":         plans,
+		"customers":     "id,name\n",
+		"accounts":      "id,customer,balance\n",
+		"subscriptions": "id,account,login,password,plan,status,paid_until,paused_until,next_plan\n",
+	}
+	for _, c := range cases {
+		tables["customers"] += fmt.Sprintf("%s,%[1]s\n", c.login)
+		tables["accounts"] += fmt.Sprintf("%s,%[1]s,%s\n", c.login, c.balance)
+		tables["subscriptions"] += fmt.Sprintf("%s,%[1]s,%[1]s,secret,%s,%s\n", c.login, c.row, c.next)
+	}
+	for _, step := range []string{
+		"create ways --region main", "upload ways " + w.writePackage(tables), mapping, "check ways",
+		"wave ways --override test --count 99",
+	} {
+		w.run(strings.Fields("ctl branch " + step)...)
+	}
+	w.moveTo(time.Date(2028, time.May, 2, 12, 0, 0, 0, time.UTC))
+	for _, x := range cases {
+		c, service, account := w.imported(x.login)
+		c.want("the plan and the balance on 2 May", []any{c.planOf(service.id), c.balance(account)}, "["+x.next+" "+x.on2May+"]")
+	}
+	w.verify()
+}
