@@ -19,7 +19,8 @@ import (
 // itemProblem is about an item that cannot be carried over. A deposit is the customer's money, so it blocks the account.
 func itemProblem(row *pack.Equipment, message, remedy string) Problem {
 	if row.Deposit != 0 {
-		return problem(Error, row.Origin, "the rented item has a deposit, and cannot move: "+message, remedy).worth(row.Deposit)
+		message = "the rented item has a deposit, and cannot move: " + message
+		return problem(Error, row.Origin, message, remedy).worth(row.Deposit)
 	}
 	return problem(Warning, row.Origin, "the rented item is left out: "+message, remedy)
 }

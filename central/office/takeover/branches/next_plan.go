@@ -101,7 +101,10 @@ func (l *loader) scheduleNextPlans(u *unit) {
 	for i := range u.subscriptions {
 		sub, out := &u.subscriptions[i], &u.target.Subscriptions[i]
 		next := sub.Next
-		if next == nil || out.Offering == "" || !sub.EndsAt.IsZero() && !sub.EndsAt.After(next.From) && sub.Steps.EndAt != 0 {
+		if next == nil || out.Offering == "" {
+			continue
+		}
+		if endsFirst := sub.Steps.EndAt != 0 && !sub.EndsAt.After(next.From); endsFirst {
 			continue
 		}
 		switch to := l.offeringOf[next.Key]; {
@@ -144,7 +147,8 @@ func (l *loader) checkNextPlan(u *unit, changed int, to *tariff.Offering) {
 	}
 	var faults fault.Collector
 	accounts.Eligible(&faults, "next_plan", to, &buyer, l.Now().Unix())
-	faults.Need(!l.taxes.net(to) || isPostpaid(&u.Account), "", "", "the offering has net prices, and the account is prepaid", "")
+	faults.Need(!l.taxes.net(to) || isPostpaid(&u.Account), "", "",
+		"the offering has net prices, and the account is prepaid", "")
 	faults.Need(sub.Address == "" || to.Profile.SessionLimit == 1, "", "",
 		"the offering allows several sessions at once, which cannot share an address", "")
 	faults.Need(len(addon.Ending(services, addon.Replace(services, id, to))) == 0, "", "",

@@ -20,8 +20,8 @@ func (s *source) readTickets(ctx context.Context) error {
 		case bad != nil:
 			return s.report(ctx, row.Account, badRow(Warning, row.Origin, bad))
 		case !known:
-			return s.report(ctx, row.Account,
-				problem(Warning, row.Origin, "the row's account is not in the package, so it is left out", "find out whose it is"))
+			return s.report(ctx, row.Account, problem(Warning, row.Origin,
+				"the row's account is not in the package, so it is left out", "find out whose it is"))
 		case s.chosen[i] || s.moved[i]:
 			return s.openTickets.add(s.file, i, row)
 		}
@@ -47,7 +47,8 @@ func (u *unit) checkTickets() {
 func importedTicket(u *unit, row *pack.Ticket) tickets.Imported {
 	text := strings.TrimSpace(row.Text)
 	t := tickets.Imported{
-		Source: oneLine(row.ID, maxText), Account: u.target.ID, OpenedAt: row.OpenedAt, Note: firstRunes(row.Note, tickets.MaxText),
+		Source: oneLine(row.ID, maxText), Account: u.target.ID, OpenedAt: row.OpenedAt,
+		Note:    firstRunes(row.Note, tickets.MaxText),
 		Subject: cmp.Or(oneLine(row.Subject, maxText), oneLine(text, maxText), oneLine(row.ID, maxText)),
 	}
 	t.Text = cmp.Or(firstRunes(text, tickets.MaxText), t.Subject)
