@@ -71,7 +71,7 @@ func (r *queryReader) namedPayment(p pack.Payment) {
 // queriesName reports whether any query has a word, which is in lower case.
 func (x *extraction) queriesName(word string) bool {
 	if x.words == nil {
-		x.words = x.queryFile.allWords()
+		x.words = x.allWords()
 	}
 	return x.words[word]
 }
