@@ -164,7 +164,7 @@ func (t orderStore) Get(ctx context.Context, ids []string) ([]orders.Order, erro
 func (t orderStore) SetAnswers(ctx context.Context, in []orders.Answer) error {
 	_, err := t.exec(ctx, "answer orders", `WITH answered AS (UPDATE orders AS o SET status = d.status, detail = d.detail, done_at = d.done_at
 		FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::INT8[]) AS d (id, status, detail, done_at)
-		WHERE o.id = d.id AND o.status = 'open' RETURNING o.account, o.action) `+noteServices+`FROM answered WHERE action IN ('change_offering', 'terminate')`,
+		WHERE o.id = d.id AND o.status = 'open' RETURNING o.account, o.action) `+noteServices+`FROM answered WHERE action IN ('change_offering', 'terminate', 'pause', 'resume')`,
 		column(in, func(a orders.Answer) string { return a.Order }), column(in, func(a orders.Answer) string { return a.Status }),
 		column(in, func(a orders.Answer) string { return a.Detail }), column(in, func(a orders.Answer) int64 { return a.At }))
 	return err

@@ -44,6 +44,15 @@ func NumberAccounts(ctx context.Context, tx store.Tx, ids []string, numbers []in
 		FROM unnest($1::TEXT[], $2::INT8[]) AS t (id, number) WHERE accounts.id = t.id`, ids, numbers)
 }
 
+// PassNumbers takes the numbers of some accounts, and gives each to the account at its index in to.
+func PassNumbers(ctx context.Context, tx store.Tx, from, to []string, numbers []int64) error {
+	if err := exec(ctx, tx, "free account numbers", `UPDATE accounts SET number = NULL WHERE id = ANY($1::TEXT[])`, from); err != nil {
+		return err
+	}
+	return exec(ctx, tx, "pass account numbers on", `UPDATE accounts SET number = t.number
+		FROM unnest($1::TEXT[], $2::INT8[]) AS t (id, number) WHERE accounts.id = t.id`, to, numbers)
+}
+
 // SetPayer sets the customer who is invoiced for an account.
 func SetPayer(ctx context.Context, tx store.Tx, account, payer string) error {
 	return exec(ctx, tx, "set the payer", `UPDATE accounts SET payer = $2 WHERE id = $1`, account, payer)

@@ -24,7 +24,10 @@ func (c *ctl) bank() *cobra.Command {
 	addAgent := &cobra.Command{Use: "add-agent", Short: "Add a bank account whose transfers are never credited to customers", Args: cobra.NoArgs,
 		Example: cli.Examples("ctl bank add-agent --dir .demo --name 'Kiosk Pay' --bank-account XX00KIOSK0000000001")}
 	c.write(addAgent, "/v1/bank/agents", requestFlags(addAgent, new(bank.NewAgent)))
-	return cli.Group("bank", "Import bank statements", c.bankImport(), c.bankAccept(), addAgent)
+	setBranch := &cobra.Command{Use: "set-branch", Short: "Say to which acquired branch a bank account of yours belongs",
+		Args: cobra.NoArgs, Example: cli.Examples("ctl bank set-branch --dir .demo --bank-account XX00LAKE0000000001 --branch BRANCH")}
+	c.write(setBranch, "/v1/bank/branch-accounts", requestFlags(setBranch, new(bank.BranchAccount)))
+	return cli.Group("bank", "Import bank statements", c.bankImport(), c.bankAccept(), addAgent, setBranch)
 }
 
 func (c *ctl) bankImport() *cobra.Command {
@@ -39,6 +42,7 @@ func (c *ctl) bankImport() *cobra.Command {
 	}
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show what would be booked, and book nothing")
 	cmd.Flags().StringVar(&in.Mapping, "mapping", "", "the `name` of a saved column mapping")
+	cmd.Flags().StringVar(&in.Branch, "branch", "", "the `id` of the branch whose bank account it is, if the file names no account")
 	mapping := tools.MappingFlags(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		table, err := mapping()

@@ -14,7 +14,25 @@ import (
 const terminalAgents = "/v1/terminals/agents"
 
 func (c *ctl) terminals() *cobra.Command {
-	return cli.Group("terminals", "Reconcile the payments of terminals and agents", c.reconcileRegistry())
+	return cli.Group("terminals", "Reconcile the payments of terminals and agents", c.reconcileRegistry(), c.setAgentBranch())
+}
+
+func (c *ctl) setAgentBranch() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "set-branch AGENT", Short: "Say to which acquired branch an agent belongs", Args: cobra.ExactArgs(1),
+		Example: cli.Examples("ctl terminals set-branch --dir .demo AGENT --branch BRANCH"),
+	}
+	branch := cmd.Flags().String("branch", "", "the branch's `id`; without it, the agent belongs to no branch")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		path := terminalAgents + "/" + url.PathEscape(args[0])
+		var agent terminals.Agent
+		if err := c.fetch(cmd, path, &agent); err != nil {
+			return err
+		}
+		agent.Branch = *branch
+		return c.send(cmd, path, newKey(""), terminals.AgentChange{Settings: agent.Settings})
+	}
+	return cmd
 }
 
 func (c *ctl) reconcileRegistry() *cobra.Command {

@@ -23,6 +23,8 @@ var thinCommands = []thinCommand{
 		post: "/v1/assurance/cases/%s/reopen"},
 	{use: "assurance show CASE_ID", short: "Show a case",
 		get: "/v1/assurance/cases/%s"},
+	{use: "bank branch-accounts", short: "List your bank accounts that belong to an acquired branch",
+		list: "/v1/bank/branch-accounts", columns: "bank_account branch"},
 	{use: "bank suggestions", short: "List the waiting transfers that have one clear suggestion",
 		list: "/v1/bank/suggestions", columns: "id amount party text name number invoice agrees"},
 	{use: "bank unidentified", short: "List the transactions that wait for a person",
@@ -66,7 +68,7 @@ var thinCommands = []thinCommand{
 	{use: "pause end PAUSE_ID", short: "End a pause now, or cancel it before it starts",
 		post: "/v1/pauses/%s/end"},
 	{use: "terminals list", short: "List the agents with their open differences",
-		list: "/v1/terminals/agents", columns: "id name currency open_differences url"},
+		list: "/v1/terminals/agents", columns: "id name currency branch open_differences url"},
 }
 
 // addThinCommands puts each of them into its group below root.

@@ -26,6 +26,8 @@ type Service struct {
 	Since, Ended, Seen             int64
 	PaidUntil, FreeUntil           int64
 	Closed, Stopped, Test, Metered bool
+	Paused                         bool     // it is Stopped, and pays no fee
+	Unpaid                         bool     // it is prepaid, and cut off for lack of money
 	AddOn                          bool     // it brings revenue, and is not a further subscriber
 	NoLogin                        bool     // it has no sessions
 	Identities                     []string // its login, bound MAC address and fixed IP address
@@ -135,6 +137,9 @@ func (b *Book) Add(a *Account) {
 		if s.PaidUntil == 0 && a.lastFee != 0 {
 			s.PaidUntil = b.periodEnd(a.lastFee, s.Period)
 		}
+	}
+	for i := range a.Services {
+		s := &a.Services[i]
 		if !s.AddOn {
 			b.addLifetime(s)
 		}
@@ -234,6 +239,21 @@ func (b *Book) isOffline(a *Account, s *Service) bool {
 	return !s.NoLogin && s.Seen < b.daysAgo(b.head.Rule.OnlineDays)
 }
 
+// leftAfterDays is the reports' default for how long a prepaid service is unpaid until it counts as left.
+const leftAfterDays = 60
+
+// bringsNothing reports whether a service is paused or has left for not paying, or is an add-on of only such plans.
+// The report of recurring revenue leaves the same services out.
+func (b *Book) bringsNothing(a *Account, s *Service) bool {
+	idle := func(x *Service) bool {
+		return x.Paused || x.Unpaid && x.PaidUntil != 0 && x.PaidUntil <= b.daysAgo(leftAfterDays)
+	}
+	hasPlan := func(isIdle bool) bool {
+		return slices.ContainsFunc(a.Services, func(x Service) bool { return !x.AddOn && !x.Closed && idle(&x) == isIdle })
+	}
+	return idle(s) || s.AddOn && hasPlan(true) && !hasPlan(false)
+}
+
 func (b *Book) addService(a *Account, s *Service) {
 	class, tax := b.classOf(a, s), b.taxOf(s)
 	if !s.AddOn {
@@ -244,9 +264,13 @@ func (b *Book) addService(a *Account, s *Service) {
 	if b.isFree(s) {
 		return
 	}
-	b.amounts["agreed"] += tax.deduct(scale(s.Price, Month, s.Period))
+	monthly := tax.deduct(scale(s.Price, Month, s.Period))
+	if b.bringsNothing(a, s) {
+		monthly = 0
+	}
+	b.amounts["agreed"] += monthly
 	if class == "qualifying" {
-		b.amounts["qualifying_fees"] += tax.deduct(scale(s.Price, Month, s.Period))
+		b.amounts["qualifying_fees"] += monthly
 	}
 	if days := (s.PaidUntil - b.now) / Day; days > 0 {
 		b.counts["unserved_days"] += days

@@ -29,6 +29,7 @@ type reader struct {
 type oldAccount struct {
 	Account
 	closed, test bool
+	postpaid     bool
 	closedAt     int64
 }
 
@@ -100,6 +101,7 @@ func (r *reader) account(row pack.Account) {
 		return
 	}
 	a := &oldAccount{Account: Account{Balance: row.Balance}, test: r.tests[row.Customer], closedAt: unix(row.ClosedAt)}
+	a.postpaid = row.Postpaid || row.CreditUntil.IsZero() && (row.Unlimited || row.CreditLimit != 0)
 	a.closed = row.Closed || a.closedAt != 0 && a.closedAt <= r.now
 	r.accounts[strings.Clone(row.ID)], r.order = a, append(r.order, a)
 }
@@ -130,6 +132,8 @@ func (r *reader) subscription(row pack.Subscription) {
 		PaidUntil: unix(row.PaidUntil), FreeUntil: unix(row.FreeUntil),
 		Closed:     a.closed || status == "closed",
 		Stopped:    status == "blocked" || status == "paused" || ended || unix(row.StartsAt) > r.now,
+		Paused:     status == "paused",
+		Unpaid:     status == "suspended" && !a.postpaid,
 		Test:       a.test || check.LooksLikeTest(login),
 		Identities: []string{login, loginrule.ParseMAC(row.MAC), strings.Clone(row.Address)},
 	})

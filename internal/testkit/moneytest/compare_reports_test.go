@@ -141,6 +141,11 @@ func (c *client) compareRecurringRevenue(accounts []*account, days string) {
 	for _, a := range accounts {
 		for _, s := range a.services {
 			price, off := s.lastBilled().monthly()
+			if s.paused && s.onHold() && s.pause.until != 0 {
+				off = price
+			} else if s.paused && s.plan.requires != nil { // the report asks whether all of the account's plans are paused
+				off.slack += price.sum
+			}
 			unpaidDays := (a.today - s.unpaidSince.day()) * day(count(s.unpaidSince != 0))
 			if unpaidDays > leftAfterDays+1 && !s.disturbed {
 				continue

@@ -17,7 +17,7 @@ var laterExtract = []struct{ login, first, second, balance string }{
 	{"oneday", "p,,,,,", "p,closed,2028-10-02,,,", "-1.00"},
 	{"notice", "p,,,,,", "p,,2028-10-20,,,", "-31.00"},
 	{"dearer", "p,,,,,2028-11-01", "q,,,,,2028-11-01", "-30.00"},  // 30 days at 1.00 more
-	{"kept", "p,,,,,2028-11-01", "r,,,,,2028-11-01", "-63.00"},    // a grandfathered plan begins a whole period; 30 days count
+	{"kept", "p,,,,,2028-11-01", "r,,,,,2028-11-01", "0.00"},      // it would begin a whole period, so it waits for the fee's day
 	{"cheaper", "r,,,,,2028-10-03", "s,,,,,2028-10-03", "-10.00"}, // it waits for the end of the imported days
 	{"waits", "r,,,,,", "s,,,,,", "-93.00"},
 	{"dropped", "p,,,,,", "p,,2028-10-25,,,", "-31.00"},
@@ -114,8 +114,8 @@ func TestChangesOfALaterExtractAreApplied(t *testing.T) {
 	want("the refused changes", open("changes"), "[back blocked brief cheaper dearer frozen half kept upgone waits]")
 	want("a refused change costs nothing", c.balance(of("dearer").Account), "0.00")
 	// Two fees are halved. The dearer plan and the restart cost 30 each.
-	// The dearer grandfathered plan costs 63. A cheaper one costs nothing until the paid period ends.
-	want("the preview", c.mass(object{"action": "catch_up", "branch": "old", "from_today": true}, "").Totals, "[{92.00}]")
+	// The dearer grandfathered plan costs its fee of 93 on 1 November. A cheaper one costs nothing until the paid period ends.
+	want("the preview", c.mass(object{"action": "catch_up", "branch": "old", "from_today": true}, "").Totals, "[{122.00}]")
 	s.settle()
 	want("an end after an undated change", open("changes"), "[upgone]")
 	c.mass(object{"action": "catch_up", "branch": "old", "force": true}, "")
@@ -129,20 +129,22 @@ func TestChangesOfALaterExtractAreApplied(t *testing.T) {
 	apply("catch_up")
 	var scheduled struct{ Items []struct{ ID string } }
 	c.get("/v1/sales-orders?state=open&process=plan_change", &scheduled)
-	want("the scheduled plan changes", len(scheduled.Items), "2")
+	want("the scheduled plan changes", len(scheduled.Items), "3")
+	var nextFees []string
 	for _, o := range scheduled.Items {
 		var preview struct{ Cost object }
 		c.get("/v1/sales-orders/"+o.ID+"/preview?date=period_end", &preview)
-		want("the next fee on the order's page", preview.Cost["next_fee"], "10.00")
+		nextFees = append(nextFees, fmt.Sprint(preview.Cost["next_fee"]))
 	}
+	want("the next fees on the orders' pages", slices.Sorted(slices.Values(nextFees)), "[10.00 10.00 93.00]")
 	s.advance(object{"by": "1day"})
 	c.get("/v1/sales-orders?state=open", &scheduled)
-	want("the scheduled orders", len(scheduled.Items), "2")
+	want("the scheduled orders", len(scheduled.Items), "3")
 	for _, o := range scheduled.Items {
 		s.post("/v1/service-changes/"+o.ID+"/cancel", object{})
 	}
-	want("the changes whose orders are gone", open("changes"), "[dropped waits]")
-	want("they are left to staff", c.mass(object{"action": "catch_up", "branch": "old"}, "").Rows, "map[skipped:2]")
+	want("the changes whose orders are gone", open("changes"), "[dropped kept waits]")
+	want("they are left to staff", c.mass(object{"action": "catch_up", "branch": "old"}, "").Rows, "map[skipped:3]")
 	for _, x := range laterExtract {
 		want("the balance of "+x.login, c.balance(of(x.login).Account), x.balance)
 	}

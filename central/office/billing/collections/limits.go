@@ -37,6 +37,18 @@ func (d *debtor) late(today time.Time) (sum money.Amount) {
 	return sum
 }
 
+// lateSince returns when the days of grace of the oldest unpaid debt ended.
+func (s *Service) lateSince(d *debtor) string {
+	since := s.env.Now()
+	for _, v := range d.debts {
+		year, month, day := v.Due.Date()
+		if end := time.Date(year, month, day+graceDays, 0, 0, 0, 0, s.zone); v.owed() > 0 && end.Before(since) {
+			since = end
+		}
+	}
+	return since.UTC().Format(time.RFC3339)
+}
+
 // flag is a row of overdue_limits.
 type flag struct {
 	Payer, Account string
@@ -216,7 +228,7 @@ func (s *Service) updateFlags(ctx context.Context, tx store.Tx, payer string) er
 	return s.env.Events.Emit(ctx, tx, events.Event{
 		Kind: eventFlagged, At: s.env.Now(), Customer: c.payer.Customer, Account: payer,
 		Amount: c.late, Currency: c.payer.Currency,
-		Data: map[string]string{"overdue": invoices.AmountText(overdue, c.payer.Currency)},
+		Data: map[string]string{"overdue": invoices.AmountText(overdue, c.payer.Currency), "since": s.lateSince(c.payer)},
 	})
 }
 

@@ -20,6 +20,7 @@ import (
 	"meridian/central/office/customers/care/status"
 	"meridian/central/office/customers/offerings/naming"
 	"meridian/central/office/customers/records"
+	"meridian/central/office/customers/records/payref"
 	"meridian/central/office/customers/timeline"
 	"meridian/central/office/platform/projection"
 	"meridian/internal/pure/contract"
@@ -139,6 +140,7 @@ func (s *service) listServices(ctx context.Context, tx store.Tx, user access.Pri
 			count(*) FILTER (WHERE NOT s.terminated AND (s.barred OR coalesce(p.unpaid, FALSE))) OVER () AS stopped
 		FROM published.accounts a JOIN published.subscriptions s ON s.account = a.id LEFT JOIN published.subscription_status p ON p.subscription = s.id
 		WHERE a.customer = $1 AND ($2::TEXT = '' OR a.id = $2::TEXT) AND ($3::TEXT = '' OR s.id = $3::TEXT)
+			AND (a.id = $2::TEXT OR s.id = $3::TEXT OR `+payref.NotReplaced("a.id")+`)
 			AND strpos(lower(s.login), lower($4)) > 0 AND ($5::BOOL OR s.home = ANY($6::TEXT[]))
 			AND (s.id = $3::TEXT OR NOT s.terminated OR NOT EXISTS (SELECT 1 FROM published.service_corrections AS c
 				WHERE c.account = a.id AND c.subscription = s.id AND c.successor <> ''))
@@ -200,6 +202,7 @@ func listAccounts(ctx context.Context, tx store.Tx, user access.Principal, in ov
 				WHERE m.account = a.id), '') AS imported_from,
 				`+corerows.ShownRegion(`a.id`)+` AS region
 			FROM published.accounts a WHERE a.customer = $1 AND ($2::TEXT = '' OR a.id = $2::TEXT)
+				AND (a.id = $2::TEXT OR a.id = ANY($5::TEXT[]) OR `+payref.NotReplaced("a.id")+`)
 				AND ($3::BOOL OR `+corerows.Scope("$4").AccountOr(`a.id`, `a.customer`)+`)) AS listed
 		ORDER BY id = ANY($5::TEXT[]) DESC, created_at, id LIMIT $6`,
 		in.Customer, in.Account, !user.Limited(), user.Regions, first, maxAccounts)

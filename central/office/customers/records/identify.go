@@ -8,6 +8,7 @@ import (
 	"meridian/central/core/access"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/records/normal"
+	"meridian/central/office/customers/records/payref"
 )
 
 // Identify returns the customer with an account number, phone number, e-mail address or service login, in that order.
@@ -48,16 +49,23 @@ func WithParents(ctx context.Context, tx store.Tx, id string) ([]string, error) 
 	return lineage(ctx, tx, id)
 }
 
+// ownedBy selects the accounts of customers, except those that a second move of a takeover has replaced.
+func ownedBy(user access.Principal, customers []string) *query {
+	q := among(user, "a.customer", customers)
+	q.And(payref.NotReplaced("a.id"))
+	return q
+}
+
 // AccountsOfUnits reads the accounts of customers in all regions, in the customers' order and then oldest first.
 func AccountsOfUnits(ctx context.Context, tx store.Tx, ids []string) ([]Account, error) {
-	found, err := readAccounts(ctx, tx, among(access.Principal{}, "a.customer", ids))
+	found, err := readAccounts(ctx, tx, ownedBy(access.Principal{}, ids))
 	slices.SortStableFunc(found, func(a, b Account) int { return a.CreatedAt.Compare(b.CreatedAt) })
 	return inOrderOf(ids, found, func(a Account) string { return a.Customer }), err
 }
 
 // SubscriptionsOfUnits is AccountsOfUnits for subscriptions.
 func SubscriptionsOfUnits(ctx context.Context, tx store.Tx, ids []string) ([]Subscription, error) {
-	found, err := readSubscriptions(ctx, tx, among(access.Principal{}, "a.customer", ids))
+	found, err := readSubscriptions(ctx, tx, ownedBy(access.Principal{}, ids))
 	slices.SortStableFunc(found, func(a, b Subscription) int { return a.CreatedAt.Compare(b.CreatedAt) })
 	return inOrderOf(ids, found, func(s Subscription) string { return s.Customer }), err
 }

@@ -242,8 +242,8 @@ func indexNames(ctx context.Context, tx store.Tx, ids []string) error {
 	return corerows.MarkIndexed(ctx, tx, ids)
 }
 
-// newNumbers takes n unused account numbers. It skips the contract numbers of acquired branches, because terminals
-// refuse a number that two accounts have.
+// newNumbers takes n unused account numbers. It skips the contract numbers of acquired branches, also of accounts that
+// have yet to move, because terminals refuse a number that two accounts have.
 func newNumbers(ctx context.Context, tx store.Tx, n int) (numbers []int64, _ error) {
 	for len(numbers) < n {
 		slot, wanted := rand.Int64N(slots), int64(n-len(numbers)) //nolint:gosec // it only spreads the load
@@ -252,8 +252,8 @@ func newNumbers(ctx context.Context, tx store.Tx, n int) (numbers []int64, _ err
 			Contracts []string
 		}](ctx, tx, "take account numbers", `WITH t AS (INSERT INTO account_number_slots (slot, used) VALUES ($1, $2::INT8)
 				ON CONFLICT (slot) DO UPDATE SET used = account_number_slots.used + excluded.used RETURNING used)
-			SELECT used, ARRAY(SELECT number FROM published.branch_accounts WHERE NOT rolled_back
-				AND number BETWEEN ($3::INT8 + $4::INT8 * (used - $2::INT8))::TEXT AND ($3::INT8 + $4::INT8 * used)::TEXT) AS contracts
+			SELECT used, ARRAY(SELECT number FROM published.branch_numbers WHERE kind = 'contract'
+				AND digits BETWEEN ($3::INT8 + $4::INT8 * (used - $2::INT8))::TEXT AND ($3::INT8 + $4::INT8 * used)::TEXT) AS contracts
 			FROM t`, slot, wanted, firstNumber, slots)
 		if err != nil {
 			return nil, err

@@ -14,6 +14,7 @@ import (
 	"meridian/central/database/cockroach"
 	"meridian/central/database/corerows"
 	"meridian/central/database/db"
+	"meridian/central/office/customers/records/payref"
 	"meridian/central/office/kit/readtx"
 )
 
@@ -205,7 +206,7 @@ func (s *Service) summaries(ctx context.Context, tx store.Tx, user access.Princi
 			Regions: []string{}, Statuses: []string{}, States: []string{}}
 		byID[id] = &out[i]
 	}
-	accounts, err := readAccounts(ctx, tx, among(user, "a.customer", ids))
+	accounts, err := readAccounts(ctx, tx, ownedBy(user, ids))
 	if err != nil {
 		return nil, err
 	}
@@ -251,6 +252,7 @@ func (f *accountFilter) query(user access.Principal) *query {
 	q := &query{user: user, few: f.Customer != ""}
 	q.Filter("a.customer = ?", f.Customer)
 	q.Filter("a.currency = ?", f.Currency)
+	q.And(payref.NotReplaced("a.id"))
 	q.fromBranch(f.Branch)
 	q.tagged(f.Tag)
 	f.Listing.apply(q, "a.created_at")

@@ -94,6 +94,7 @@ func (s *service) findShort(ctx context.Context, tx store.Tx, accounts []string,
 	}
 	for _, id := range ids {
 		if o, short := shortfall(new(doubtful[id]), charges[id]); short {
+			o.event.Data["since"] = time.Unix(o.mark, 0).UTC().AddDate(0, 0, -days).Format(time.RFC3339)
 			out = append(out, o)
 		}
 	}

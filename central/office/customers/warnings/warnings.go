@@ -22,7 +22,7 @@ import (
 // Kinds of events. Amounts in their data are decimals, and dates are as 2027-01-31.
 const (
 	BalanceLow     events.Kind = "balance.low"     // Amount is the balance; data: threshold
-	BalanceShort   events.Kind = "balance.short"   // Amount is what to pay; data: due, fee, balance
+	BalanceShort   events.Kind = "balance.short"   // Amount is what to pay; data: due, fee, balance, since
 	UsageThreshold events.Kind = "usage.threshold" // data: threshold, on, offering, metric, quantity, unit, percent
 	PriceChanged   events.Kind = "price.changed"   // Amount is the new fee; data: offering, plan, old, from, leave_by
 )

@@ -39,11 +39,14 @@ func (s *Service) readCatalog(ctx context.Context, tx store.Tx) (catalog, error)
 // addLookups adds the parameters that describe offerings. A component's key is its offering, a space and its name.
 func (c catalog) addLookups(to parameters, at time.Time) {
 	services, speeds, shared := map[string]string{}, map[string]int64{}, map[[2]string]bool{}
-	var referrals, components, partners, lines, withFee []string
+	var referrals, components, partners, lines, withFee, addOns []string
 	longest := 0 // days of a fee's period
 	for id, versions := range c.offerings {
 		if versions[len(versions)-1].Access() {
 			lines = append(lines, id)
+		}
+		if versions[len(versions)-1].IsAddOn() {
+			addOns = append(addOns, id)
 		}
 		if len(versions[0].Recurring) > 0 {
 			withFee = append(withFee, id)
@@ -83,6 +86,7 @@ func (c catalog) addLookups(to parameters, at time.Time) {
 		components, partners = append(components, pair[0]), append(partners, pair[1])
 	}
 	to["access_plans"], to["fee_plans"] = texts(lines), texts(withFee)
+	to["add_on_plans"] = texts(addOns)
 	to["fee_codes"] = parameter{"JSONB", jsonOf(c.feeCodes())}
 	to["longest_fee"] = parameter{"INT4", longest + 31}
 	to["services"], to["speeds"] = parameter{"JSONB", jsonOf(services)}, parameter{"JSONB", jsonOf(speeds)}

@@ -15,7 +15,7 @@ import (
 
 const recurringName = "recurring-revenue"
 
-// recurringReport sums list prices at both ends of the period, and what discounts take off them.
+// recurringReport sums list prices at both ends of the period, and what discounts and pauses take off them.
 func recurringReport() definition {
 	const before, after = `(opening_price - opening_off)`, `(closing_price - closing_off)`
 	const joined, stayed = `opening_price = 0 AND from_file = 0`, `opening_price > 0 AND closing_price > 0`
@@ -24,7 +24,7 @@ func recurringReport() definition {
 	}
 	return definition{name: recurringName, title: web.Mark("Monthly recurring revenue"),
 		text: web.Mark("The recurring fees of all services for one month, after discounts and without tax. " +
-			"Paused services count, and unpaid ones until they count as left. " +
+			"Paused services bring nothing, and unpaid ones count until they count as left. " +
 			"The movements lead from the start to the end."),
 		dimensions: "region branch offering month", by: "region", sort: "-closing", per: "customer", byService: true,
 		facts: append(formerFeeFacts(), serviceFacts(withFees("fee"), ownListPrices), reductionFacts(), arrivalFacts()),
@@ -36,7 +36,7 @@ func recurringReport() definition {
 			moved("contraction", web.Mark("Contraction"), stayed+` AND `+after+` < `+before),
 			moved("churn", web.Mark("Churn"), `closing_price = 0`),
 			sumOf("closing", web.Mark("At the end"), moneyKind, after),
-			sumOf("discounts", web.Mark("Discounts at the end"), moneyKind, `closing_off`),
+			sumOf("discounts", web.Mark("Discounts and pauses at the end"), moneyKind, `closing_off`),
 			total("unpaid", web.Mark("Unpaid at the end"), moneyKind),
 			moved("imported", web.Mark("Imported from a file"), `opening_price = 0 AND from_file > 0`),
 			moved("returned", web.Mark("Of the new: returned"), joined+` AND came_back > 0`),
@@ -88,6 +88,8 @@ const (
 	reducedAccounts = `SELECT account FROM ` + projection.DiscountedDays + ` AS d
 			WHERE day >= least(@from, @as_of) - ` + discountDays + ` AND day <= @through + 1 AND ` + allAccounts + `
 		UNION ALL SELECT account FROM published.imported_discounts WHERE ` + allAccounts + `
+		UNION ALL SELECT account FROM published.holiday_pauses
+			WHERE began < @end_us AND coalesce(ended, @end_us) >= @start_us AND ` + allAccounts + `
 		UNION ALL ` + movedAccounts
 	unpaidAccounts = `SELECT account FROM published.unpaid_spells
 		WHERE began < @end_us AND coalesce(left_at, ended, @end_us) >= @start_us AND ` + allAccounts
@@ -136,6 +138,18 @@ const withUnpaid = ` LEFT JOIN LATERAL (SELECT count(*) AS spells FROM published
 	WHERE u.account = x.account AND u.subscription = x.subscription
 		AND u.began < p.closes AND coalesce(u.ended, p.closes) >= p.closes) AS arrears ON TRUE`
 
+// withPause joins, under a name, whether a service x is paused just before an instant. An add-on is paused with the last
+// of its account's other services.
+func withPause(name, instant string) string {
+	const ofAccount = `published.holiday_pauses AS h WHERE h.account = x.account`
+	running := `h.began < ` + instant + ` AND coalesce(h.ended, ` + instant + `) >= ` + instant
+	plans := `SELECT bool_and(s.id IN (SELECT h.subscription FROM ` + ofAccount + ` AND ` + running + `))
+		FROM published.subscriptions AS s WHERE s.account = x.account AND s.offering <> ALL(@add_on_plans)
+			AND (s.cut_over <> 0 OR s.created_at < ` + instant + `) AND (NOT s.terminated OR s.closed_at >= ` + instant + `)`
+	return ` LEFT JOIN LATERAL (SELECT count(*) > 0 AS paused FROM ` + ofAccount + ` AND ` + running + `
+		AND (h.subscription = x.subscription OR x.offering = ANY(@add_on_plans) AND (` + plans + `))) AS ` + name + ` ON TRUE`
+}
+
 // discountOf takes from a list price the share that discounts took from a fee of withLastFee, or else from the fee in
 // the old system.
 func discountOf(price, lastFee string) string {
@@ -148,17 +162,19 @@ func discountOf(price, lastFee string) string {
 	return `greatest(coalesce(` + price + ` - ` + units + ` * ` + unit + `, 0), 0)`
 }
 
-// reductionFacts have what the list prices leave out: discounts, unbilledMoves, and the fees that are unpaid.
+// reductionFacts have what the list prices leave out: discounts, pauses, unbilledMoves, and the fees that are unpaid.
 func reductionFacts() fact {
 	rows := `(SELECT account, subscription, home, offering AS plan, offering, taken, began, ended, 1 AS sign, 0 AS listed
 		FROM ` + serviceRows(among(reducedAccounts+` UNION ALL `+unpaidAccounts)) + ` AS r WHERE NOT imported
 		UNION ALL ` + unbilledMoves() + ` OFFSET 0) AS x JOIN published.accounts AS o ON o.id = x.account`
 	rows += withFees("part") + withOldDiscount + withUnpaid +
 		withLastFee(`opening_fee`, `p.opens`, whenOpened) + withLastFee(`closing_fee`, `p.closes`, whenClosed)
-	closingOff := discountOf(`p.closing`, `closing_fee`)
+	rows += withPause(`opening_pause`, `p.opens`) + withPause(`closing_pause`, `p.closes`)
+	openingOff := `CASE WHEN opening_pause.paused THEN p.opening ELSE ` + discountOf(`p.opening`, `opening_fee`) + ` END`
+	closingOff := `CASE WHEN closing_pause.paused THEN p.closing ELSE ` + discountOf(`p.closing`, `closing_fee`) + ` END`
 	return fact{from: rows}.atPrices(`x.listed * p.opening`, `x.listed * p.closing`).with(columns{
 		"offering":    `x.plan`,
-		"opening_off": only(whenOpened, `x.sign * `+discountOf(`p.opening`, `opening_fee`)),
+		"opening_off": only(whenOpened, `x.sign * `+openingOff),
 		"closing_off": only(whenClosed, `x.sign * `+closingOff),
 		"unpaid":      only(whenClosed+` AND arrears.spells > 0`, `x.sign * (p.closing - `+closingOff+`)`),
 	})

@@ -1,6 +1,10 @@
 package console
 
 import (
+	"slices"
+
+	"github.com/a-h/templ"
+
 	"meridian/central/api"
 	"meridian/central/core/access"
 	"meridian/internal/web"
@@ -19,4 +23,18 @@ func BranchFilter(r *Request, label string) web.Field {
 		field.Options = append(field.Options, web.Option{Value: b.ID, Label: b.Name})
 	}
 	return field
+}
+
+// BranchField is a form's choice of an acquired branch, or of none. It is left out if there is nothing to choose.
+func BranchField(r *Request, hint string) templ.Component {
+	field := BranchFilter(r, web.T(r, "Branch"))
+	chosen := r.Form.Get("branch")
+	if chosen != "" && !slices.ContainsFunc(field.Options, func(o web.Option) bool { return o.Value == chosen }) {
+		field.Options = append(field.Options, web.Option{Value: chosen, Label: chosen})
+	}
+	if len(field.Options) == 0 {
+		return templ.NopComponent
+	}
+	options := append([]web.Option{{Label: web.T(r, "None")}}, field.Options...)
+	return r.Form.Select(web.Field{Name: "branch", Label: web.T(r, "Branch"), Hint: hint, Options: options})
 }

@@ -23,7 +23,7 @@ func (d *directory) onlyNumber(m *mentions, from *payer) (payref.Number, bool) {
 		}
 		accounts = slices.Concat(accounts, q.accounts(), d.rivals(q, nil))
 	}
-	if len(distinct(accounts)) != 1 {
+	if len(distinct(accounts)) != 1 || accounts[0] == "" {
 		return payref.Number{}, false
 	}
 	return quotes[0].Numbers[0], true
@@ -63,7 +63,8 @@ func (p *planner) creditByAmount(ctx context.Context, d *directory, lines []*lin
 			return x.Total == l.Amount || owners[x.Account].Open == l.Amount.String() || paid[amountPaid{x.Account, l.Amount}]
 		}
 		meant := func(key string) bool {
-			return slices.ContainsFunc(others[key], func(x payref.Number) bool { return x.Account != n.Account && due(x) })
+			numbers := payref.Through(named[i].branch, others[key])
+			return slices.ContainsFunc(numbers, func(x payref.Number) bool { return x.Account != n.Account && due(x) })
 		}
 		invoice := d.oldDebts.of(n)
 		owed := invoice != nil && invoice.Open == l.Amount || owners[n.Account].Open == l.Amount.String()

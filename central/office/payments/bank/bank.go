@@ -84,6 +84,7 @@ func Register(env *feature.Env, c *records.Service, payments *intake.Service) {
 type details struct {
 	Format        string `json:"format,omitempty"`
 	OwnAccount    string `json:"own_account,omitempty"`
+	Branch        string `json:"branch,omitempty"` // that the upload has named
 	BankReference string `json:"bank_reference,omitempty"`
 	Reference     string `json:"reference,omitempty"`
 	Party         string `json:"party,omitempty"`

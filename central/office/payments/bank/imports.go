@@ -17,6 +17,7 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/database/db"
+	"meridian/central/office/customers/records/payref"
 	"meridian/central/office/kit/console"
 	"meridian/central/office/kit/jobs"
 	"meridian/internal/format/bankfile"
@@ -93,6 +94,7 @@ type Upload struct {
 	Mapping  string            `doc:"The name of a saved column mapping." json:"mapping,omitempty"`
 	Table    *bankfile.Mapping `doc:"A column mapping for this file only." json:"table,omitempty"`
 	Encoding string            `doc:"Of the file. The default is the mapping's, else what the file declares, else UTF-8." json:"encoding,omitempty" maxLength:"40"`
+	Branch   string            `doc:"The acquired branch into whose bank account it was paid, if the file does not name that account." json:"branch,omitempty" maxLength:"20"`
 	Start    bool              `doc:"Import at once, without a preview." json:"start,omitempty"`
 }
 
@@ -127,7 +129,13 @@ func (s *service) parse(ctx context.Context, tx store.Tx, in *Upload) (*bankfile
 	if err := fillCurrency(ctx, tx, f); err != nil {
 		return nil, nil, err
 	}
+	if err := payref.CheckBranch(ctx, tx, in.Branch); err != nil {
+		return nil, nil, err
+	}
 	lines := linesOf(f)
+	for _, l := range lines {
+		l.Details.Branch = in.Branch
+	}
 	if err := s.refuseFuture(lines); err != nil {
 		return nil, nil, err
 	}

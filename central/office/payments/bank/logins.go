@@ -24,29 +24,14 @@ func loginsIn(text string) (words []string) {
 	return distinct(words[:min(len(words), 2*maxMentions)])
 }
 
-// readLogins returns the words that are logins, with their accounts.
-func readLogins(ctx context.Context, tx store.Tx, words []string) (map[string][]payref.Number, error) {
-	found := map[string][]payref.Number{}
-	if len(words) == 0 {
-		return found, nil
-	}
-	rows, err := db.Rows[struct{ Login, Account string }](ctx, tx, "find quoted logins", `SELECT DISTINCT login, account
-		FROM published.subscriptions WHERE login = ANY($1::TEXT[]) ORDER BY login, account`, distinct(words))
-	for _, r := range rows {
-		login := payref.Number{Number: r.Login, Digits: r.Login, Kind: string(byLogin), Account: r.Account}
-		found[r.Login] = append(found[r.Login], login)
-	}
-	return found, err
-}
-
 // findLogins sets the logins of all texts, and returns their accounts.
 func findLogins(ctx context.Context, tx store.Tx, all []mentions) (accounts []string, _ error) {
 	words := db.Column(all, func(m mentions) []string { return loginsIn(m.text) })
-	found, err := readLogins(ctx, tx, slices.Concat(words...))
+	found, err := payref.LoadLogins(ctx, tx, slices.Concat(words...))
 	for i := range all {
 		for _, w := range words[i] {
-			if found[w] != nil {
-				q := quote{payref.Quote{Numbers: found[w], Typed: w}, !hasDigit(w)}
+			if logins := payref.Through(all[i].branch, found[w]); len(logins) > 0 {
+				q := quote{Quote: payref.Quote{Numbers: logins, Typed: w}, doubtful: !hasDigit(w)}
 				all[i].logins, accounts = append(all[i].logins, q), append(accounts, q.accounts()...)
 			}
 		}

@@ -8,15 +8,21 @@ import (
 
 	"meridian/central/base/store"
 	"meridian/central/database/db"
+	"meridian/central/office/customers/records/payref"
 	"meridian/central/office/payments/intake"
 )
 
 // addRolledBack completes a directory that has its accounts.
-func (d *directory) addRolledBack(ctx context.Context, tx store.Tx) (err error) {
-	d.rolledBack, err = db.Values[string](ctx, tx, "find accounts that were rolled back", `SELECT b.account FROM published.branch_accounts AS b
-		WHERE b.account = ANY($1::TEXT[]) AND b.rolled_back
-			AND NOT EXISTS (SELECT 1 FROM published.subscriptions AS s WHERE s.account = b.account AND s.cut_over = 0
-			AND NOT s.terminated)`, slices.Collect(maps.Keys(d.currency)))
+func (d *directory) addRolledBack(ctx context.Context, tx store.Tx) error {
+	returned, err := payref.Returned(ctx, tx, slices.Collect(maps.Keys(d.currency)))
+	d.rolledBack = slices.Collect(maps.Keys(returned))
+	return err
+}
+
+// PassPayers gives the known payers of some accounts to the new accounts at their index in to.
+func PassPayers(ctx context.Context, tx store.Tx, from, to []string) error {
+	_, err := db.Exec(ctx, tx, "pass known payers on", `UPDATE bank_payers AS p SET account = t.successor
+		FROM unnest($1::TEXT[], $2::TEXT[]) AS t (account, successor) WHERE p.account = t.account AND p.payer <> p.bank_key`, from, to)
 	return err
 }
 

@@ -33,7 +33,7 @@ func (p *planner) numbersWith(ctx context.Context, keys []string) (payref.Index,
 	if err != nil {
 		return nil, err
 	}
-	logins, err := readLogins(ctx, p.tx, keys)
+	logins, err := payref.LoadLogins(ctx, p.tx, keys)
 	for key, numbers := range logins {
 		index[key] = append(index[key], numbers...)
 	}
@@ -59,12 +59,12 @@ func (d *directory) decidedByName(l *line, m *mentions, from *payer) (payref.Num
 
 // holdForNamesakes leaves for a person the lines whose name fits another customer as well, one typing error away.
 func (p *planner) holdForNamesakes(ctx context.Context, d *directory, lines []*line, named []mentions) error {
-	near := map[*line][]string{}
+	near := map[int][]string{}
 	var keys, accounts []string
 	for i, l := range lines {
 		if n, ok := d.decidedByName(l, &named[i], p.payerOf(d, l)); ok {
-			near[l] = mistypings(n.Digits)
-			keys, accounts = append(keys, near[l]...), append(accounts, n.Account)
+			near[i] = mistypings(n.Digits)
+			keys, accounts = append(keys, near[i]...), append(accounts, n.Account)
 		}
 	}
 	others, err := p.numbersWith(ctx, distinct(keys))
@@ -81,7 +81,8 @@ func (p *planner) holdForNamesakes(ctx context.Context, d *directory, lines []*l
 	for _, r := range rows {
 		customers[r.ID], d.names[r.ID] = r.Customer, r.Name
 	}
-	for l, keys := range near {
+	for i, keys := range near {
+		l := lines[i]
 		from, own := p.payerOf(d, l), l.Bookings[0].Account
 		fit := func(id string) int {
 			return max(payref.Fit(from.name, d.names[id]), payref.Fit(from.purpose, d.names[id]))
@@ -90,7 +91,8 @@ func (p *planner) holdForNamesakes(ctx context.Context, d *directory, lines []*l
 		fits := func(n payref.Number) bool {
 			return customers[n.Account] != customers[own] && fit(n.Account) >= least && d.vouches(from, n.Account)
 		}
-		if slices.ContainsFunc(keys, func(key string) bool { return slices.ContainsFunc(others[key], fits) }) {
+		meant := func(key string) bool { return slices.ContainsFunc(payref.Through(named[i].branch, others[key]), fits) }
+		if slices.ContainsFunc(keys, meant) {
 			p.holdInDoubt(l)
 		}
 	}

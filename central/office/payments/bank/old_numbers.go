@@ -20,7 +20,7 @@ import (
 
 const (
 	byContract Reason = "contract"
-	byLogin    Reason = "login"
+	byLogin    Reason = payref.Login
 )
 
 var (
@@ -34,6 +34,7 @@ var (
 type quote struct {
 	payref.Quote
 	doubtful bool // it may be a date, an amount, a speed or an ordinary word
+	ofBranch bool // it is a contract number of the branch whose bank account has the transfer
 }
 
 func (q quote) accounts() []string {
@@ -52,10 +53,10 @@ func labelOf(before string) string {
 }
 
 // quotesIn lists the old numbers in a text. A label such as "invoice" says which kind a plain number is.
-func quotesIn(text string, index payref.Index) (out []quote) {
+func quotesIn(text, branch string, index payref.Index) (out []quote) {
 	const shortest, labelBytes = 5, 60
 	label, end := "", 0
-	for _, q := range index.Quotes(text) {
+	for _, q := range index.Quotes(text, branch) {
 		before := q.Before[max(len(q.Before)-labelBytes, 0):]
 		if own := labelOf(before); own != "" || !listSeparator.MatchString(q.Before[end:]) { // a label applies to a whole list
 			label = own
@@ -68,12 +69,13 @@ func quotesIn(text string, index payref.Index) (out []quote) {
 		case len(labelled) > 0:
 			q.Numbers = labelled
 		case len(q.Typed) < shortest:
-			out = append(out, quote{q, true})
+			out = append(out, quote{Quote: q, doubtful: true})
 			continue
 		case !hasLetter(q.Typed) && (label != "" || otherLabel.MatchString(before)):
 			q.Partial = true
 		}
-		out = append(out, quote{q, !lettered && label == "" && q.Typed != text && dayOrMonth.MatchString(q.Typed)})
+		isDate := !lettered && label == "" && q.Typed != text && dayOrMonth.MatchString(q.Typed)
+		out = append(out, quote{Quote: q, doubtful: isDate})
 	}
 	return out
 }
@@ -86,7 +88,8 @@ func findQuotes(ctx context.Context, tx store.Tx, all []mentions) (found []payre
 	}
 	index, err := payref.Load(ctx, tx, distinct(keys))
 	for i := range all {
-		all[i].quotes = quotesIn(all[i].text, index)
+		all[i].quotes = quotesIn(all[i].text, all[i].branch, index)
+		all[i].preferContracts()
 		for _, q := range all[i].quotes {
 			found = append(found, q.Numbers...)
 		}
@@ -145,7 +148,9 @@ func (d *directory) quotesOf(m *mentions, from *payer) []quote {
 // rivals lists the accounts that have a quoted number in Meridian itself, as their own, an invoice's or a contract's.
 func (d *directory) rivals(q quote, named []*invoices.Invoice) (ids []string) {
 	for _, n := range q.Numbers {
-		ids = append(ids, d.accountsOf(n.Number)...)
+		if !q.ofBranch {
+			ids = append(ids, d.accountsOf(n.Number)...)
+		}
 		if strings.HasSuffix(normal.Code(contractNumber(n.Digits)), normal.Code(n.Number)) {
 			ids = append(ids, d.contracts[n.Digits]...)
 		}

@@ -111,6 +111,9 @@ func (p *planner) directoryFor(ctx context.Context, lines []*line) (*directory, 
 		hashes = append(hashes, payref.BankKey(p.DataKey, l.Details.PartyAccount))
 		accounts = slices.AppendSeq(append(accounts, p.learned[p.payerHash(&l.Details)]...), maps.Keys(l.accounts()))
 	}
+	if err := setBranches(ctx, p.tx, lines, named); err != nil {
+		return nil, nil, err
+	}
 	d, err := lookUp(ctx, p.tx, named, hashes, accounts...)
 	for i, l := range lines {
 		named[i].dropAmountAndYear(l)

@@ -52,6 +52,11 @@ func (s *service) routes() {
 	api.Post(s.API, op("/agents", "add-bank-agent", "Add a bank account whose transfers are never credited"), s.addAgent)
 	api.Post(s.API, op("/payers/{id}/forget", "forget-bank-payer", "Remove an agent or a known payer"), forgetPayer)
 
+	readtx.Get(s.Env, op("/branch-accounts", "list-branch-bank-accounts", "List your bank accounts that belong to a branch"),
+		listBranchAccounts)
+	api.Post(s.API, op("/branch-accounts", "set-branch-bank-account", "Say to which branch a bank account of yours belongs"),
+		setBranchAccount)
+
 	readtx.Get(s.Env, op("/mappings", "list-bank-mappings", "List the saved column mappings"), listMappings)
 	api.Post(s.API, op("/mappings", "save-bank-mapping", "Save a column mapping"), saveMapping)
 	api.Post(s.API, op("/mappings/delete", "delete-bank-mapping", "Delete a column mapping"), deleteMapping)

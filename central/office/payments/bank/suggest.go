@@ -96,8 +96,11 @@ func (p *planner) candidates(ctx context.Context, d *directory, l *line, m *ment
 	}
 	out := slices.Concat(d.suggestInvoices(slices.Concat(m.invoices, m.numbered, m.bare)), because("account", d.accountsOf(m.accounts...)),
 		d.suggestOld(m, from), mistyped, payers, because(payref.Contract, slices.Concat(db.Column(m.shortNumbers(), quote.accounts)...)),
-		because("account", d.accountsOf(slices.Concat(m.bare, m.numbered, m.other)...)), because("name", similar))
-	return slices.DeleteFunc(out, func(x Suggestion) bool { return l.Amount > 0 && slices.Contains(d.rolledBack, x.Account) }), err
+		because("account", d.accountsOf(slices.Concat(m.bare, m.numbered, m.other, m.yielded)...)), because("name", similar))
+	unusable := func(x Suggestion) bool {
+		return x.Account == "" || l.Amount > 0 && slices.Contains(d.rolledBack, x.Account)
+	}
+	return slices.DeleteFunc(out, unusable), err
 }
 
 // suggestPayments lists the accounts' bank payments that could cover a debit.
@@ -130,7 +133,8 @@ func byName(ctx context.Context, tx store.Tx, name string) ([]string, error) {
 	}
 	if len(words) == 1 {
 		return db.Values[string](ctx, tx, "find customers by one word", `SELECT a.id FROM published.accounts AS a WHERE a.customer IN (
-			SELECT customer FROM customer_terms WHERE word = $1 LIMIT 200) ORDER BY a.id LIMIT 10`, words[0])
+			SELECT customer FROM customer_terms WHERE word = $1 LIMIT 200) AND `+payref.NotReplaced("a.id")+`
+			ORDER BY a.id LIMIT 10`, words[0])
 	}
 	var pairs [][]any
 	for _, word := range words {
@@ -150,7 +154,8 @@ func byName(ctx context.Context, tx store.Tx, name string) ([]string, error) {
 	best := slices.SortedFunc(maps.Keys(shared), func(a, b string) int { return cmp.Or(cmp.Compare(shared[b], shared[a]), cmp.Compare(a, b)) })
 	best = best[:min(len(best), mostCustomers)]
 	return db.Values[string](ctx, tx, "find the accounts of customers", `SELECT a.id FROM unnest($1::TEXT[], $2::INT8[]) AS best (customer, pairs)
-		JOIN published.accounts AS a ON a.customer = best.customer ORDER BY best.pairs DESC, a.id LIMIT 10`, best,
+		JOIN published.accounts AS a ON a.customer = best.customer WHERE `+payref.NotReplaced("a.id")+`
+		ORDER BY best.pairs DESC, a.id LIMIT 10`, best,
 		db.Column(best, func(id string) int64 { return shared[id] }))
 }
 

@@ -20,6 +20,9 @@ type mentions struct {
 	bare     []string // other words with digits
 	other    []string // numbers after a word such as "order"
 
+	yielded []string // account numbers that the branch's contract numbers take precedence over
+
+	branch string // to which our bank account belongs, if to any
 	text   string
 	quotes []quote // the old numbers in it; lookUp sets them
 	logins []quote // and these

@@ -61,7 +61,7 @@ func TestMatching(t *testing.T) {
 			payers = []string{c.payer}
 		}
 		m := mentionsIn(&l.Details, testPatterns)
-		m.quotes = quotesIn(m.text, old)
+		m.quotes = quotesIn(m.text, "", old)
 		d.match(l, &m, &payer{known: payers})
 		got := string(l.Reason)
 		for _, b := range l.Bookings {

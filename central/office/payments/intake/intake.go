@@ -27,6 +27,7 @@ import (
 	"meridian/central/office/billing/collections"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/billing/invoices/valuedate"
+	"meridian/central/office/customers/records/payref"
 	"meridian/central/office/kit/feature"
 	"meridian/internal/pure/money"
 )
@@ -169,6 +170,9 @@ func (s *Service) deposit(
 	if len(in) == 0 {
 		return nil, nil
 	}
+	if err := refuseReplaced(ctx, tx, in); err != nil {
+		return nil, err
+	}
 	if err := invoices.NameInvoices(ctx, tx, targets...); err != nil {
 		return nil, err
 	}
@@ -185,6 +189,18 @@ func (s *Service) deposit(
 		return nil, err
 	}
 	return made, collections.ReviewLateFees(ctx, tx, s.env, earlier)
+}
+
+// refuseReplaced keeps money off an account that was rolled back and has moved again.
+func refuseReplaced(ctx context.Context, tx store.Tx, in []payments.Deposit) error {
+	successors, err := payref.Returned(ctx, tx, db.Column(in, func(d payments.Deposit) string { return d.Account }))
+	for i, d := range in {
+		if successor := successors[d.Account]; successor != "" {
+			return fault.New(fault.Conflict, accounts.Path(len(in), i, "account"), d.Account,
+				"the account was rolled back, and a later wave has replaced it", "pay into account "+successor)
+		}
+	}
+	return err
 }
 
 // Find returns a channel's payment, or a fault.NotFound.

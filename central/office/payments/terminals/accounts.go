@@ -1,6 +1,7 @@
 package terminals
 
 import (
+	"cmp"
 	"context"
 	"crypto/hmac"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/records/normal"
+	"meridian/central/office/customers/records/payref"
 	"meridian/central/office/payments/terminals/osmp"
 	"meridian/internal/pure/money"
 )
@@ -18,21 +20,29 @@ type account struct {
 	Currency money.Currency
 }
 
-// findAccounts returns the accounts that a text names in any of the ways given. A phone number that several customers
-// share names none.
-func (s *service) findAccounts(ctx context.Context, tx store.Tx, ways []string, text string) (_ []account, err error) {
-	var ids, logins, owners []string
+// findAccounts returns the accounts that a text names in any of the ways given, for an agent of a branch or of none.
+// It returns none if the text may mean another customer too: one who has not moved yet, or who shares the phone number.
+func (s *service) findAccounts(
+	ctx context.Context, tx store.Tx, branch string, ways []string, text string,
+) (_ []account, err error) {
+	named, err := oldNames(ctx, tx, branch, ways, text)
+	if err != nil {
+		return nil, err
+	}
+	ids := db.Column(named, func(n payref.Number) string { return n.Account })
+	if slices.Contains(ids, "") {
+		return nil, nil
+	}
+	var owners []string
 	var numbers []int64
-	if slices.Contains(ways, ByNumber) {
-		ids = []string{text}
+	decided := branch != "" && len(ids) > 0
+	if slices.Contains(ways, ByNumber) && !decided {
+		ids = append(ids, text)
 		if n, ok := normal.AccountNumber(strings.TrimLeft(text, "0")); ok {
 			numbers = []int64{n}
 		}
 	}
-	if slices.Contains(ways, ByLogin) {
-		logins = []string{text}
-	}
-	if slices.Contains(ways, ByPhone) {
+	if slices.Contains(ways, ByPhone) && !decided {
 		if owners, err = s.customers.ByPhone(ctx, tx, text); err != nil {
 			return nil, err
 		}
@@ -42,10 +52,29 @@ func (s *service) findAccounts(ctx context.Context, tx store.Tx, ways []string, 
 	}
 	return db.Rows[account](ctx, tx, "find a payer's account", `SELECT id, currency FROM published.accounts WHERE id = ANY($1::TEXT[])
 		UNION SELECT id, currency FROM published.accounts WHERE number = ANY($2::INT8[])
-		UNION SELECT a.id, a.currency FROM published.branch_accounts AS b JOIN published.accounts AS a ON a.id = b.account
-			WHERE b.number = ANY($1::TEXT[]) AND b.number <> '' AND NOT b.rolled_back
-		UNION SELECT a.id, a.currency FROM published.subscriptions AS s JOIN published.accounts AS a ON a.id = s.account WHERE s.login = ANY($3::TEXT[])
-		UNION SELECT id, currency FROM published.accounts WHERE customer = ANY($4::TEXT[])`, ids, numbers, logins, owners)
+		UNION SELECT a.id, a.currency FROM published.accounts AS a
+			WHERE a.customer = ANY($3::TEXT[]) AND `+payref.NotReplaced("a.id"), ids, numbers, owners)
+}
+
+// oldNames returns the old contract numbers and the logins that a text may be. Zeros before a number count only if a
+// contract has them.
+func oldNames(ctx context.Context, tx store.Tx, branch string, ways []string, text string) (named []payref.Number, _ error) {
+	if slices.Contains(ways, ByNumber) {
+		short := cmp.Or(strings.TrimLeft(text, "0"), text)
+		index, err := payref.Load(ctx, tx, []string{payref.Digits(text), payref.Digits(short)})
+		if err != nil {
+			return nil, err
+		}
+		named = payref.Through(branch, index.Contracts(text))
+		if len(named) == 0 {
+			named = payref.Through(branch, index.Contracts(short))
+		}
+	}
+	if !slices.Contains(ways, ByLogin) {
+		return named, nil
+	}
+	logins, err := payref.LoadLogins(ctx, tx, []string{text})
+	return append(named, payref.Through(branch, logins[text])...), err
 }
 
 // only returns the one account in a currency, or "".
@@ -59,7 +88,7 @@ func only(found []account, currency money.Currency) string {
 
 // payable returns the account that a payer means, or the response that refuses the payment.
 func (s *service) payable(ctx context.Context, tx store.Tx, a *agent, text string) (string, osmp.Response, error) {
-	found, err := s.findAccounts(ctx, tx, a.Settings.IdentifyBy, text)
+	found, err := s.findAccounts(ctx, tx, a.Settings.Branch, a.Settings.IdentifyBy, text)
 	id := only(found, a.Settings.Currency)
 	switch {
 	case id == "" && len(found) == 1:
@@ -74,8 +103,12 @@ func (s *service) payable(ctx context.Context, tx store.Tx, a *agent, text strin
 	return id, osmp.Response{}, err
 }
 
-// closed reports whether all of an account's subscriptions have ended and it owes nothing.
+// closed reports whether an account was rolled back, or all its subscriptions have ended and it owes nothing.
 func (s *service) closed(ctx context.Context, tx store.Tx, id string) (bool, error) {
+	returned, err := payref.Returned(ctx, tx, []string{id})
+	if err != nil || len(returned) > 0 {
+		return len(returned) > 0, err
+	}
 	ended, err := db.Value[bool](ctx, tx, "read an account's subscriptions",
 		`SELECT coalesce(bool_and(terminated), false) FROM published.subscriptions WHERE account = $1`, id)
 	if err != nil || !ended {
@@ -100,6 +133,6 @@ func (s *service) samePayer(ctx context.Context, tx store.Tx, a *agent, b booked
 	if err != nil || b.Payer == nil || hmac.Equal(hash, b.Payer) {
 		return true, err
 	}
-	found, err := s.findAccounts(ctx, tx, a.Settings.IdentifyBy, text)
+	found, err := s.findAccounts(ctx, tx, a.Settings.Branch, a.Settings.IdentifyBy, text)
 	return only(found, a.Settings.Currency) == b.Account, err
 }

@@ -14,6 +14,7 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/database/db"
+	"meridian/central/office/customers/records/payref"
 	"meridian/central/office/payments/bank"
 	"meridian/central/office/payments/intake"
 	"meridian/internal/pure/money"
@@ -41,6 +42,7 @@ type Settings struct {
 	Pattern     string         `doc:"A regular expression that the whole account must match." json:"account_pattern,omitempty" maxLength:"200"`
 	Zone        string         `doc:"The time zone of its days. The default is the installation's." json:"zone,omitempty" maxLength:"100"`
 	BankAccount string         `doc:"The account that it settles from. Bank imports credit no transfer from it." json:"bank_account,omitempty" maxLength:"200"`
+	Branch      string         `doc:"The acquired branch whose customers its old contract numbers and logins mean." json:"branch,omitempty" maxLength:"20"`
 	Disabled    bool           `doc:"Refuse new payments." json:"disabled,omitempty"`
 }
 
@@ -164,7 +166,7 @@ func (s *service) save(ctx context.Context, tx store.Tx, call *api.Call, a *agen
 	if err := c.Err(); err != nil {
 		return Agent{}, err
 	}
-	if err := s.DataKey.Err(); err != nil {
+	if err := cmp.Or(s.DataKey.Err(), payref.CheckBranch(ctx, tx, set.Branch)); err != nil {
 		return Agent{}, err
 	}
 	if secret != "" {

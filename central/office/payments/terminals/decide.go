@@ -80,7 +80,7 @@ func (s *service) creditMissing(ctx context.Context, tx store.Tx, a *agent, d di
 		ways = []string{ByNumber}
 	}
 	if text := cmp.Or(chosen, d.typed); osmp.ValidAccount(text) {
-		found, err := s.findAccounts(ctx, tx, ways, text)
+		found, err := s.findAccounts(ctx, tx, a.Settings.Branch, ways, text)
 		if err != nil {
 			return "", err
 		}

@@ -97,6 +97,7 @@ var sections = []struct{ section, pages string }{
 	{"office/bank#unidentified-payments", "bank/unidentified bank/transactions"},
 	{"office/bank#column-mappings", "bank/mappings bank/mapping"},
 	{"office/bank#agents", "bank/agents"},
+	{"admin/migration-payments", "bank/branch-accounts"},
 	{"office/terminals", "terminals"},
 	{"office/cards#adding-a-gateway", "card-gateways card-gateway"},
 	{"office/cards#refunds-and-chargebacks", "card-notices"},

@@ -2,15 +2,18 @@ package changes
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
+	"meridian/central/core/orders"
 	"meridian/central/office/customers/addons/bundles"
 	"meridian/central/office/customers/care"
 	"meridian/central/office/customers/timeline"
 	"meridian/internal/pure/contract"
+	"meridian/internal/pure/tariff"
 	"meridian/internal/pure/zones"
 )
 
@@ -94,7 +97,8 @@ func (s *service) renewsForGood(ctx context.Context, tx store.Tx, sub *accounts.
 }
 
 // defaultInstant returns when a plan change without a date is carried out. A plan that costs no more per day waits for
-// the end of a paid period that is not refunded. Without the data key no order can wait.
+// the end of a paid period that is not refunded. A change that a takeover has brought waits if it would move the fee's
+// day. Without the data key no order can wait.
 func (s *service) defaultInstant(ctx context.Context, tx store.Tx, o *record) (at time.Time, _ error) {
 	if canWait := s.DataKey.Err() == nil; !canWait {
 		return at, nil
@@ -108,14 +112,32 @@ func (s *service) defaultInstant(ctx context.Context, tx store.Tx, o *record) (a
 		return at, err
 	}
 	to, err := bundles.InForce(ctx, tx, s.Env, o.Offering)
-	if err != nil || contract.Dearer(from, to) {
+	if err != nil {
 		return at, err
+	}
+	if o.Cause == orders.ByTakeover && beginsOwnPeriod(to) {
+		end, _, err := care.PeriodEnd(ctx, tx, s.Env, &sub, s.Now())
+		if err != nil || end.IsZero() {
+			return at, err
+		}
+		return s.requestedInstant(ctx, tx, o, PeriodEnd)
+	}
+	if contract.Dearer(from, to) {
+		return at, nil
 	}
 	until, err := care.NotRefundedUntil(ctx, tx, s.Env, &sub, s.Now())
 	if err != nil || until.IsZero() {
 		return at, err
 	}
 	return s.ifAhead(justBefore(until)), nil
+}
+
+// beginsOwnPeriod reports whether a change to a plan would move the day of the fee to the day of the change.
+func beginsOwnPeriod(plan *tariff.Offering) bool {
+	return slices.ContainsFunc(plan.Recurring, func(r tariff.Recurring) bool {
+		prorated := r.Proration == tariff.ActualDays || r.Proration == tariff.Fixed30
+		return r.Anchor != tariff.Calendar && !prorated && r.Every != tariff.Period{Unit: tariff.Day, Count: 1}
+	})
 }
 
 // boundary returns the first instant of a new plan, or without service. A termination's date is its last day.

@@ -8,6 +8,7 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/database/db"
+	"meridian/central/office/customers/records/payref"
 	"meridian/central/office/selfcare/portal"
 	"meridian/internal/pure/money"
 )
@@ -55,7 +56,7 @@ type OwnAccounts struct {
 }
 
 func listAccounts(ctx context.Context, tx store.Tx, c *portal.Call, _ struct{}) (OwnAccounts, error) {
-	found, err := readAccounts(ctx, tx, c, `a.customer = ANY($2::TEXT[])`, c.Units)
+	found, err := readAccounts(ctx, tx, c, `a.customer = ANY($2::TEXT[]) AND `+payref.NotReplaced("a.id"), c.Units)
 	return OwnAccounts{append([]OwnAccount{}, found...)}, err
 }
 

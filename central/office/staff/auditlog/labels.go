@@ -20,6 +20,7 @@ func routeLabels() map[string]string { //nolint:funlen // a table
 		"/v1/payouts":                        web.Mark("Balance paid out"),
 		"/v1/cash/receipts":                  web.Mark("Payment taken"),
 		"/v1/cash/payouts":                   web.Mark("Balance paid out"),
+		"/v1/bank/branch-accounts":           web.Mark("Branch of a bank account set"),
 		"/v1/bank/imports":                   web.Mark("Bank statement uploaded"),
 		"/v1/bank/imports/{id}/start":        web.Mark("Bank statement imported"),
 		"/v1/bank/suggestions/accept":        web.Mark("Bank transaction credited"),

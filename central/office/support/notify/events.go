@@ -84,6 +84,9 @@ func (s *Service) onEvents(ctx context.Context, tx store.Tx, list []events.Event
 	if all, err = withoutCorrections(ctx, tx, all); err != nil {
 		return err
 	}
+	if all, err = withoutArrivals(ctx, tx, all); err != nil {
+		return err
+	}
 	people, err := s.recipients(ctx, tx, db.Column(all, (*facts).customer))
 	if err != nil {
 		return err

@@ -14,6 +14,7 @@ import (
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
 	"meridian/central/database/db"
+	"meridian/central/office/customers/records/payref"
 	"meridian/central/office/support/tickets/sla"
 )
 
@@ -51,6 +52,7 @@ func (s *Service) own(ctx context.Context, tx store.Tx, by Actor, t *record, cus
 		return err
 	}
 	accounts, err := db.Values[string](ctx, tx, "choose a ticket's account", `SELECT a.id FROM published.accounts AS a WHERE a.customer = $1
+		AND `+payref.NotReplaced("a.id")+`
 		ORDER BY NOT EXISTS (SELECT 1 FROM ticket_settings WHERE kind = $2 AND id = a.id), a.created_at, a.id`, customer, accountKind)
 	for _, id := range accounts {
 		if err := s.reach(ctx, tx, by, customer, id, missing); !fault.Is(err, fault.Forbidden) {

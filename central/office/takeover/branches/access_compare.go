@@ -163,8 +163,10 @@ func (l *loader) compareAccess(u *unit) error {
 				services[i].Known = append(services[i].Known, parity.Difference{Cause: parity.ByMAC, Old: parity.Accept, New: parity.Reject})
 			}
 		}
-		if i == 0 && u.numberTaken {
+		if i == 0 && u.numberUse.taken {
 			services[i].Known = append(services[i].Known, parity.Difference{Cause: parity.Number, Old: u.Number})
+		} else if i == 0 && u.numberUse.branch != "" {
+			services[i].Known = append(services[i].Known, parity.Difference{Cause: parity.SharedNumber, Old: u.Number})
 		}
 	}
 	if len(u.answers) > 0 {

@@ -188,6 +188,12 @@ func (l *loader) write(ctx context.Context, tx store.Tx, units []unit, rows *imp
 		db.Column(units, func(u unit) int64 { return int64(u.Balance) })); err != nil {
 		return err
 	}
+	if err := l.arriveNumbers(ctx, tx, units); err != nil {
+		return err
+	}
+	if err := l.succeed(ctx, tx, units); err != nil {
+		return err
+	}
 	if err := l.storeDates(ctx, tx, units); err != nil {
 		return err
 	}

@@ -183,7 +183,7 @@ type Result struct {
 	Currency money.Currency `json:"currency,omitempty"`
 	// Counts has, for a map: accounts, subscriptions, plans, duplicates, collisions. For a check: findings by severity. For a dry run
 	// or a wave: accounts by class, errors and warnings. For a parallel run: accounts by class. For a roll-back:
-	// accounts, subscriptions, unconfirmed.
+	// accounts, subscriptions, unconfirmed, unrefunded.
 	Counts map[string]int64 `doc:"The run's lines by class, and other counts." json:"counts,omitempty"`
 	Totals []Total          `doc:"The reconciliation; a check's rules; a parallel run's classes." json:"totals,omitempty"`
 	Groups map[string]int64 `doc:"Of a map: accounts by group." json:"groups,omitempty"`
@@ -284,8 +284,8 @@ type Collision struct {
 	Subscription string `doc:"The old subscription id." json:"subscription"`
 	Login        string `json:"login" needs:"personal:read"`
 	NewLogin     string `doc:"The login in Meridian. The old one becomes its alias in the region." json:"new_login,omitempty" needs:"personal:read"`
-	Number       string `doc:"In place of a login: a contract number by which terminals find another account." json:"number,omitempty"`
-	Blocked      bool   `doc:"The login is in use in the same region, where no alias can help." json:"blocked"`
+	Number       string `doc:"In place of a login: a contract number that another account has too." json:"number,omitempty"`
+	Blocked      bool   `doc:"The login is in use in the same region, where no alias can help. Or the number needs a waiver: it is an account's own, or the branch has it twice." json:"blocked"`
 	Branch       string `doc:"The other branch whose package has it. The login changes only for the one that moves later." json:"other_branch,omitempty"`
 }
 

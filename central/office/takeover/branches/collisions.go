@@ -3,11 +3,9 @@ package branches
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"meridian/central/base/store"
 	"meridian/central/database/db"
-	"meridian/central/office/customers/records/normal"
 	"meridian/central/office/platform/regionsettings"
 	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/takeover/pack"
@@ -85,61 +83,4 @@ func (w *worker) findCollisions(ctx context.Context, rows []pack.Subscription, o
 	}
 	w.run.Result.count(collisionList, len(lines))
 	return w.emit(ctx, lines...)
-}
-
-// takenNumbers returns those of the contract numbers by which terminals find an account in Meridian. It leaves out the
-// branch's own contract numbers, which its package has.
-func (w *worker) takenNumbers(ctx context.Context, numbers []string) (map[string]bool, error) {
-	numbers = slices.DeleteFunc(numbers, func(n string) bool { return n == "" })
-	values := db.Column(numbers, func(text string) int64 {
-		if n, ok := normal.AccountNumber(strings.TrimLeft(text, "0")); ok {
-			return n
-		}
-		return 0
-	})
-	taken, err := store.Read(ctx, w.DB, "branches.numbers", func(ctx context.Context, tx store.Tx) ([]string, error) {
-		return db.Values[string](ctx, tx, "find taken numbers", `SELECT id FROM published.accounts WHERE id = ANY($1::TEXT[])
-			UNION ALL SELECT number FROM branch_accounts WHERE number = ANY($1::TEXT[]) AND NOT rolled_back AND branch <> $3
-			UNION ALL SELECT t.written FROM unnest($1::TEXT[], $2::INT8[]) AS t (written, number)
-				WHERE t.number <> 0 AND (SELECT a.id FROM published.accounts AS a WHERE a.number = t.number) IS NOT NULL`,
-			numbers, values, w.branch.ID)
-	})
-	return setOf(taken), err
-}
-
-func (w *worker) findNumberCollisions(ctx context.Context, past *past, others *otherPackages) error {
-	seen := map[string]bool{}
-	return inBatches(ctx, w.pack, func(rows []pack.Account) error {
-		taken, err := w.takenNumbers(ctx, db.Column(rows, func(a pack.Account) string { return a.Number }))
-		if err != nil {
-			return err
-		}
-		var lines []line
-		for _, a := range rows {
-			other := others.numbers[a.Number]
-			if past.moved[a.ID] == "" && (taken[a.Number] || seen[a.Number] || other != "") {
-				lines = append(lines, line{list: collisionList, subjects: subject("account", a.ID),
-					value: Collision{Number: a.Number, Blocked: true, Branch: other}})
-			}
-			seen[strings.Clone(a.Number)] = a.Number != ""
-		}
-		w.run.Result.count(collisionList, len(lines))
-		return w.emit(ctx, lines...)
-	})
-}
-
-// markTakenNumbers sets numberTaken of the accounts that the run loads.
-func (l *loader) markTakenNumbers(ctx context.Context, units []unit) error {
-	var numbers []string
-	for i := range units {
-		if l.chosen[units[i].position] {
-			numbers = append(numbers, units[i].Number)
-		}
-	}
-	taken, err := l.takenNumbers(ctx, numbers)
-	for i := range units {
-		u := &units[i]
-		u.numberTaken = u.Number != "" && (taken[u.Number] || l.numbers[u.Number] > 1)
-	}
-	return err
 }

@@ -32,7 +32,7 @@ const (
 type unit struct {
 	pack.Account
 	position      int
-	numberTaken   bool     // terminals find another account by its contract number
+	numberUse     numberUse
 	barredBriefly []string // see barUntilPaused
 	people        []pack.Customer
 	subscriptions []oldSubscription
@@ -108,7 +108,7 @@ func (l *loader) convert(u *unit) {
 		u.problems = append(u.problems, problem(Warning, u.Origin, "the balance is as it was before the roll-back, so what that handed back may be missing",
 			"check that the old system has booked the roll-back's export").worth(back.amount))
 	}
-	if u.numberTaken && len(u.subscriptions) == 0 {
+	if yields := u.numberUse.taken || u.numberUse.branch != "" && u.Balance >= 0; yields && len(u.subscriptions) == 0 {
 		u.Number = ""
 		u.note(Warning, u.Origin, "another account has the contract number, so this one, which has no service, moves without it", "")
 	}

@@ -44,7 +44,11 @@ func (s *service) exportWave(ctx context.Context, c *api.Call, in waveRef) (api.
 				for i := 0; i < len(b.accounts) && err == nil; i++ {
 					rows, err = s.appendMovements(ctx, tx, rows, &b.accounts[i])
 				}
-				return rows, err
+				if err != nil {
+					return nil, err
+				}
+				paid, err := s.paidUntilRows(ctx, tx, &wave, &b)
+				return append(rows, paid...), err
 			}); err == nil {
 				after, more, err = b.next, b.next != "", table.AppendCSV(w)
 			}

@@ -70,7 +70,7 @@ func (w *worker) mapPackage(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := w.findNumberCollisions(ctx, past, others); err != nil {
+	if err := w.mapNumbers(ctx, past, others); err != nil {
 		return err
 	}
 	byMAC := false

@@ -38,6 +38,8 @@ func deleteRemains(ctx context.Context, tx store.Tx, branch string) (more bool, 
 			SELECT package, start FROM branch_chunks WHERE branch = $1 LIMIT $2)`, branch, chunksAtOnce},
 		{`DELETE FROM branch_answers WHERE branch = $1 AND key IN (
 			SELECT key FROM branch_answers WHERE branch = $1 LIMIT $2)`, branch, remainsAtOnce},
+		{`DELETE FROM branch_awaited_numbers WHERE branch = $1 AND (digits, number) IN (
+			SELECT digits, number FROM branch_awaited_numbers WHERE branch = $1 LIMIT $2)`, branch, remainsAtOnce},
 		{`DELETE FROM branch_decisions WHERE branch = $1 AND (kind, key) IN (
 			SELECT kind, key FROM branch_decisions WHERE branch = $1 AND kind <> '` + deletions + `' LIMIT $2)`,
 			branch, remainsAtOnce},

@@ -23,9 +23,9 @@ import (
 	"meridian/internal/pure/feed"
 )
 
-// A roll-back terminates a wave's subscriptions, reverses its opening balances, and hands what has happened since back
-// to the old system, so that each account ends at zero. A region may report more later, so a
-// job repeats the last step.
+// A roll-back terminates a wave's subscriptions, refunds their unused days, reverses the opening balances, and hands
+// what has happened since back to the old system, so that each account ends at zero. A region may report more later, so
+// a job repeats the refunds and the last step.
 const (
 	handBackJob   = "branches.hand_back"
 	rollBackBatch = 100
@@ -131,12 +131,23 @@ func (w *worker) rollBack(ctx context.Context) error {
 	if err := w.awaitRegion(ctx, online); err != nil {
 		return err
 	}
+	refused, err := w.refundWave(ctx, &wave, func(ctx context.Context) error {
+		return w.fenced(ctx, func(context.Context, store.Tx) error { return nil })
+	})
+	if err != nil {
+		return err
+	}
 	if err := w.overWave(ctx, w.reverse); err != nil {
 		return err
 	}
 	return w.commit(ctx, func(ctx context.Context, tx store.Tx, r *Run) error {
 		if r.Result.Passed = r.Result.Counts["unconfirmed"] == 0; !r.Result.Passed {
 			r.Result.Notes = []string{"The region has not confirmed every termination. Download the export again when it has."}
+		}
+		if refused > 0 {
+			r.Result.count("unrefunded", refused)
+			r.Result.Notes = append(r.Result.Notes, "Some fees are not refunded, because their accounts cannot be invoiced now. "+
+				"The export has the days that they have paid for.")
 		}
 		wave.State = RolledBack
 		if err := saveRun(ctx, tx, &wave); err != nil {
@@ -219,6 +230,9 @@ func (w *worker) reverse(ctx context.Context, tx store.Tx, r *Run, b *waveBatch)
 		return err
 	}
 	if err := bank.ForgetImportedPayers(ctx, tx, b.ids); err != nil {
+		return err
+	}
+	if err := w.awaitNumbers(ctx, tx, db.Column(b.accounts, func(a movedAccount) string { return a.Number })); err != nil {
 		return err
 	}
 	if err := changes.Forget(ctx, tx, r.Branch, b.ids...); err != nil {
@@ -310,7 +324,22 @@ func (s *service) handBackLater(ctx context.Context, tx store.Tx, args lateArgs)
 	return err
 }
 
-// handBackLate is a step of the job that follows a roll-back until the region has closed every subscription.
+// followRollBack is the job that follows a roll-back until the region has closed every subscription.
+func (s *service) followRollBack(ctx context.Context, job *jobs.Run) error {
+	var args lateArgs
+	if err := job.Decode(&args); err != nil {
+		return err
+	}
+	renew := func(ctx context.Context) error {
+		return job.Commit(ctx, func(context.Context, store.Tx, *jobs.Job, *jobs.Progress) error { return nil })
+	}
+	if _, err := s.refundWave(ctx, &Run{Branch: args.Branch, Number: args.Wave}, renew); err != nil {
+		return err
+	}
+	return jobs.Steps(s.handBackLate)(ctx, job)
+}
+
+// handBackLate is a step of followRollBack.
 // Progress.Done counts those that it has closed.
 func (s *service) handBackLate(ctx context.Context, tx store.Tx, job *jobs.Job, p *jobs.Progress) error {
 	var args lateArgs

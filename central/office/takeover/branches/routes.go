@@ -45,7 +45,7 @@ func writeOp(path, id, summary string, and ...access.Permission) api.Op {
 func (s *service) register() {
 	env, base, a := s.Env, s.customers, s.API
 	env.Jobs.Register(jobs.Kind{Name: runJob, Run: s.work})
-	env.Jobs.Register(jobs.Kind{Name: handBackJob, Run: jobs.Steps(s.handBackLate)})
+	env.Jobs.Register(jobs.Kind{Name: handBackJob, Run: s.followRollBack})
 	env.Jobs.ScheduleChore(jobs.Kind{Name: purgeJob, Run: jobs.Steps(s.purge)}, jobs.Every(24*time.Hour))
 	loop.Start(env, loop.Loop{Name: "collect proxied logins for shadow mode", RealTime: true, Every: shadowEvery, Step: s.collectAll})
 	env.Jobs.Register(jobs.Kind{Name: KeepJob, Run: jobs.Steps(s.keepEnded)})

@@ -2,7 +2,6 @@ package branches
 
 import (
 	"context"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -14,6 +13,7 @@ import (
 	"meridian/central/database/db"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/billing/postpaid"
+	"meridian/central/office/customers/records/payref"
 	door "meridian/central/office/kit/change"
 	"meridian/central/office/kit/tz"
 	"meridian/internal/pure/money"
@@ -26,16 +26,13 @@ const debtPause = "branch-debt-"
 // renewedPause begins the id of such a suspension after a promised payment. Unlike the first, it sends a notification.
 const renewedPause = "imported-debt-"
 
-// migratedAccount matches the ids that loader.id makes, so that other accounts' payments cost no query.
-var migratedAccount = regexp.MustCompile(`^a-[0-9a-f]{8}\d{7}$`)
-
 // resumePaid ends those suspensions once their account's debt is paid, and lifts them during a promised payment.
 func (s *service) resumePaid(ctx context.Context, tx store.Tx, changes []observe.Change) error {
 	var paid []string
 	for i := range changes {
 		c := &changes[i]
 		gives := c.Kind == observe.PaymentReceived || c.Kind == observe.AdjustmentPosted
-		if (gives && c.Amount > 0 || c.Kind == observe.PromiseChanged) && migratedAccount.MatchString(c.Account) {
+		if (gives && c.Amount > 0 || c.Kind == observe.PromiseChanged) && payref.MayHaveMoved(c.Account) {
 			paid = append(paid, c.Account)
 		}
 	}

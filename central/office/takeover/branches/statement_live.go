@@ -46,8 +46,9 @@ func (w *worker) newLiveReader(ctx context.Context, tx store.Tx) (*liveReader, e
 
 type liveBatch struct {
 	waveBatch
-	byID    map[string]*acquisition.Account
-	entries []liveEntry
+	byID     map[string]*acquisition.Account
+	postpaid map[string]bool
+	entries  []liveEntry
 }
 
 type liveEntry struct {
@@ -73,7 +74,7 @@ func (b *liveBatch) addTo(book *acquisition.Book) {
 }
 
 func (r *liveReader) read(ctx context.Context, tx store.Tx, wave *Run, after string) (_ *liveBatch, err error) {
-	b := &liveBatch{byID: map[string]*acquisition.Account{}}
+	b := &liveBatch{byID: map[string]*acquisition.Account{}, postpaid: map[string]bool{}}
 	if b.waveBatch, err = r.readWave(ctx, tx, wave.Branch, wave.Number, after); err != nil {
 		return nil, err
 	}
@@ -83,6 +84,7 @@ func (r *liveReader) read(ctx context.Context, tx store.Tx, wave *Run, after str
 	}
 	for _, id := range b.ids {
 		b.byID[id] = &acquisition.Account{Balance: balances[id].Balance}
+		b.postpaid[id] = balances[id].Postpaid
 	}
 	// Meridian's charges have only a local day. At 10:00 UTC, it is that day from Hawaii to New Zealand.
 	if b.entries, err = db.Rows[liveEntry](ctx, tx, "read the money of moved accounts", `
@@ -172,7 +174,9 @@ func (r *liveReader) readServices(ctx context.Context, tx store.Tx, b *liveBatch
 		s.List, s.Price = r.taxes.gross(&terms.offering, s.List), r.taxes.gross(&terms.offering, s.Price)
 		s.Since, s.Ended, s.Seen = unix(row.Since), unix(row.ClosedAt), max(unix(row.Seen), unix(row.SeenBefore))
 		s.PaidUntil, s.Identities = max(unix(row.PaidUntil), row.PaidBefore), []string{row.MAC, row.Address}
-		s.Closed, s.Stopped = row.State == "terminated", row.State == "barred" || row.State == "paused"
+		s.Closed, s.Paused = row.State == "terminated", row.State == "paused"
+		s.Unpaid = (row.State == "unpaid" || row.State == "suspended") && !b.postpaid[row.Account]
+		s.Stopped = s.Paused || row.State == "barred"
 		s.Test = check.LooksLikeTest(row.Name) || check.LooksLikeTest(row.Login)
 		b.byID[row.Account].Services = append(b.byID[row.Account].Services, s)
 	}
@@ -195,13 +199,14 @@ func (r *liveReader) termsOf(ctx context.Context, tx store.Tx, id string) (liveT
 	}
 	length := func(p tariff.Period) int64 { return max(seconds[p.Unit]*int64(p.Count), day) }
 	for _, fee := range o.Recurring {
-		s.Period = max(s.Period, length(fee.Every))
+		s.Period = max(s.Period, length(fee.Listed().Every))
 	}
-	for _, fee := range o.Recurring {
+	for i := range o.Recurring {
+		fee := o.Recurring[i].Listed()
 		price, _ := money.MulDiv(int64(fee.Price), s.Period, length(fee.Every),
 			money.HalfUp) // a published price is far from overflow
 		s.Price += money.Amount(price)
-		s.monthly += contract.MonthlyPrice(&fee)
+		s.monthly += contract.MonthlyPrice(fee)
 	}
 	s.List, s.Metered = s.Price, o.Metered()
 	s.AddOn, s.NoLogin, s.offering = o.IsAddOn(), !o.Access(), o

@@ -109,6 +109,7 @@ type past struct {
 type handedBack struct {
 	at                 time.Time // of the roll-back, or of its latest addition
 	amount, oldBalance money.Amount
+	account            string
 }
 
 func (w *worker) readPast(ctx context.Context) (*past, error) {
@@ -139,7 +140,7 @@ func (w *worker) readPast(ctx context.Context) (*past, error) {
 				if !r.RolledBack {
 					p.moved[r.SourceID] = r.Account
 				} else {
-					p.handedBack[r.SourceID] = handedBack{r.AsOf, r.HandedBack, r.OldBalance}
+					p.handedBack[r.SourceID] = handedBack{r.AsOf, r.HandedBack, r.OldBalance, r.Account}
 				}
 			}
 			more = len(rows) == batchRows
@@ -319,7 +320,7 @@ func (l *loader) pass(ctx context.Context, m mode) error {
 		if err != nil {
 			return err
 		}
-		if err := l.markTakenNumbers(ctx, units); err != nil {
+		if err := l.markNumbers(ctx, units); err != nil {
 			return err
 		}
 		var fresh, moved []unit

@@ -51,9 +51,6 @@ func moveTown(t *testing.T, dice *rand.Rand, size int) (*branch, []*townsman) {
 		for _, d := range list[branches.Duplicate](f, f.path+"/duplicates") {
 			f.Post(f.path+"/duplicates", branches.DecideRequest{Keys: []string{d.Key}, Decision: branches.Different}, nil)
 		}
-		if f.run("/dry-runs", "{}"); len(town) == size {
-			f.Post(f.path+"/waivers", branches.WaiveRequest{Keys: []string{"number"}, Reason: "known"}, nil)
-		}
 		made := f.accounts(f.run("/waves", branches.WaveRequest{Count: size, Override: "test"}))
 		for _, p := range town[len(town)-size/2:] {
 			if p.account = made[p.login].Account; p.account == "" {

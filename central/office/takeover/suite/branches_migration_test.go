@@ -252,8 +252,8 @@ func rollBack(f *branch) {
 	ledger.Ingest()
 	f.Await("the fee is handed back", func() bool { return f.balance(rich) == "0.00" })
 	export := f.Do("GET", f.path+"/waves/1/export", "", nil).Body
-	f.Contains(export, "payment,15.00", "manual_charge,-3.00,EUR,'=cable", "recurring,-20.00")
-	f.Equal("rows", strings.Count(export, "\n"), 4)
+	f.Contains(export, "payment,15.00", "manual_charge,-3.00,EUR,'=cable", "recurring,-20.00", "paid_until,0.00,EUR,2027-02-01")
+	f.Equal("rows", strings.Count(export, "\n"), 5)
 	f.Equal("equity keeps only what was handed back", f.query(equity, 8*eur), before)
 	f.verify()
 

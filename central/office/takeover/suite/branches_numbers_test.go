@@ -47,8 +47,6 @@ func oldInvoiceNumbers(f *branch) {
 	other := &branch{f.World, "numbers2", branches.Path + "/numbers2"}
 	f.Post(branches.Path, branches.NewBranch{ID: other.id, Name: other.id, Region: "north"}, nil)
 	other.take(time.Now(), owing("m7", "Olga Sowa", "7/U/2024", "77/04/2026"))
-	other.run("/dry-runs", "{}")
-	f.Post(other.path+"/waivers", branches.WaiveRequest{Keys: []string{"number"}, Reason: "known"}, nil)
 	other.run("/waves", everyone)
 	open := func(id string) string {
 		return f.query(`SELECT reason FROM invoices WHERE account = $1 AND open > 0 ORDER BY due_date`, made[id].Account)

@@ -24,7 +24,7 @@ func TestUploadedPackagesAreComparedWithEachOther(t *testing.T) {
 	far.uploadRows(time.Now(), numbered("bob", "2001"))
 	own.uploadRows(time.Now(), numbered("ann", "3001"), numbered("bob", "3002"), numbered("gone", "1001"))
 	want := []branches.Collision{
-		{Number: "1001", Blocked: true, Branch: "near"},
+		{Number: "1001", Branch: "near"},
 		{Subscription: "ann", Login: "ann", Blocked: true, Branch: "near"},
 		{Subscription: "bob", Login: "bob", NewLogin: "bob.own", Branch: "far"},
 	}

@@ -132,7 +132,7 @@ func TestTwoBranchesInOneRegion(t *testing.T) {
 	b.Equal("collisions", len(list[branches.Collision](b, b.path+"/collisions")), 3)
 	b.Contains(b.accounts(b.run("/dry-runs", "{}"))["żaneta"].Note, "the login is in use")
 	b.Equal("differences", b.differences(), `account number [rules]
-contract number [rules]
+contract shared_number [rules]
 many sessions [rules]
 of-b missing [shadow]
 of-either other_branch [shadow]`)

@@ -13,34 +13,56 @@ import (
 	"meridian/internal/pure/money"
 )
 
-// Kinds of old numbers.
+// Kinds of numbers.
 const (
 	Invoice  = "invoice"
 	Contract = "contract"
+	Login    = "login"
 )
 
-// Number is an invoice or contract number that an account had in its old system.
+// Number is an invoice or contract number that an account had in its old system, or a login.
 type Number struct {
-	Number, Kind, Account string
-	Digits                string       // its key in the index
-	Total                 money.Amount // of an invoice
+	Number, Kind string
+	Account      string       // empty while the account is still in its old system
+	Branch       string       // empty for the login of an account that came from no branch
+	Begun        bool         // a wave of the branch has moved accounts
+	Digits       string       // its key in the index
+	Total        money.Amount // of an invoice
 }
 
-// Index holds old numbers by their Digits.
+// Through returns the numbers that a payer may mean whose money comes through an agent or a bank account of a branch.
+// If it belongs to no branch, those are the numbers of all branches whose accounts have begun to move.
+func Through(branch string, numbers []Number) []Number {
+	return slices.DeleteFunc(slices.Clone(numbers), func(n Number) bool {
+		if branch != "" {
+			return n.Branch != branch
+		}
+		return n.Account == "" && !n.Begun
+	})
+}
+
+// Index holds numbers by their Digits.
 type Index map[string][]Number
 
-// Load reads the old numbers with these keys. An account that was rolled back has none.
+// Load reads the old numbers with these keys. They include the contract numbers of accounts that have not moved, so
+// that a payment for such an account reaches no other with the same number.
 func Load(ctx context.Context, tx store.Tx, keys []string) (Index, error) {
 	index := Index{}
 	if len(keys) == 0 {
 		return index, nil
 	}
-	rows, err := db.Rows[Number](ctx, tx, "find old numbers", `SELECT number, kind, account, digits, total
-		FROM published.old_numbers WHERE digits = ANY($1::TEXT[]) ORDER BY account, number`, keys)
+	rows, err := db.Rows[Number](ctx, tx, "find old numbers", `SELECT number, kind, account, digits, total, branch, begun
+		FROM published.branch_numbers WHERE digits = ANY($1::TEXT[]) ORDER BY account, number, branch`, keys)
 	for _, n := range rows {
 		index[n.Digits] = append(index[n.Digits], n)
 	}
 	return index, err
+}
+
+// Contracts returns the loaded contract numbers that are written exactly as a text.
+func (x Index) Contracts(text string) []Number {
+	other := func(n Number) bool { return n.Kind != Contract || n.Number != text }
+	return slices.DeleteFunc(slices.Clone(x[Digits(text)]), other)
 }
 
 var (
@@ -65,8 +87,8 @@ func parts(number string) (prefix, core, suffix string) {
 	return code[:first], code[first : last+1], code[last+1:]
 }
 
-// Find returns the old numbers that a search text means. A number with several groups of digits is also found with or
-// without leading letters, such as FV.
+// Find returns the old numbers of moved accounts that a search text means. A number with several groups of digits is
+// also found with or without leading letters, such as FV.
 func Find(ctx context.Context, tx store.Tx, text string) (found []Number, _ error) {
 	if text == "" {
 		return nil, nil
@@ -79,7 +101,7 @@ func Find(ctx context.Context, tx store.Tx, text string) (found []Number, _ erro
 		for _, n := range index[key] {
 			prefix, core, suffix := parts(n.Number)
 			leftOut := strings.Contains(key, " ") && (prefix == "" || typedPrefix == "")
-			if core == typedCore && suffix == typedSuffix && (prefix == typedPrefix || leftOut) {
+			if n.Account != "" && core == typedCore && suffix == typedSuffix && (prefix == typedPrefix || leftOut) {
 				found = append(found, n)
 			}
 		}
@@ -115,8 +137,9 @@ type Quote struct {
 	Partial bool     // the text lacks the letters around the digits
 }
 
-// Quotes finds the old numbers in a text whose Keys were loaded. A number inside a longer one is not quoted.
-func (x Index) Quotes(text string) (out []Quote) {
+// Quotes finds the old numbers in a text whose Keys were loaded, and which has come Through a branch. A number inside
+// a longer one is not quoted.
+func (x Index) Quotes(text, branch string) (out []Quote) {
 	end := 0
 	for _, at := range spans(text) {
 		if at[0] < end {
@@ -124,7 +147,7 @@ func (x Index) Quotes(text string) (out []Quote) {
 		}
 		q := Quote{Before: text[:at[0]], Typed: text[at[0]:at[1]]}
 		var partial []Number
-		for _, n := range x[Digits(q.Typed)] {
+		for _, n := range Through(branch, x[Digits(q.Typed)]) {
 			switch prefix, core, suffix := parts(n.Number); {
 			case core != normal.Code(q.Typed):
 			case strings.HasSuffix(normal.Code(q.Before), prefix) && strings.HasPrefix(normal.Code(text[at[1]:]), suffix):

@@ -1,5 +1,5 @@
-// Package payref finds accounts by the references that payers give: their bank accounts, and the invoice and contract
-// numbers of an acquired branch's old system. Staff search and bank statements share it.
+// Package payref finds accounts by the references that payers give: their bank accounts, their logins, and the invoice
+// and contract numbers of an acquired branch's old system. Staff search, terminals and bank statements share it.
 package payref
 
 import (
@@ -21,17 +21,24 @@ func IsBankAccount(text string) bool {
 	return len(code) >= shortest && len(code) <= longest && strings.ContainsAny(code, "123456789")
 }
 
+func withoutCountry(bankAccount string) string {
+	code := normal.Code(bankAccount)
+	if iban.MatchString(code) {
+		return code[2:]
+	}
+	return code
+}
+
+// SameBankAccount reports whether two texts are one bank account, with or without an IBAN's country.
+func SameBankAccount(a, b string) bool { return withoutCountry(a) == withoutCountry(b) }
+
 // BankKey is the keyed hash of a bank account. It leaves out an IBAN's country, as Polish banks do. It is empty for a
 // text that is no bank account, and without a usable key.
 func BankKey(key *datakey.Key, bankAccount string) string {
 	if !IsBankAccount(bankAccount) {
 		return ""
 	}
-	code := normal.Code(bankAccount)
-	if iban.MatchString(code) {
-		code = code[2:]
-	}
-	sum, err := key.Sum("bank", []byte("bank account"), []byte(code))
+	sum, err := key.Sum("bank", []byte("bank account"), []byte(withoutCountry(bankAccount)))
 	if err != nil {
 		return ""
 	}

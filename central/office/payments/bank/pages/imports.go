@@ -88,7 +88,8 @@ func uploadPage(r *console.Request) error {
 		options = append(options, web.Option{Value: m.Name, Label: m.Name})
 	}
 	title := web.T(r, "Upload statement")
-	return r.Render(title, subHeader(r, title, importsPath), uploadForm(r.Form, options))
+	branch := console.BranchField(r, web.T(r, "Only for a file of a branch's bank account that does not name the account."))
+	return r.Render(title, subHeader(r, title, importsPath), uploadForm(r.Form, options, branch))
 }
 
 func subHeader(ctx context.Context, title, back string) templ.Component {
@@ -103,7 +104,7 @@ func uploaded(r *console.Request) (bank.Upload, bool) {
 	}
 	return bank.Upload{
 		Name: fmt.Sprintf("%.200s", file.Name), Content: base64.StdEncoding.EncodeToString(file.Data),
-		Mapping: r.Form.Get("mapping"), Encoding: r.Form.Get(web.EncodingField),
+		Mapping: r.Form.Get("mapping"), Encoding: r.Form.Get(web.EncodingField), Branch: r.Form.Get("branch"),
 	}, true
 }
 

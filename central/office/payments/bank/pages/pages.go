@@ -44,6 +44,8 @@ func Register(c *console.Console) {
 	p.Form(transactionsPath+"/{id}/undo", need, undoPage)
 	p.Form(agentsPath, need, payersPage)
 	p.Post("/console/bank/payers/{id}/forget", need, forgetPayer)
+	p.Form(branchAccountsPath, need, branchAccountsPage)
+	p.Post(branchAccountsPath+"/remove", need, removeBranchAccount)
 	p.Get(mappingsPath, need, mappingsPage)
 	p.Form(mappingPath, need, mappingPage)
 	p.Post(mappingPath+"/delete", need, deleteMapping)

@@ -4,6 +4,8 @@ import (
 	"context"
 	"strings"
 
+	"github.com/a-h/templ"
+
 	"meridian/central/office/kit/console"
 	"meridian/central/office/payments/terminals"
 	"meridian/internal/pure/money"
@@ -27,7 +29,7 @@ func newPage(r *console.Request) error {
 	title := web.T(r, "New agent")
 	return r.Render(title,
 		web.Header(web.Head{Title: title, Back: web.Action{Label: web.T(r, "Terminals and agents"), Href: homePath}}),
-		agentForm(f, &terminals.Agent{}))
+		agentForm(f, &terminals.Agent{}, branchField(r)))
 }
 
 func settingsPage(r *console.Request, a *terminals.Agent) error {
@@ -39,7 +41,11 @@ func settingsPage(r *console.Request, a *terminals.Agent) error {
 		Secret: f.Values.Get("secret"), RemoveSecret: f.Checked("remove_secret")}, nil) {
 		return r.Redirect(web.Path(agentsPath, a.ID, "settings"), web.T(r, "The agent was saved."))
 	}
-	return r.Render(a.Name, top(r, a), agentForm(f, a))
+	return r.Render(a.Name, top(r, a), agentForm(f, a, branchField(r)))
+}
+
+func branchField(r *console.Request) templ.Component {
+	return console.BranchField(r, web.T(r, "Old contract numbers and logins then mean only this branch's customers."))
 }
 
 func secretHint(ctx context.Context, a *terminals.Agent) string {

@@ -192,6 +192,9 @@ func (v *view) collisions() error {
 			{Title: web.T(v, "Also in the package of"), Cell: func(c row) web.Cell { return web.ID(c.Branch) }},
 			{Title: web.T(v, "Login in Meridian"), Cell: func(c row) web.Cell { return web.ID(c.NewLogin) }},
 			{Title: web.T(v, "What to do"), Cell: func(c row) web.Cell {
+				if c.Number != "" && !c.Blocked {
+					return web.Text(web.T(v, parity.CauseOf(parity.SharedNumber).Fix))
+				}
 				if c.Number != "" {
 					return v.tag(branches.Blocked).WithNote(web.T(v, parity.CauseOf(parity.Number).Fix))
 				}

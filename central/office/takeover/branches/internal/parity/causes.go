@@ -24,6 +24,7 @@ const (
 	Sessions     = "sessions"
 	OneSession   = "one_session"
 	Number       = "number"
+	SharedNumber = "shared_number"
 	OtherBranch  = "other_branch"
 )
 
@@ -77,6 +78,8 @@ func Causes() []Cause {
 			"The plan sets the interim interval. To end sessions regularly, add Session-Timeout to the plan's attributes.", true},
 		{OneSession, "A fixed address would allow only one session at once",
 			"If the customer needs several, remove the fixed address in the old system, and extract again.", true},
+		{SharedNumber, "Another branch has this contract number too",
+			"Give each branch its own payment agent and bank account. Other agents need the new account number.", true},
 		{OtherBranch, "An accepted login is not in the package, and may be another branch's",
 			"Set up shadow mode for each branch of the region, so that their logins are kept apart.", true},
 		{Renews, "The balance would pay for further periods",
