@@ -9,7 +9,7 @@ import (
 // InPaidDays reports whether the service runs, and a period that was paid in advance by an instant has days left. The
 // last EndMargin of a period does not count, because a plan change then counts as made at its end.
 func (x Position) InPaidDays(paidBy int64) bool {
-	if x.Unpaid || x.stopped() || x.State.Paused != 0 {
+	if x.Unpaid || x.stopped() || x.State.Paused != 0 || x.Plan.StopsAt(x.Money-x.Debt) {
 		return false
 	}
 	return slices.ContainsFunc(x.Plan.current(x.State).terms(x.State), func(l term) bool {
