@@ -19,7 +19,7 @@ func (s *sandbox) launchDailyDebt() {
 	b.Click("Sign in")
 	b.Open("/console/catalog")
 	b.Click("New plan")
-	b.Click("Unlimited")
+	b.Click("Home 100")
 	b.Fill("Name", "Daily")
 	b.Fill("Fee", "310")
 	b.Fill("Period", "a month, taken daily")
@@ -30,7 +30,7 @@ func (s *sandbox) launchDailyDebt() {
 	b.Click("Continue to launch")
 	b.See("310.00 EUR a month, taken daily", "Every fee is charged into debt")
 	b.Check("launch-daily")
-	b.Click("Launch")
+	b.Click("Publish")
 }
 
 func TestADailyPlanGoesIntoDebtAndOutlastsItsRegion(t *testing.T) {
@@ -54,7 +54,7 @@ func TestADailyPlanGoesIntoDebtAndOutlastsItsRegion(t *testing.T) {
 	w.moveTo(start.AddDate(0, 0, 2).Add(time.Hour))
 	c.want("after three days", now(), "[[{unpaid}] -6.00 false]")
 	state, toPay := c.shownState()
-	c.want("the customer page", []any{state, toPay}, "[blocked 6.00]")
+	c.want("the customer page", []any{state, toPay}, "[unpaid 6.00]")
 
 	w.setCut(true)
 	w.loseRegion()
