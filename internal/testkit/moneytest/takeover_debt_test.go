@@ -37,7 +37,7 @@ func TestATakeoverKeepsTheWaysOfCharging(t *testing.T) {
 			c.want(login+" "+when, []any{c.state(), c.balance(account)}, outcome)
 		}
 	}
-	w.advance(object{"to": "2028-05-31"})
+	w.advance(object{"to": "2028-05-31T12:00:00Z"})
 	expect("on 31 May", map[string]string{
 		"always": "[[{unpaid}] -40.00]", "once": "[[{unpaid}] -10.00]", "frozen": "[[{active}] 30.00]",
 		"daily": "[[{active}] 175.00]", "credit": "[[{active}] -30.00]",

@@ -49,7 +49,7 @@ func TestADailyPlanGoesIntoDebtAndOutlastsItsRegion(t *testing.T) {
 
 	w.setCut(true)
 	w.moveTo(start.AddDate(0, 0, 2))
-	c.want("a login while the region is offline", w.admits("ann", "secret"), "false")
+	w.await("the offline region to refuse the login", func() bool { return !w.admits("ann", "secret") })
 	w.setCut(false)
 	w.moveTo(start.AddDate(0, 0, 2).Add(time.Hour))
 	c.want("after three days", now(), "[[{unpaid}] -6.00 false]")

@@ -25,7 +25,7 @@ type ledgerRow struct {
 }
 
 // Usage records, samples, port blocks and the kinds that move money or change a contract; see journal.Kind.
-const projectedKinds = `2, 3, 4, 5, 6, 10, 11, 12, 14, 15, 16, 18, 19, 20, 21, 22, 23, 24, 27, 28, 29, 31, 32`
+const projectedKinds = `2, 3, 4, 5, 6, 10, 11, 12, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 27, 28, 29, 31, 32`
 
 // readLedger reads the entries of an epoch in (after, upTo].
 func readLedger(ctx context.Context, tx store.Tx, region string, epoch, after, upTo int64) ([]ledgerRow, error) {

@@ -1,6 +1,7 @@
 package projection
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -157,6 +158,7 @@ type contractNote struct {
 	kind         journal.Kind
 	offering     string
 	paidUntil    *time.Time // by a fee in advance, or by the refund of one
+	inDebt       bool       // of a notice: the service was stopped, and did not resume
 }
 
 func (b *batch) noteContract(e *journal.Entry, t *terms) {
@@ -171,6 +173,7 @@ func (b *batch) noteContract(e *journal.Entry, t *terms) {
 		}
 		n.paidUntil = new(Instant(start))
 	}
+	n.inDebt = e.NotesDebt() && e.Quantity > 0
 	b.contracts = append(b.contracts, n)
 }
 
@@ -195,6 +198,12 @@ func (p *Projector) applyContracts(ctx context.Context, tx store.Tx, notes []con
 		switch {
 		case n.kind == journal.KindClosed:
 			c.end(r)
+		case n.inDebt:
+			r.Cause = cmp.Or(r.Cause, CauseInDebt)
+			c.setUnpaid(r, &n.at, n.at)
+		case n.kind == journal.KindNotice && r.Cause != "":
+			c.setUnpaid(r, nil, n.at)
+			r.Cause = ""
 		case n.paidUntil == nil:
 		case n.kind == journal.KindCredit:
 			r.PaidUntil = n.paidUntil
