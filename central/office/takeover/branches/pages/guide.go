@@ -25,7 +25,8 @@ func (v *view) steps() []step {
 		{branches.KindMap, web.T(v, "Map"), web.T(v, "Give each old plan a new one, and review duplicate customers.")},
 		{branches.KindCheck, web.T(v, "Check"), web.T(v, "Look for fraud and bad data.")},
 		{branches.KindDryRun, web.T(v, "Dry run"), web.T(v, "Try the load, and compare its counts, its money and who would be online. Nothing is loaded.")},
-		{branches.KindParallel, web.T(v, "Parallel run"), web.T(v, "Replay each account's past year, and compare it with the old system's. Nobody is charged or notified.")},
+		{branches.KindParallel, web.T(v, "Parallel run"),
+			web.T(v, "Replay each account's past year, and compare it with the old system's. Nobody is charged or notified.")},
 		{branches.KindWave, web.T(v, "Cut over"), web.T(v, "Move the accounts in waves, starting with a pilot group.")},
 		{branches.KindRollBack, web.T(v, "Roll back"), web.T(v, "If a wave goes wrong, hand its accounts back to the old system.")},
 	}

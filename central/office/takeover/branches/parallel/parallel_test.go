@@ -156,6 +156,15 @@ func TestOneInvoiceForSeveralServicesIsReplayedFromItsLastChange(t *testing.T) {
 	}
 }
 
+func TestTheLastFeeInArrearsIsReplayedWithItsInvoice(t *testing.T) {
+	ended := pack.Subscription{Plan: "arrears", Status: "closed", PaidUntil: on(4, 1), EndsAt: on(4, 1)}
+	services := []Service{{Subscription: ended}, {Subscription: pack.Subscription{Plan: "flat", PaidUntil: on(8, 1)}}}
+	lines, _ := replay(t, Account{Services: services, Entries: firsts(770, 770, 770, 770, 20, 20, 20)})
+	if l := lines[0]; l.Class != Equal || len(l.Months) != 6 {
+		t.Errorf("got %+v", l)
+	}
+}
+
 func TestFeesInArrearsAreNamed(t *testing.T) {
 	service := Service{Subscription: pack.Subscription{Plan: "flat", PaidUntil: on(7, 1)}}
 	lines, proposals := replay(t, Account{Services: []Service{service}, Entries: firsts(20, 20, 20, 20, 20, 20, 20)})

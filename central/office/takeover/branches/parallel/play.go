@@ -84,6 +84,9 @@ func (c *comparison) play(pricerOf func(*span) *pricer) outcome {
 // step looks at each service, the plans first. It returns when the next one needs a look.
 func (p *player) step() (next int64) {
 	for _, s := range p.services {
+		if s.terminated && s.running() && p.now >= s.until {
+			p.note(s.plan.Cancel(s.state, nil, p.now))
+		}
 		if s.ended = p.now >= s.until; !s.ended && p.now >= s.from {
 			p.follow(s)
 		}

@@ -26,6 +26,7 @@ type span struct {
 	every       tariff.Period
 	price       money.Amount // with tax
 	from, until int64
+	terminated  bool // its end is replayed too
 
 	shown, known Way // the rules that the old fees show, of those that they can tell
 	stops        []stop

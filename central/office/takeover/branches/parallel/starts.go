@@ -98,7 +98,14 @@ func (r *Replay) beginWithSharedFee(a *Account, x *span, t tenure, fees []Entry)
 		for i := range a.Services {
 			s := &a.Services[i]
 			terms := r.termsOf(&s.Subscription, time.Unix(e.At, 0))
-			if terms == nil || unix(s.Since) > e.At+day || cmp.Or(a.end(s), never) <= e.At {
+			if terms == nil {
+				continue
+			}
+			served := e.At + day/2
+			if terms.Plan.Arrears {
+				served = r.addPeriods(served, tariff.Period{Unit: tariff.Month, Count: 1}, -1)
+			}
+			if unix(s.Since) > served || cmp.Or(a.end(s), never) <= served {
 				continue
 			}
 			price := terms.Plan.WithTax(terms.Plan.Price, string(r.currency))
@@ -115,6 +122,9 @@ func (r *Replay) beginWithSharedFee(a *Account, x *span, t tenure, fees []Entry)
 		first = r.addPeriods(first, x.every, -1)
 	}
 	x.from = r.billingDay(s, x, max(first, unix(s.Since), unix(s.FreeUntil)))
+	if end := a.end(s); end != 0 && x.way().Has(Arrears) { // its last fee is on an invoice that is replayed
+		x.until, x.terminated = min(end, r.until), end < r.until
+	}
 	if a.closed(s) && a.end(s) == 0 {
 		x.until = min(x.until, unix(s.PaidUntil)-day)
 	}

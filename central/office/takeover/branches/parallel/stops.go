@@ -37,7 +37,7 @@ func (r *Replay) findStops(a *Account, x *span, all []*span, fees []Entry, share
 		}
 	case !sharesFees:
 		r.explainGap(a, x, all, x.from-x.length(r, x.from), nil)
-	case r.stoppedNow(a, s) && !s.PaidUntil.IsZero():
+	case r.stoppedNow(a, s) && !s.PaidUntil.IsZero() && a.end(s) == 0:
 		x.stops = append(x.stops, stop{interval: interval{unix(s.PaidUntil) - day, never}, atDue: true})
 	}
 	slices.SortStableFunc(x.stops, func(a, b stop) int { return cmp.Compare(a.from, b.from) })
