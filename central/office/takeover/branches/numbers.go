@@ -67,7 +67,8 @@ func (w *worker) mapNumbers(ctx context.Context, past *past, others *otherPackag
 		var awaited []string
 		for _, a := range rows {
 			use, waits := uses[a.Number], past.moved[a.ID] == ""
-			c := Collision{Number: a.Number, Blocked: use.taken || seen[a.Number], Branch: cmp.Or(use.branch, others.numbers[a.Number])}
+			other := cmp.Or(use.branch, others.numbers[a.Number])
+			c := Collision{Number: a.Number, Blocked: use.taken || seen[a.Number], Branch: other}
 			if waits && (c.Blocked || c.Branch != "") {
 				lines = append(lines, line{list: collisionList, subjects: subject("account", a.ID), value: c})
 			}

@@ -13,7 +13,8 @@ const (
 
 func branchAccountsPage(r *console.Request) error {
 	f := r.Form
-	if r.Submitted() && f.Require(r, "bank_account", "branch") && r.Submit(branchAccountsAPI, web.Bind(r, f, bank.BranchAccount{}), nil) {
+	if r.Submitted() && f.Require(r, "bank_account", "branch") &&
+		r.Submit(branchAccountsAPI, web.Bind(r, f, bank.BranchAccount{}), nil) {
 		return r.Redirect(branchAccountsPath, web.T(r, "The bank account was saved. It applies to later imports."))
 	}
 	type row = bank.BranchAccount
