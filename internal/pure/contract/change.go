@@ -72,8 +72,8 @@ func (p *Plan) nearPeriodEnd(s *State, now int64) int64 {
 		if l.fee.Due == tariff.Arrears && end <= now {
 			end = p.span(l.fee, l.Part).until
 		}
-		outlastsBar := !p.Before.RefundsLastBarredDay && !s.suspended() && l.fee.Due != tariff.Arrears
-		if (s.Paused == 0 || outlastsBar) && now < end && end <= now+EndMargin {
+		staysPaid := !p.Before.RefundsLastBarredDay && (!s.suspended() || p.keepsWhole()) && l.fee.Due != tariff.Arrears
+		if (s.Paused == 0 || staysPaid) && now < end && end <= now+EndMargin {
 			return end
 		}
 	}

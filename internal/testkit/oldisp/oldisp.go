@@ -200,7 +200,7 @@ func (b *Branch) decide(a *Account) (e Event, ok bool) {
 	case luck == 0 && running:
 		e.Kind = Freezes
 		return e, true
-	case luck < 8 && day == 21 && running && a.Plan != Newest:
+	case luck < 8 && day == 21 && a.Plan != Newest:
 		e.Kind = Orders
 		return e, true
 	}

@@ -96,6 +96,9 @@ func (s *service) sendDue(ctx context.Context, tx store.Tx, o *record) error {
 			s.note(ctx, o, LogCancelled, serviceEnded)
 			return s.undo(ctx, tx, o)
 		}
+		if waits, err := s.awaitsMidnight(ctx, tx, o, &sub); waits || err != nil {
+			return err
+		}
 	}
 	if replaced, err := s.givesWay(ctx, tx, o); err != nil {
 		return err

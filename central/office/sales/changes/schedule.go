@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/customers/care"
 	"meridian/central/office/customers/timeline"
 	"meridian/internal/pure/contract"
+	"meridian/internal/pure/rating"
 	"meridian/internal/pure/tariff"
 	"meridian/internal/pure/zones"
 )
@@ -85,6 +86,9 @@ func (s *service) ifAhead(at time.Time) time.Time {
 // renewsForGood reports whether a fee that a plan change would not refund is renewed at an instant.
 func (s *service) renewsForGood(ctx context.Context, tx store.Tx, sub *accounts.Subscription, at time.Time) (bool, error) {
 	end, whole, err := care.PeriodEnd(ctx, tx, s.Env, sub, at.Add(-time.Second))
+	if err == nil && end.IsZero() {
+		return s.mayRenewWhole(ctx, tx, sub, at)
+	}
 	if err != nil || !end.Equal(at) || whole {
 		return end.Equal(at), err
 	}
@@ -94,6 +98,42 @@ func (s *service) renewsForGood(ctx context.Context, tx store.Tx, sub *accounts.
 	}
 	until, err := line.KeptUntil(at.Unix() - 1)
 	return until != 0, err
+}
+
+// mayRenewWhole reports whether a stopped service would be charged a whole calendar period at an instant, if it ran
+// again by then.
+func (s *service) mayRenewWhole(ctx context.Context, tx store.Tx, sub *accounts.Subscription, at time.Time) (bool, error) {
+	x, err := care.Position(ctx, tx, s.Env, sub)
+	if err != nil {
+		return false, err
+	}
+	day, _ := x.Plan.Rating.Local(at.Unix())
+	return slices.ContainsFunc(x.Plan.Recurring, func(r tariff.Recurring) bool {
+		begin, _ := rating.Billing(&r, day, day)
+		return r.Anchor == tariff.Calendar && !prorated(&r) && begin == day
+	}), nil
+}
+
+func prorated(r *tariff.Recurring) bool {
+	return r.Proration == tariff.ActualDays || r.Proration == tariff.Fixed30
+}
+
+// awaitsMidnight postpones a plan change that was to precede a renewal, if the service is unpaid and so has none. The
+// new plan would otherwise be charged for the last minutes of the day before.
+func (s *service) awaitsMidnight(ctx context.Context, tx store.Tx, o *record, sub *accounts.Subscription) (bool, error) {
+	midnight := o.ScheduledAt.Add(clockStop)
+	if o.Process != PlanChange || o.move != nil || !midnight.After(s.Now()) {
+		return false, nil
+	}
+	x, err := care.Position(ctx, tx, s.Env, sub)
+	if err != nil {
+		return false, err
+	}
+	if _, second := x.Plan.Rating.Local(midnight.Unix()); second != 0 || !x.Unpaid {
+		return false, nil
+	}
+	o.ScheduledAt = &midnight
+	return true, nil
 }
 
 // defaultInstant returns when a plan change without a date is carried out. A plan that costs no more per day waits for
@@ -135,8 +175,7 @@ func (s *service) defaultInstant(ctx context.Context, tx store.Tx, o *record) (a
 // beginsOwnPeriod reports whether a change to a plan would move the day of the fee to the day of the change.
 func beginsOwnPeriod(plan *tariff.Offering) bool {
 	return slices.ContainsFunc(plan.Recurring, func(r tariff.Recurring) bool {
-		prorated := r.Proration == tariff.ActualDays || r.Proration == tariff.Fixed30
-		return r.Anchor != tariff.Calendar && !prorated && r.Every != tariff.Period{Unit: tariff.Day, Count: 1}
+		return r.Anchor != tariff.Calendar && !prorated(&r) && r.Every != tariff.Period{Unit: tariff.Day, Count: 1}
 	})
 }
 
