@@ -22,7 +22,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"edge/fsm/timers.go", "sess.Seen+86400) + s.Policy.TombstoneLife", "sess.Seen+86400) + 2*86400"}},
 		},
 		{
-			Name: "ack-before-commit", Breaks: "a report is acknowledged after a majority has it", Seed: 19, Caught: "V3",
+			Name: "ack-before-commit", Breaks: "a report is acknowledged after a majority has it", Seed: 17, Caught: "V3",
 			Edits: []Edit{{"internal/testkit/sim/region.go", "return command.Result{}, errCrashed // before a majority had it", "return command.Result{}, nil"}},
 		},
 		{
@@ -60,7 +60,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"central/core/buckets/claims.go", "	s.Debited += amount\n", "	s.Debited += amount\n	s.Credited += amount\n"}},
 		},
 		{
-			Name: "reclaim-ignores-holds", Breaks: "the edge returns what is neither held nor used", Seed: 4, Caught: "panic",
+			Name: "reclaim-ignores-holds", Breaks: "the edge returns what is neither held nor used", Seed: 3, Caught: "panic",
 			Edits: []Edit{{"edge/balance/balance.go", "max(min(b.ReclaimTo-b.X, b.Available()), 0)", "max(min(b.ReclaimTo-b.X, b.Available()+b.H), 0)"}},
 		},
 		{
@@ -72,7 +72,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"central/core/buckets/buckets.go", "money.Amount(s.Leases[i].Totals.X))\n		}", "money.Amount(s.Leases[i].Totals.X+s.Leases[i].Totals.T))\n		}"}},
 		},
 		{
-			Name: "borrowed-regranted", Breaks: "what a region lent is never granted", Seed: 2, Caught: "V1",
+			Name: "borrowed-regranted", Breaks: "what a region lent is never granted", Seed: 1, Caught: "V1",
 			Edits: []Edit{{"central/core/buckets/buckets.go", "money.Amount(s.Leases[i].Totals.X))\n		}", "money.Amount(s.Leases[i].Totals.X+s.Leases[i].Totals.B))\n		}"}},
 		},
 		{
@@ -100,7 +100,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"central/core/regions/ingest.go", "	skip := r.Seq + 1 - a.first\n", "	skip := uint64(0)\n"}},
 		},
 		{
-			Name: "cut-lost-at-failover", Breaks: "what is not cut is in the snapshot", Seed: 4, Caught: "V",
+			Name: "cut-lost-at-failover", Breaks: "what is not cut is in the snapshot", Seed: 1, Caught: "V",
 			Edits: []Edit{{"edge/fsm/dump_sessions.go", "int64{sess.Seen, sess.Uncut, ", "int64{sess.Seen, 0, "}},
 		},
 		{
@@ -108,7 +108,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"edge/fsm/dump_sessions.go", "appendParts(w, sess.Pending)", "appendParts(w, nil)"}},
 		},
 		{
-			Name: "effect-lost-at-failover", Breaks: "a queued Disconnect outlives the leader", Seed: 35, Caught: "V6",
+			Name: "effect-lost-at-failover", Breaks: "a queued Disconnect outlives the leader", Seed: 4, Caught: "V6",
 			Edits: []Edit{{"edge/fsm/dump_sessions.go", "		s.lineUp(e)\n", "		_ = e\n"}},
 		},
 		{
@@ -116,21 +116,21 @@ func Table() []Mutation {
 			Edits: []Edit{{"edge/fsm/dump_subscribers.go", "	sub.Contract.Append(w)\n", "	(&contract.State{Activated: sub.Contract.Activated, Bought: sub.Contract.Bought}).Append(w)\n"}},
 		},
 		{
-			Name: "time-by-one-clock", Breaks: "one wrong clock moves no region's time", Seed: 1, Caught: "early",
+			Name: "time-by-one-clock", Breaks: "one wrong clock moves no region's time", Seed: 4, Caught: "early",
 			Edits: []Edit{{"edge/fsm/apply.go", "clocks[(len(clocks)-1)/2])", "clocks[len(clocks)-1])"}},
 		},
 		{
-			Name: "time-stands-after-failover", Breaks: "region time goes on when a clock that was behind is right again", Seed: 1, Caught: "auditor",
+			Name: "time-stands-after-failover", Breaks: "region time goes on when a clock that was behind is right again", Seed: 4, Caught: "auditor",
 			Edits: []Edit{{"edge/fsm/clock.go", "max(median, now), passed", "median, passed"}},
 		},
 		{
-			Name: "feed-number-skipped", Breaks: "the next number of the feed is applied and no other", Seed: 7, Caught: "auditor",
+			Name: "feed-number-skipped", Breaks: "the next number of the feed is applied and no other", Seed: 1, Caught: "auditor",
 			Edits: []Edit{
 				{"edge/fsm/feed.go", "row.Number <= row.Skipped || row.Number-row.Skipped != s.FeedVersion+1 || s.Epoch == 0", "s.Epoch == 0"},
 			},
 		},
 		{
-			Name: "order-run-twice", Breaks: "an order that waited is carried out once", Seed: 1, Caught: "V9",
+			Name: "order-run-twice", Breaks: "an order that waited is carried out once", Seed: 2, Caught: "V9",
 			Edits: []Edit{{"edge/fsm/await.go", "	s.unawait(id)\n	s.executeOrder(o.Order)\n", "	s.executeOrder(o.Order)\n"}},
 		},
 		{
@@ -146,14 +146,14 @@ func Table() []Mutation {
 			Edits: []Edit{{"edge/fsm/rated.go", "		p.before, p.drawn, p.uses", "		p.tally.Rem = 0\n		p.before, p.drawn, p.uses"}},
 		},
 		{
-			Name: "borrowed-without-limit", Breaks: "B − P never exceeds the allowance", Seed: 3, Caught: "V4",
+			Name: "borrowed-without-limit", Breaks: "B − P never exceeds the allowance", Seed: 4, Caught: "V4",
 			Edits: []Edit{
 				{"edge/balance/balance.go", "max(min(want, b.Allowance-b.Debt()), 0)", "want"},
 				{"edge/fsm/till.go", "loan := b.Allowance - b.Debt(); loan > 0", "loan := b.Allowance; loan > 0"},
 			},
 		},
 		{
-			Name: "borrowed-unrecorded", Breaks: "what is borrowed is an entry", Seed: 2, Caught: "V1",
+			Name: "borrowed-unrecorded", Breaks: "what is borrowed is an entry", Seed: 1, Caught: "V1",
 			Edits: []Edit{{"edge/fsm/charge.go", "Kind: journal.KindBorrowed, Account: b.Account, Bucket: b.ID, Unit: b.Unit, Amount: n", "Kind: journal.KindBorrowed, Account: b.Account, Bucket: b.ID, Unit: b.Unit, Amount: n / 2"}},
 		},
 		{
@@ -169,7 +169,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"edge/fsm/reserve.go", "	case s.BacklogUse() >= backlogFull:\n", "	case s.BacklogUse() >= backlogFull || s.Mode == command.Isolated:\n"}},
 		},
 		{
-			Name: "no-cut-off-while-isolated", Breaks: "overrun is within its bound while the centre is away", World: Alone, Seed: 1, Caught: "V4",
+			Name: "no-cut-off-while-isolated", Breaks: "overrun is within its bound while the centre is away", World: Alone, Seed: 9, Caught: "V4",
 			Edits: []Edit{{"edge/fsm/reserve.go", "	if !sess.Disconnect {\n		s.beforeSession(sess)\n", "	if !sess.Disconnect && s.Mode != command.Isolated {\n		s.beforeSession(sess)\n"}},
 		},
 		{
@@ -181,7 +181,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"edge/fsm/feed.go", "|| max(o.Epoch, 1) != s.Epoch {", "|| false {"}},
 		},
 		{
-			Name: "new-epoch-without-suspense", Breaks: "what an ended epoch had is in suspense until two persons release it", World: Disks, Seed: 99, Caught: "V",
+			Name: "new-epoch-without-suspense", Breaks: "what an ended epoch had is in suspense until two persons release it", World: Disks, Seed: 282, Caught: "V",
 			Edits: []Edit{{"central/core/buckets/buckets.go", "\t\t\tsum, err = money.Add(sum, money.Amount(s.Leases[i].Released))\n", "\t\t\tsum, err = money.Add(sum, money.Amount(s.Leases[i].Released+s.Leases[i].Suspense()))\n"}},
 		},
 		{
@@ -189,7 +189,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"central/core/regions/opening.go", "Charged: ContractFees(sub, fees[sub.ID]), Given", "Charged: feedrow.FeesOf(fees[\"\"]), Given"}},
 		},
 		{
-			Name: "debt-of-ended-epoch-forgotten", Breaks: "what an ended epoch had lent is owed", World: Disks, Seed: 13, Caught: "auditor",
+			Name: "debt-of-ended-epoch-forgotten", Breaks: "what an ended epoch had lent is owed", World: Disks, Seed: 20, Caught: "auditor",
 			Edits: []Edit{{"central/core/regions/closing.go", "\tif !ok {\n\t\treturn nil, nil", "\tif ok || !ok {\n\t\treturn nil, nil"}},
 		},
 		{
@@ -202,7 +202,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"central/core/buckets/buckets.go", "\t\t\tl.FeedVersion = max(l.FeedVersion, s.Leases[i].FeedVersion)", "\t\t\tl.FeedVersion = 0"}},
 		},
 		{
-			Name: "parted-ledger-not-fenced", Breaks: "a ledger that parted from the accepted one spends nothing", World: Disks, Seed: 11, Caught: "auditor",
+			Name: "parted-ledger-not-fenced", Breaks: "a ledger that parted from the accepted one spends nothing", World: Disks, Seed: 1, Caught: "auditor",
 			Edits: []Edit{{"edge/uplink/uplink.go", "		u.behind = u.parted(u.hello.Epoch, r.Seq, acked)", "		u.behind, _ = nil, acked"}, {"edge/uplink/uplink.go", "		u.behind = u.parted(epoch, w.CursorSeq, acked)", "		u.behind = nil"}},
 		},
 		{
@@ -210,15 +210,15 @@ func Table() []Mutation {
 			Edits: []Edit{{"edge/fsm/epoch.go", "\tif s.expected == s.services+1 {", "\tif s.expected != 0 || s.services > 0 {"}},
 		},
 		{
-			Name: "late-entries-settled-twice", Breaks: "a late entry is settled once", World: Disks, Seed: 13, Caught: "settle",
+			Name: "late-entries-settled-twice", Breaks: "a late entry is settled once", World: Disks, Seed: 2, Caught: "settle",
 			Edits: []Edit{{"central/core/regions/late_run.go", "SettleLate(ctx, w.entries)", "SettleLate(ctx, w.entries[:0])"}},
 		},
 		{
-			Name: "late-loan-asked-twice", Breaks: "what late entries tell was lent is asked back once", World: Disks, Seed: 13, Caught: "auditor",
+			Name: "late-loan-asked-twice", Breaks: "what late entries tell was lent is asked back once", World: Disks, Seed: 4, Caught: "auditor",
 			Edits: []Edit{{"central/core/regions/late_settle.go", "b.lent = b.pool+due, b.in+due, b.lent+due", "b.lent = b.pool+due, b.in+due, b.lent+2*due"}},
 		},
 		{
-			Name: "late-copy-that-parts-taken", Breaks: "late entries follow the last accepted one by their chain", World: Disks, Seed: 9, Caught: "forged copy",
+			Name: "late-copy-that-parts-taken", Breaks: "late entries follow the last accepted one by their chain", World: Disks, Seed: 2, Caught: "forged copy",
 			Edits: []Edit{{"central/core/regions/late_take.go", "	if before != b.Previous {\n", "	if before != b.Previous && b.First == 0 {\n"}},
 		},
 		{
@@ -229,11 +229,11 @@ func Table() []Mutation {
 			},
 		},
 		{
-			Name: "released-before-late-entries", Breaks: "nothing is given back before the late entries that were approved are settled", World: Disks, Seed: 13, Caught: "are lost",
+			Name: "released-before-late-entries", Breaks: "nothing is given back before the late entries that were approved are settled", World: Disks, Seed: 2, Caught: "are lost",
 			Edits: []Edit{{"central/core/regions/closing.go", "	if err := s.lateFirst(ctx, tx, c); err != nil {\n", "	if err := s.lateFirst(ctx, tx, c); err != nil && c.Seq == 0 {\n"}},
 		},
 		{
-			Name: "renewal-at-both-homes", Breaks: "a period that one home charged the next one does not charge", World: Homes, Seed: 73, Caught: "paid for a day",
+			Name: "renewal-at-both-homes", Breaks: "a period that one home charged the next one does not charge", World: Homes, Seed: 155, Caught: "paid for a day",
 			Edits: []Edit{{"edge/fsm/home.go", "\tsub.Contract.Moving().Append(w)\n", "\t(&contract.State{}).Append(w)\n"}},
 		},
 		{
@@ -241,7 +241,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"edge/fsm/home.go", "subs {\n\t\ts.forgetSubscription(x)\n", "subs {\n\t\tx.keeps().move = nil\n"}},
 		},
 		{
-			Name: "family-left-behind", Breaks: "an account moves with all that it has", World: Homes, Seed: 4, Caught: "is served by region",
+			Name: "family-left-behind", Breaks: "an account moves with all that it has", World: Homes, Seed: 1, Caught: "is served by region",
 			Edits: []Edit{{"edge/fsm/home.go", "subs {\n\t\ts.forgetSubscription(x)\n", "subs {\n\t\tif x == subs[0] {\n\t\t\ts.forgetSubscription(x)\n\t\t}\n"}},
 		},
 		{
@@ -299,19 +299,19 @@ func Table() []Mutation {
 			Edits: []Edit{{"edge/fsm/topup.go", "\t\tg.asked += ask\n", "\t\tg.asked += ask\n\t\task /= 2\n"}},
 		},
 		{
-			Name: "bonus-taken-back-twice", Breaks: "of a bonus goes back what went back of the payment, and no more", World: Trade, Seed: 5, Caught: "auditor",
+			Name: "bonus-taken-back-twice", Breaks: "of a bonus goes back what went back of the payment, and no more", World: Trade, Seed: 4, Caught: "auditor",
 			Edits: []Edit{{"edge/fsm/topup.go", "ask := g.amount - keep - g.asked\n", "ask := g.amount - keep\n"}},
 		},
 		{
-			Name: "bonus-forgotten-on-the-way", Breaks: "an account's next home knows what its payments brought", World: Trade, Seed: 4, Caught: "came back",
+			Name: "bonus-forgotten-on-the-way", Breaks: "an account's next home knows what its payments brought", World: Trade, Seed: 1, Caught: "came back",
 			Edits: []Edit{{"edge/fsm/home.go", "\tappendGifts(w, x.gifts)\n", "\tappendGifts(w, nil)\n"}},
 		},
 		{
-			Name: "pack-sold-twice", Breaks: "a shop that asks again buys nothing more", World: Trade, Seed: 4, Caught: "V2",
+			Name: "pack-sold-twice", Breaks: "a shop that asks again buys nothing more", World: Trade, Seed: 1, Caught: "V2",
 			Edits: []Edit{{"edge/fsm/event.go", "first(eventsNAS, c.ID); have != nil", "first(eventsNAS, c.ID); false"}},
 		},
 		{
-			Name: "pack-sold-at-both-homes", Breaks: "what may have been sold at the home before is not sold again", World: Trade, Seed: 1, Caught: "costs",
+			Name: "pack-sold-at-both-homes", Breaks: "what may have been sold at the home before is not sold again", World: Trade, Seed: 4, Caught: "costs",
 			Edits: []Edit{{"edge/fsm/event.go", "c.Event <= sub.seldom().arrived+clockAhead", "c.Event < 0"}},
 		},
 		{
@@ -323,11 +323,11 @@ func Table() []Mutation {
 			Edits: []Edit{{"edge/fsm/event.go", "\ts.bring(sub, o, i)\n", "\ts.bring(sub, o, i)\n\ts.bring(sub, o, i)\n"}},
 		},
 		{
-			Name: "bonus-back-read-first", Breaks: "one home takes back of a bonus that another one gave, whose ledger is read later", World: Trade, Seed: 4, Caught: "V2",
+			Name: "bonus-back-read-first", Breaks: "one home takes back of a bonus that another one gave, whose ledger is read later", World: Trade, Seed: 1, Caught: "V2",
 			Edits: []Edit{{"internal/pure/verify/bonus.go", "	b.taken, b.back = w.here(), b.back.plus(e.Amount)\n", "	if b.at == \"\" {\n\t\tw.a.v2.fail(\"%s takes back what nobody gave\", w.here())\n\t}\n	b.taken, b.back = w.here(), b.back.plus(e.Amount)\n"}},
 		},
 		{
-			Name: "order-that-came-back-is-twice", Breaks: "an order that was refused in its account's absence may be carried out there after its return", World: Trade, Seed: 169, Caught: "V9",
+			Name: "order-that-came-back-is-twice", Breaks: "an order that was refused in its account's absence may be carried out there after its return", World: Trade, Seed: 27, Caught: "V9",
 			Edits: []Edit{{"internal/pure/verify/totals.go", "before.region == now.region && !(before.refused && before.away)", "before.region == now.region"}},
 		},
 	}
