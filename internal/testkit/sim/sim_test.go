@@ -30,7 +30,7 @@ const progressEach = 100
 
 // TestSeeds runs the world with every fault that a region outlives by itself.
 func TestSeeds(t *testing.T) {
-	if total, enough := many(t, Default, 60, "TestSeed"); enough && total.lacks() {
+	if total, enough := many(t, Default, 120, "TestSeed"); enough && total.lacks() {
 		t.Errorf("the seeds do not reach what they should: %+v", total)
 	}
 }
