@@ -27,7 +27,7 @@ func (c *ctl) branch() *cobra.Command {
 		"\"meridian branch extract\" makes the package to upload. See docs/admin/migration.md."
 	cmd.AddCommand(
 		c.branchList("plans", "List the old plans and their offerings",
-			"key id name price period in_arrears way fits down_kbps subscriptions offering"),
+			"key id name price period way fits down_kbps subscriptions offering"),
 		c.branchList("duplicates", "List the customers who may be duplicates", "key name other_name existing matched_by decision"),
 		c.branchOutcomes(), c.branchMapping(), c.branchShadow(), c.branchStatement(), c.branchRegion(), c.branchDelete(),
 		c.branchList("collisions", "List the logins and contract numbers that are already taken",

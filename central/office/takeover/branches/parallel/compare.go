@@ -60,8 +60,13 @@ func (r *Replay) prepare(a *Account, spans []*span) *comparison {
 	return c
 }
 
-// replays reports whether an old charge belongs to the span. A fee in arrears at its start is for the days before.
+// replays reports whether an old charge belongs to the span. A fee in arrears at its start is for the days before, and
+// one after its end may be for its last days.
 func (s *span) replays(at int64) bool {
+	const nextInvoice = 35 * day
+	if s.terminated && at >= s.until {
+		return at < s.until+nextInvoice
+	}
 	return s.covers(at) && (at >= s.from+10*day || !s.monthly() || !s.adapt(0).Has(Arrears))
 }
 

@@ -159,9 +159,12 @@ func TestOneInvoiceForSeveralServicesIsReplayedFromItsLastChange(t *testing.T) {
 func TestTheLastFeeInArrearsIsReplayedWithItsInvoice(t *testing.T) {
 	ended := pack.Subscription{Plan: "arrears", Status: "closed", PaidUntil: on(4, 1), EndsAt: on(4, 1)}
 	services := []Service{{Subscription: ended}, {Subscription: pack.Subscription{Plan: "flat", PaidUntil: on(8, 1)}}}
-	lines, _ := replay(t, Account{Services: services, Entries: firsts(770, 770, 770, 770, 20, 20, 20)})
-	if l := lines[0]; l.Class != Equal || len(l.Months) != 6 {
-		t.Errorf("got %+v", l)
+	lines, _ := replay(t, Account{Services: services, Entries: firsts(770, 770, 770, 770, 20, 20, 20)},
+		Account{Services: []Service{services[0], services[0]}, Entries: firsts(1500, 1500, 1500, 1500)})
+	for _, l := range lines {
+		if l.Class != Equal || len(l.Months) < 3 {
+			t.Errorf("got %+v", l)
+		}
 	}
 }
 

@@ -209,6 +209,8 @@ func (s *Service) endCause(old, end int64) string {
 	switch {
 	case same(old, end), end == 0 && s.beyond != 0 && old > s.beyond:
 		return ""
+	case old == 0 && end == s.stops && s.Offering.Grandfathered && s.Offering.IntoDebt != "": // the old system's own rule
+		return ""
 	case old == 0 && end == s.stops:
 		return StopsUnpaid
 	case old == 0, end != 0 && end < old:
