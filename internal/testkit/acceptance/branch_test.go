@@ -184,7 +184,7 @@ func TestDeepBranchIsTakenOverAndRolledBack(t *testing.T) {
 	x.step(1, "wave lake --count 5", "parallel run")
 	x.step(0, "settings lake --max-money 1")
 	x.step(0, "parallel lake", ": go", "unexplained 1", "move a pilot group")
-	x.step(0, "accounts lake --step parallel --class unexplained", "30.00")
+	x.step(0, "accounts lake --step parallel --cause cut_off", "on days with sessions") // it was online, and never paid
 	x.step(0, "wave lake --name Pilot --count 5", ": reconciled", "equal 5")
 	x.login(1, "Access-Accept")
 	x.login(6, "Access-Reject")
