@@ -3,6 +3,7 @@ package timeline
 import (
 	"slices"
 
+	"meridian/internal/pure/contract"
 	"meridian/internal/pure/contract/addon"
 )
 
@@ -34,6 +35,15 @@ func (s *Schedule) Unmoved() (out *Schedule) {
 func (s *Schedule) Leaves() bool {
 	tenures := s.Tenures()
 	return tenures[len(tenures)-1].Until != 0
+}
+
+// waitsForFee reports whether an add-on is suspended only because its plan's fee is unpaid.
+func (s *Schedule) waitsForFee() bool {
+	paused := func(x *Schedule) bool {
+		return slices.ContainsFunc(x.pauses, func(p contract.Pause) bool { return p.Covers(s.now) })
+	}
+	unpaid := func(x *Schedule) bool { return x.ID != s.ID && x.lapsed && !x.Barred && !paused(x) }
+	return !paused(s) && slices.ContainsFunc(s.account, unpaid)
 }
 
 // WaitsForPlan reports whether an add-on is suspended with its plan at an instant, or is scheduled to be later.

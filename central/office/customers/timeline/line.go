@@ -67,6 +67,9 @@ func (l *Line) recoverContract() error {
 	if from.Paused != 0 {
 		plan.Interrupt(&state, from.Paused)
 	}
+	if from.Paused != 0 && plan.WholePeriods && l.waitsForFee() {
+		plan.Lapse(&state, from.Paused)
+	}
 	l.recovered = contract.Position{Plan: plan, State: &state, Barred: l.Barred, Now: l.now, Pauses: pauses}
 	if state.Activated == 0 && l.FirstDay != 0 && l.changed == 0 {
 		l.recovered.Earlier, err = l.earlierStart()
