@@ -33,6 +33,8 @@ type subscriber struct {
 	unacked int
 	spoke   time.Duration // when it last reported
 	wire    *wire         // nil in a world without habits
+
+	usedAt int64 // when its counters last grew
 }
 
 func newSubscriber(w *World, i int) *subscriber {
@@ -162,6 +164,9 @@ func (p *subscriber) use() {
 	}
 	seconds := p.w.unix() - p.session.Start
 	grow := uint64(p.w.rng.Int64N(1 + min(seconds, max(60, int64(p.w.cfg.Habits.wait()/time.Second)))*2_000_000))
+	passed := p.w.unix() - max(p.usedAt, p.session.Start)
+	grow = min(grow, uint64(max(passed, 60))*2_000_000) // a line's speed bounds it, also if the report comes early
+	p.usedAt = p.w.unix()
 	up := grow / 5
 	if left := p.limit - int64(p.in+p.out); p.limit > 0 && p.honours && int64(grow) >= left {
 		grow = uint64(max(left, 0))
