@@ -76,6 +76,8 @@ func (p *plain) lease(e *Lease) {
 			e.FeesUncounted = p.number()
 		case "in_suspense":
 			e.InSuspense = p.number()
+		case "debt":
+			e.Debt = p.number()
 		case "overdue":
 			e.Overdue = p.truth()
 		case "charges_uncounted":
