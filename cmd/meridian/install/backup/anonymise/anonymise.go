@@ -162,7 +162,8 @@ func statements() []string {
 	for table := range strings.FieldsSeq(`audit_chain audit_chain_head audit_log idempotency customer_responses
 		region_queries customer_notes bank_import_parts bank_payers bank_terms notifications notification_health webhook_deliveries
 		ticket_files lead_history leads blocklist partner_differences credit_checks portal_codes portal_passwords portal_sessions
-		portal_devices portal_waits branch_answers branch_chunks branch_lines branch_sessions sandbox_outbox
+		portal_devices portal_waits branch_answers branch_awaited_numbers
+		branch_chunks branch_lines branch_sessions sandbox_outbox
 		notification_bounces late_forks heads_late`) {
 		list = append(list, `DELETE FROM `+table)
 	}
