@@ -296,6 +296,10 @@ var correctedIn060 = regexp.MustCompile(strings.Join([]string{
 	`^/v1/books/accounts \.items\[\d+\]\.name was "Manual charges" and is "Manual charges and exit fees"$`,
 	`^/v1/dashboard/home \.panels\.arpu\.result\.definition was `, // the running month has none
 
+	// A paused service brings no recurring revenue.
+	`^/v1/dashboard/home \.panels\.recurring(_past)?\.result\.definition was `,
+	`^/v1/dashboard/home \S+\.title was "Discounts at the end" and is "Discounts and pauses at the end"$`,
+
 	// A rise of a price always sends its notice. The demo has just published one.
 	`^/v1/offerings/prepaid-volume/launch \.notice\.state was "not_sent" and is "sent"$`,
 }, "|"))
