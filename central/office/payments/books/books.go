@@ -81,7 +81,7 @@ func Register(env *feature.Env, unbilled monthend.Unbilled, figures monthend.Sou
 	payout.Amount = "amount"
 	api.Post(env.API, payout, s.payOut)
 
-	registerPages(env.Console)
+	s.registerPages()
 }
 
 func (s *service) today() string { return s.Now().In(s.zone).Format(time.DateOnly) }

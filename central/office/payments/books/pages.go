@@ -27,8 +27,8 @@ const (
 	partnersPath = booksPath + "/partners"
 )
 
-func registerPages(c *console.Console) {
-	pages := c.Pages(textContext)
+func (s *service) registerPages() {
+	pages := s.Console.Pages(textContext)
 	pages.Get(booksPath, access.BooksRead, branchesPage)
 	pages.Get(booksPath+"/trial-balance", access.BooksRead, trialBalancePage)
 	pages.Get(journalPath, access.BooksRead, journalPage)
@@ -37,7 +37,7 @@ func registerPages(c *console.Console) {
 	pages.Get(summaryPath, access.BooksRead, summaryPage)
 	pages.Form(mappingPath, access.BillingConfigure, mappingPage)
 	pages.Get(periodsPath, access.BooksRead, periodsPage)
-	pages.Form(periodsPath+"/{month}/close", access.BooksRead, closePage)
+	pages.Form(periodsPath+"/{month}/close", access.BooksRead, s.closePage)
 	pages.Get(periodsPath+"/{month}/workbook", access.BooksRead, workbookPage)
 	pages.Form(periodsPath+"/{month}/reopen", access.BooksClose, reopenPage)
 	pages.Get(partnersPath, access.BooksRead, partnersPage)

@@ -172,7 +172,7 @@ func checkRows(r *console.Request, rows []monthend.CheckRow) templ.Component {
 }
 
 // closePage shows a month's checks, with the form that closes it or with its workbook.
-func closePage(r *console.Request) error {
+func (s *service) closePage(r *console.Request) error {
 	p, err := readPeriod(r)
 	if err != nil {
 		return err
@@ -181,6 +181,9 @@ func closePage(r *console.Request) error {
 	request := CloseRequest{WithoutWaiting: r.Form.Checked("without_waiting"), Reason: r.Form.Get("reason"), RequireReason: true}
 	if r.Submitted() && r.Submit(route+"/close", request, nil) {
 		return r.Redirect(here+"/close", web.T(r, "The month is closed."))
+	}
+	if r.Query("again") != "" { // the job must begin after this click, not merely after the last result
+		return r.Redirect(web.URL(here+"/close", "since", strconv.FormatInt(s.Wall().UnixMilli(), 10)), "")
 	}
 	// After a refusal the page shows the checks as they are now, not those of the last job.
 	background := !r.Submitted()
@@ -200,8 +203,7 @@ func closePage(r *console.Request) error {
 		return r.Render(web.Plain(head.Title), web.Header(head), checkProgress(checks.Job))
 	}
 	if !checks.CheckedAt.IsZero() {
-		later := strconv.FormatInt(checks.CheckedAt.UnixMilli()+1, 10)
-		head.Actions = []web.Action{{Label: web.T(r, "Check again"), Href: web.URL(here+"/close", "since", later)}}
+		head.Actions = []web.Action{{Label: web.T(r, "Check again"), Href: web.URL(here+"/close", "again", "1")}}
 	}
 	return r.Render(web.Plain(head.Title), web.Header(head), checkCards(r, checks), form)
 }

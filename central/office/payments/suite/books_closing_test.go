@@ -123,23 +123,22 @@ func TestAJobChecksALargeInstallation(t *testing.T) {
 
 	w.Exec(`DELETE FROM jobs WHERE id = 'other'`)
 	type checks struct {
-		Behind    bool
-		CheckedAt time.Time `json:"checked_at"`
-		Items     []struct{ Rows []monthend.CheckRow }
+		Behind bool
+		Items  []struct{ Rows []monthend.CheckRow }
 	}
-	finished := func(since time.Time) (out checks) {
+	finished := func(since string) (out checks) {
 		w.Await("the job has checked", func() bool {
 			out = checks{}
-			w.Get(fmt.Sprint("/v1/books/periods/2025-01/checks?background=true&since=", since.UnixMilli()), &out)
+			w.Get("/v1/books/periods/2025-01/checks?background=true&since="+since, &out)
 			return !out.Behind
 		})
 		return out
 	}
-	first := finished(time.Unix(0, 0))
-	w.Contains(fmt.Sprint(first.Items), "statement_gap")
+	w.Contains(fmt.Sprint(finished("0").Items), "statement_gap")
 	w.Contains(w.Page(finance, path).Text(), "A statement is missing", "Check again")
 	w.importStatement("250111", "250120", 99)
-	w.Lacks(fmt.Sprint(finished(first.CheckedAt.Add(time.Millisecond)).Items), "statement_gap")
+	_, clicked, _ := strings.Cut(w.Page(finance, path+"?again=1").Header.Get("Location"), "since=")
+	w.Lacks(fmt.Sprint(finished(clicked).Items), "statement_gap")
 	w.Want("303", w.SubmitPage(finance, path).Status)
 }
 
