@@ -84,6 +84,13 @@ func (s *State) runStandby(sub *Subscription) {
 	if lost := s.ModeSince / 1_000_000; lost < c.At-feed.StandbyTrust || lost > c.At+standbyWindow {
 		return
 	}
+	if plan := s.inForce(sub, s.seconds()); c.Offering != "" && plan != nil {
+		x := s.position(sub, plan)
+		if at := x.ChangeTime(c.At); at > s.seconds() {
+			s.wakeRenewal(sub, at)
+			return
+		}
+	}
 	if c.Offering != "" {
 		s.beginDuePauses(sub, c.At)
 	}

@@ -72,6 +72,27 @@ func TestAnOfflineRegionCarriesOutAScheduledOrder(t *testing.T) {
 	}
 }
 
+func TestAnUnpaidServiceChangesAtMidnightInAnOfflineRegion(t *testing.T) {
+	const lastEvening = 1801435500 // 31 January 2027, 23:45 in Berlin
+	big, small := threeFees("big", 6200*eur), threeFees("small", 31*eur)
+	big.Recurring, big.Promotions, big.OneTime = big.Recurring[:1], nil, nil
+	small.Recurring, small.Promotions, small.OneTime = small.Recurring[:1], nil, nil
+	r := newRegion(t, 40*eur, big, small)
+	r.apply(&command.SetMode{Mode: command.Connected})
+	r.entries = nil
+	r.setJSON(feed.StandbySetting, "sub", feed.Standby{ID: "order", At: lastEvening, Offering: "small"})
+	r.until("2027-01-25T22:45:00Z")
+	r.apply(&command.SetMode{Mode: command.Isolated})
+	r.until("2027-01-31T22:45:00Z")
+	r.until("2027-01-31T22:59:00Z")
+	r.want("results before midnight", r.answers(), "")
+	r.reload()
+	r.until("2027-01-31T23:00:00Z")
+	r.want("results at midnight", r.answers(), "order ")
+	r.until("2027-02-03T09:00:00Z")
+	r.want("February's fee, and none for January", r.sum(journal.KindRecurring), 31*eur)
+}
+
 // Both plans cost 1.00 or 2.00 a day, by the year and without a refund. The first is paid until 15 January 2028.
 func TestAPlanChangeAtEitherEndOfAPauseIsInThePause(t *testing.T) {
 	const day = 86400

@@ -29,7 +29,7 @@ const (
 	scheduleEvery = 2 * time.Second
 
 	// An order that must come before a renewal is sent at least margin earlier, on a stop of the sandbox's clock.
-	margin, clockStop = 5 * time.Minute, 15 * time.Minute
+	margin, clockStop = 5 * time.Minute, contract.ChangeLead * time.Second
 )
 
 func (s *service) zoneOf(ctx context.Context, tx store.Tx, offering string) (*time.Location, error) {
@@ -118,21 +118,20 @@ func prorated(r *tariff.Recurring) bool {
 	return r.Proration == tariff.ActualDays || r.Proration == tariff.Fixed30
 }
 
-// awaitsMidnight postpones a plan change that was to precede a renewal, if the service is unpaid and so has none. The
-// new plan would otherwise be charged for the last minutes of the day before.
+// awaitsMidnight postpones a plan change that was to precede a renewal, if the service has none.
 func (s *service) awaitsMidnight(ctx context.Context, tx store.Tx, o *record, sub *accounts.Subscription) (bool, error) {
-	midnight := o.ScheduledAt.Add(clockStop)
-	if o.Process != PlanChange || o.move != nil || !midnight.After(s.Now()) {
+	if o.Process != PlanChange || o.move != nil || !o.ScheduledAt.Add(clockStop).After(s.Now()) {
 		return false, nil
 	}
 	x, err := care.Position(ctx, tx, s.Env, sub)
 	if err != nil {
 		return false, err
 	}
-	if _, second := x.Plan.Rating.Local(midnight.Unix()); second != 0 || !x.Unpaid {
+	at := x.ChangeTime(o.ScheduledAt.Unix())
+	if at == o.ScheduledAt.Unix() {
 		return false, nil
 	}
-	o.ScheduledAt = &midnight
+	o.ScheduledAt = new(time.Unix(at, 0))
 	return true, nil
 }
 
