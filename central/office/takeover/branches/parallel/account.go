@@ -87,6 +87,17 @@ func (a *Account) balanceBefore(at int64) money.Amount {
 	return balance
 }
 
+// credit returns the lasting limit of an account that is not prepaid, or 0.
+func (a *Account) credit() money.Amount {
+	if a.Prepaid || a.Unlimited {
+		return 0
+	}
+	return max(a.CreditLimit, 0)
+}
+
+// paidAhead reports whether the old system served the account by its balance and credit, and not by invoices.
+func (a *Account) paidAhead() bool { return a.Prepaid || !a.Postpaid && a.credit() > 0 }
+
 // overdrawn reports whether a fee has taken a prepaid account's balance below zero.
 func (a *Account) overdrawn() bool {
 	balance := a.balanceBefore(0)

@@ -41,6 +41,7 @@ func replay(t *testing.T, accounts ...Account) ([]Line, []Proposal) {
 		"flat": {Price: 20 * eur}, "cheap": {Price: 15 * eur}, "thirty": {Price: 10 * eur, Period: "720 hours"},
 		"metered": {Price: 5 * eur, IncludedMB: 100, PricePerMB: eur / 50}, "arrears": {Price: 750 * eur, Arrears: true},
 		"lost": {Price: 20 * eur}, "tv": {Price: 6 * eur, AddOn: true},
+		"debt": {Price: 20 * eur, Calendar: true, IntoDebt: pack.DebtAlways},
 	}
 	termsOf := func(sub *pack.Subscription, at time.Time) *Terms {
 		terms := &Terms{Key: sub.Plan, Plan: plans[sub.Plan]}
@@ -141,6 +142,24 @@ func TestAccountsAreClassed(t *testing.T) {
 		lines, _ := replay(t, a)
 		if got := (result{lines[0].Class, lines[0].Cause, lines[0].New, len(lines[0].Months)}); got != c.want {
 			t.Errorf("%s: got %+v, want %+v", c.name, got, c.want)
+		}
+	}
+}
+
+// The account starts at 0.00 and never pays, so the fee of 1 March takes it below a credit of 50.00.
+func TestLastingCreditStopsAPlanThatChargesIntoDebt(t *testing.T) {
+	for name, c := range map[string]struct {
+		month  time.Month
+		cutOff int
+	}{"within the credit": {2, 0}, "beyond it": {3, 5}} {
+		lines, _ := replay(t, Account{
+			Account:  pack.Account{Balance: -140 * eur, CreditLimit: 50 * eur},
+			Services: []Service{{Subscription: pack.Subscription{Plan: "debt", PaidUntil: on(8, 1)}}},
+			Entries:  firsts(20, 20, 20, 20, 20, 20, 20),
+			Sessions: online(on(c.month, 5), on(c.month, 9), 1),
+		})
+		if l := lines[0]; l.CutOff != c.cutOff || (l.Class == Unexplained) != (c.cutOff > 0) {
+			t.Errorf("online %s: %s with %d days cut off, want %d", name, l.Class, l.CutOff, c.cutOff)
 		}
 	}
 }

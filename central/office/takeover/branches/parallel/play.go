@@ -179,6 +179,14 @@ func (p *player) waitsForPlan(s *service) bool {
 	return len(addon.Suspended(held)) > 0
 }
 
+func (p *player) funds() money.Amount { return p.balance + p.account.credit() }
+
+// needsFunds reports whether a service depends on the account's funds. A wave makes lasting credit a fixed limit only
+// for a plan that charges into debt.
+func (p *player) needsFunds(s *service) bool {
+	return p.account.Prepaid || p.account.credit() > 0 && s.plan.IntoDebt != ""
+}
+
 // renew charges all that is due, or nothing.
 func (p *player) renew(s *service) {
 	due, ok := s.plan.Due(s.state)
@@ -196,11 +204,11 @@ func (p *player) renew(s *service) {
 	for i := range bill {
 		price += netOf(&bill[i])
 	}
-	s.lapsed = len(bill) > 0 && p.account.Prepaid && !s.plan.Pays(p.balance, price)
+	s.lapsed = len(bill) > 0 && p.needsFunds(s) && !s.plan.Pays(p.funds(), price)
 	s.refused, s.refusedAt = s.lapsed, p.balance
 	if s.lapsed {
 		s.plan.Lapse(s.state, p.now)
-		s.retry, _ = s.plan.Affordable(s.state, nil, p.balance, p.now)
+		s.retry, _ = s.plan.Affordable(s.state, nil, p.funds(), p.now)
 		return
 	}
 	s.state = next
@@ -219,7 +227,7 @@ func (p *player) take(s *service, state *contract.State, bill []contract.Charge)
 }
 
 func (p *player) noteUnpaid(s *service) {
-	unpaid := p.account.Prepaid && s.running() && !s.stopped && (s.lapsed || s.plan.StopsAt(p.balance))
+	unpaid := p.needsFunds(s) && s.running() && !s.stopped && (s.lapsed || s.plan.StopsAt(p.funds()))
 	last := len(s.unpaid) - 1
 	switch was := last >= 0 && s.unpaid[last].until > p.now; {
 	case unpaid && !was:

@@ -75,7 +75,7 @@ func (x *span) length(r *Replay, at int64) int64 {
 
 // stoppedNow reports whether the package says that a service is not charged at the extract.
 func (r *Replay) stoppedNow(a *Account, s *Service) bool {
-	stopped := statusIs(s.Status, "paused", "blocked") || statusIs(s.Status, "suspended") && !a.Prepaid
+	stopped := statusIs(s.Status, "paused", "blocked") || statusIs(s.Status, "suspended") && !a.paidAhead()
 	return stopped || a.closed(s) || !s.FreeUntil.IsZero()
 }
 
@@ -98,7 +98,7 @@ func (r *Replay) explainGap(a *Account, x *span, all []*span, fee int64, next *E
 	if until <= charged+grace || due >= x.until || slices.ContainsFunc(x.stops, overlaps) {
 		return
 	}
-	if a.Prepaid && !r.wouldCharge(x, a.balanceBefore(charged+grace)) {
+	if a.paidAhead() && !r.wouldCharge(x, a.balanceBefore(charged+grace)+a.credit()) {
 		return
 	}
 	left, back := a.offline(x.service, due+grace/2)
