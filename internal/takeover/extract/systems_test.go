@@ -149,6 +149,13 @@ func infersStargazersSettings(t *testing.T, server *mariadbtest.Server) {
 			t.Errorf("%s: got %+v, want %+v", c.name, got, c.want)
 		}
 	}
+	const frozenTV = "; ALTER TABLE tags MODIFY login text; INSERT INTO tags VALUES ('frozen', 7)"
+	waits := readTestdata(t, "ubilling.sql") + noFees + addFee + "('ipoe', '2027-03-01', -300, 300)" + frozenTV
+	p, _ := run(t, options("ubilling", server.Load(t, "settings", []byte(waits))))
+	wantTable(t, p, problemCells, "ann the sum is not a number", "off a module charges MEGOGO holds",
+		"payments that changed no balance (MOCK) are left out",
+		"ipoe the task freeze of 2027-05-05 must be scheduled again holds", "frozen the user is frozen",
+		"ipoe the money does not cover the next fee", "new the money does not cover the next fee")
 	refused(t, options("ubilling", server.Load(t, "settings", []byte("CREATE TABLE users (login int)"))),
 		"has no column password")
 }

@@ -497,5 +497,16 @@ FROM {user_lines} l JOIN {tariffs} t ON t.name = l.tariff JOIN {calendar} c JOIN
 WHERE NOT l.frozen AND l.frozen_time >= 86400 AND COALESCE(t.period, 'month') = 'month' AND NOT c.spread
   AND NOT f.full_fee
 UNION ALL
+SELECT 'the user is frozen: Ubilling may go on charging the virtual services, and Meridian will not', a.login, NULL,
+       true, false, CONCAT('vservices:', a.service)
+FROM {add_ons} a JOIN {user_lines} l ON l.login = a.login WHERE a.held AND l.status = 'paused'
+UNION ALL
+SELECT 'the money does not cover the next fee: Stargazer would leave the line online, and Meridian will stop it',
+       l.login, CAST(t.Fee - u.Cash - u.Credit AS DECIMAL(18, 2)), true, false, CONCAT('users:', l.login)
+FROM {user_lines} l JOIN {users} u ON u.login = l.login JOIN {tariffs} t ON t.name = l.tariff
+JOIN {debt_rule} d JOIN {calendar} c
+WHERE d.into_debt = 'no' AND l.status = 'active'
+  AND u.Cash + u.Credit < IF(c.spread AND COALESCE(t.period, 'month') = 'month', t.Fee / DAY(LAST_DAY({today})), t.Fee)
+UNION ALL
 SELECT CONCAT('the custom field ', t.name, ' is left out'), NULL, NULL, true, false, CONCAT('cftypes:', t.id)
 FROM {cftypes} t WHERE t.id IN (SELECT typeid FROM {cfitems} i WHERE content <> '')
