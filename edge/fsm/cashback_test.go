@@ -11,12 +11,12 @@ import (
 
 func TestACashbackNeedsNoPromotion(t *testing.T) {
 	for name, c := range map[string]struct {
-		level        uint64
-		result       string
-		given, taken money.Amount
+		level  uint64
+		result string
+		given  money.Amount
 	}{
-		"at its level":    {command.LevelCashback, "executed", 10 * eur, 4 * eur},
-		"below its level": {command.LevelCashback - 1, "refused: action cashback is not known here", 0, 0},
+		"at its level":    {command.LevelCashback, "executed", 10 * eur},
+		"below its level": {command.LevelCashback - 1, "refused: action cashback is not known here", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRegion(t, 100*eur, perMinute())
@@ -27,9 +27,7 @@ func TestACashbackNeedsNoPromotion(t *testing.T) {
 				Epoch: r.s.Epoch,
 			}
 			r.want("the result", r.ordered(order), c.result)
-			r.takeBack(id, 4*eur)
 			r.want("given", r.sum(journal.KindBonus), c.given)
-			r.want("taken back", r.sum(journal.KindBonusBack), c.taken)
 		})
 	}
 }

@@ -98,31 +98,30 @@ func partOf(amount money.Amount, n, d int64, currency money.Currency) money.Amou
 	return (money.Amount(exact) + unit/2) / unit * unit
 }
 
-// cashbackBack withdraws a cashback's share as the reversed part of its payment grows from before to back. While the
-// home has not confirmed the cashback, it cannot be debited, so the home is ordered to take it back.
-func (s *Service) cashbackBack(ctx context.Context, tx store.Tx, p *Payment, before, back money.Amount) error {
-	given, ok, err := s.Orders.FindTx(ctx, tx, feedrow.Cashback(p.ID))
+// WithdrawCashbackTx debits a cashback's share as the reversed part of its payment grows from before to back. It does
+// nothing while the home has not confirmed the cashback, so call it again then, for the part that is reversed so far.
+func (s *Service) WithdrawCashbackTx(ctx context.Context, tx store.Tx, payment string, before, back money.Amount) error {
+	given, ok, err := s.Orders.FindTx(ctx, tx, feedrow.Cashback(payment))
 	if err != nil {
-		return fmt.Errorf("read the cashback of payment %s: %w", p.ID, err)
+		return fmt.Errorf("read the cashback of payment %s: %w", payment, err)
 	}
-	if !ok || given.Status == orders.Refused {
+	if !ok || given.Status != orders.Executed {
 		return nil
 	}
-	share := partOf(given.Amount, int64(back), int64(p.Amount), p.Currency)
-	more := share - partOf(given.Amount, int64(before), int64(p.Amount), p.Currency)
-	if more == 0 {
+	found, err := s.Stores(tx).Get(ctx, payment)
+	if err != nil || len(found) != 1 {
+		return fmt.Errorf("read payment %s: %d found: %w", payment, len(found), err)
+	}
+	p := &found[0]
+	share := func(part money.Amount) money.Amount { return partOf(given.Amount, int64(part), int64(p.Amount), p.Currency) }
+	debit := Adjustment{
+		Key: given.ID + "/" + back.String(), Account: p.Account, Kind: CashbackReversed,
+		Amount: share(back) - share(before), Reason: "payment " + p.ID + " was taken back",
+	}
+	if debit.Amount == 0 {
 		return nil
 	}
-	id, reason := given.ID+"/"+back.String(), "payment "+p.ID+" was taken back"
-	if given.Status == orders.Executed {
-		_, err = s.AdjustTx(ctx, tx, Adjustment{Key: id, Account: p.Account, Kind: CashbackReversed, Amount: more, Reason: reason})
-	} else {
-		_, err = s.Orders.PlaceTx(ctx, tx, feedrow.Order{
-			ID: id, Subscription: given.Subscription, Action: feedrow.ActionTakeBack, NotBefore: given.NotBefore,
-			Payment: given.Payment, Amount: share, Reason: reason,
-		})
-	}
-	if err != nil {
+	if _, err := s.AdjustTx(ctx, tx, debit); err != nil {
 		return fmt.Errorf("take back the cashback of payment %s: %w", p.ID, err)
 	}
 	return nil

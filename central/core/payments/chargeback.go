@@ -78,7 +78,7 @@ func (s *Service) ChargebackTx(ctx context.Context, tx store.Tx, in Taken) (buck
 	if err := s.notifyReversed(ctx, tx, &p[0], &claim); err != nil {
 		return claim, err
 	}
-	if err := s.cashbackBack(ctx, tx, &p[0], money.Amount(before), money.Amount(before)+in.Amount); err != nil {
+	if err := s.WithdrawCashbackTx(ctx, tx, p[0].ID, money.Amount(before), money.Amount(before)+in.Amount); err != nil {
 		return claim, err
 	}
 	return claim, s.bonusBack(ctx, tx, &p[0], money.Amount(before)+in.Amount)

@@ -206,8 +206,7 @@ func (a Action) OfBonus() bool {
 	return a.Gives() != "" || a == ActionCashback || a == ActionTakeBack || a == ActionForgo
 }
 
-// Cashback is the id of the order that gives a payment's cashback, and its Payment. The Amount of an order that takes
-// it back is the part of the cashback.
+// Cashback is the id of the order that gives a payment's cashback, and its Payment.
 func Cashback(payment string) string { return "cashback/" + payment }
 
 // CashbackPromotion stands for a promotion's id in the entries of a cashback.

@@ -35,7 +35,8 @@ func moveCashbacks(t *testing.T, rows ...string) givenBackCases {
 
 func TestACashbackPaysFeesAndGoesWithItsPayment(t *testing.T) {
 	t.Parallel()
-	w := moveCashbacks(t, "pays,0,10", "debtor,-300,10", "reversed,0,10", "spent,0,10", "ended,0,10")
+	w := moveCashbacks(t, "pays,0,10", "debtor,-300,10", "reversed,0,10", "spent,0,10", "ended,0,10", "offline,0,10")
+	w.connectThroughRelay()
 	pay := func(login string) (c *customer, account, payment string) {
 		var booked struct{ ID string }
 		c, _, account = w.imported(login)
@@ -55,6 +56,15 @@ func TestACashbackPaysFeesAndGoesWithItsPayment(t *testing.T) {
 	c.do("/v1/accounts/"+account+"/cashback/end", object{}, nil)
 	pay("ended")
 	c.want("a payment after the end", c.balance(account), "100.00")
+	c, _, account = w.imported("offline")
+	var early struct{ ID string }
+	w.setCut(true)
+	c.post("/v1/deposits", object{"account": account, "amount": "200", "method": "card"}, &early)
+	c.post("/v1/chargebacks", object{"payment": early.ID, "amount": "100", "reason": "test"}, nil)
+	w.setCut(false)
+	w.settle()
+	c.want("a half that was reversed before the region knew of it", c.balance(account), "110.00")
+	offline := c
 	_, _, payment = pay("spent")
 
 	w.advance(object{"to": "2028-05-02"})
@@ -66,7 +76,11 @@ func TestACashbackPaysFeesAndGoesWithItsPayment(t *testing.T) {
 	owed, _ := c.openItems(account)
 	c.want("the balance and the open items after an invoiced fee and a reversal", []amount{c.balance(account), owed}, "[-110.00 110.00]")
 	c.want("the statement's line", (&customer{client: c.client, site: c.site, t: t, id: account}).statementLines("cashback_reversed"), "[-10.00]")
+	offline.do("/v1/chargebacks", object{"payment": early.ID, "reason": "test"}, nil)
 	c.want("the cost of the cashbacks that stay", c.trialBalance()["EUR expense/allowance"], "20.00")
+	var report struct{ Totals []struct{ Cost amount } }
+	c.get("/v1/reports/promotions?from=2028-04-01&through=2028-05-02", &report)
+	c.want("that cost in the report", report.Totals, "[{20.00}]")
 	w.verify()
 }
 

@@ -2,13 +2,54 @@ package postpaid
 
 import (
 	"context"
+	"fmt"
 	"strings"
 
 	"meridian/central/api"
 	"meridian/central/base/fault"
+	"meridian/central/base/observe"
 	"meridian/central/base/store"
+	"meridian/central/office/kit/jobs"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/money"
 	"meridian/internal/web"
 )
+
+// withdrawalJob debits the cashback of a payment that was reversed before its region had confirmed the cashback.
+const withdrawalJob = "cashback.withdraw"
+
+type withdrawal struct {
+	Payment  string       `json:"payment"`
+	Reversed money.Amount `json:"reversed"`
+}
+
+func (s service) watchCashbacks(ctx context.Context, tx store.Tx, changes []observe.Change) error {
+	for i := range changes {
+		c := &changes[i]
+		if c.Kind != observe.OrderExecuted || c.Action != string(feed.ActionCashback) {
+			continue
+		}
+		payment := strings.TrimPrefix(c.Order, feed.Cashback(""))
+		reversed, err := s.DB.Buckets(tx).ClaimedOf(ctx, payment)
+		if err == nil && reversed > 0 {
+			args := withdrawal{payment, money.Amount(reversed)}
+			_, err = s.Jobs.Enqueue(ctx, tx, jobs.Request{Kind: withdrawalJob, Args: args})
+		}
+		if err != nil {
+			return fmt.Errorf("follow the cashback of payment %s: %w", payment, err)
+		}
+	}
+	return nil
+}
+
+func (s service) withdrawCashback(ctx context.Context, tx store.Tx, job *jobs.Job, p *jobs.Progress) error {
+	var args withdrawal
+	if err := job.Decode(&args); err != nil {
+		return err
+	}
+	p.Finished = true
+	return s.Core.Payments.WithdrawCashbackTx(ctx, tx, args.Payment, 0, args.Reversed)
+}
 
 // cashbackOf returns an account's cashback in per cent, or "".
 func (s service) cashbackOf(ctx context.Context, tx store.Tx, account string) (string, error) {

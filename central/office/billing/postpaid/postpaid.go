@@ -28,6 +28,8 @@ type service struct {
 func Register(env *feature.Env, payerOf func(context.Context, store.Tx, string) (string, error)) {
 	s := service{Env: env, payerOf: payerOf}
 	env.Jobs.Register(jobs.Kind{Name: expiryJob, Run: jobs.Steps(s.expire), Irrevocable: true})
+	env.Jobs.Register(jobs.Kind{Name: withdrawalJob, Run: jobs.Steps(s.withdrawCashback), Irrevocable: true})
+	env.Core.Changes.Subscribe(s.watchCashbacks)
 
 	const tag = "Credit and adjustments"
 	readtx.Get(env, api.Op{Path: "/v1/credit-classes", ID: "list-credit-classes", Summary: "List the credit classes", Tag: tag,

@@ -8,6 +8,7 @@ import (
 
 	"meridian/central/core/access"
 	"meridian/central/office/billing/invoices"
+	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 	"meridian/internal/web"
 )
@@ -186,10 +187,13 @@ func promotionFacts() fact {
 }
 
 func promotionsReport() definition {
+	reversed := movementFacts(`'cashback_reversed'`).
+		with(columns{"promotion": `'` + feed.CashbackPromotion + `'`, "bonuses": `x.amount`})
 	return definition{name: "promotions", title: web.Mark("Promotion cost and uptake"),
 		text: web.Mark("Discounts, and bonuses less clawbacks, with the customers who got them. " +
 			"A bonus in traffic or minutes has no cost here. A plain percentage off usage is part of the price and does not appear."),
-		dimensions: "promotion offering region branch day month", by: "promotion", per: "customer", facts: []fact{promotionFacts()},
+		dimensions: "promotion offering region branch day month", by: "promotion", per: "customer",
+		facts: []fact{promotionFacts(), reversed},
 		measures: []measure{
 			sumOf("cost", web.Mark("Cost"), moneyKind, `discounts + bonuses`),
 			total("discounts", web.Mark("Discounts"), moneyKind), total("bonuses", web.Mark("Bonuses"), moneyKind),
