@@ -92,7 +92,7 @@ test-cockroach: ## run the central suite and the demo on the CockroachDB that CO
 test-upgrade: setup ## upgrade the last release under traffic, and the stopped systems of every release (FROM=commit checks one)
 	@GO="$(GO)" ops/test-env.sh ops/test-upgrade.sh $(FROM)
 
-test-release: setup ## test with Patroni, PgBouncer, pppd and Ansible, and install from the package and the image (root)
+test-release: setup ## test with Patroni, PgBouncer, pppd, keepalived and Ansible, and install from the package and the image (root)
 	@ops/setup-release.sh
 	$(GO) test ./internal/testkit/acceptance -tags release -vet=off -count=1 -parallel 1 -timeout 90m -v -run '^TestRelease'
 

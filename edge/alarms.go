@@ -109,6 +109,8 @@ func (n *Node) watched() []watched {
 			Means: "Far more logins are rejected than in the hour before."}, n.early.of("refusals_surging")},
 		{alarm.Definition{Name: "node_down", Severity: alarm.Warning,
 			Means: "Another node of the region does not respond."}, n.early.of("node_down")},
+		{alarm.Definition{Name: "packets_lost", Severity: alarm.Warning,
+			Means: "Packets between this node and another are lost again and again, so requests are answered late."}, n.packetsLost},
 		{alarm.Definition{Name: "disk_filling", Severity: alarm.Warning, Hold: eventHold,
 			Means: "The data disk is nearly low on space, or is filling steadily and soon will be."}, n.diskFilling},
 		{alarm.Definition{Name: "memory_growing", Severity: alarm.Warning, Hold: eventHold,

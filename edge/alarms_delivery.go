@@ -10,6 +10,7 @@ import (
 	"meridian/edge/settings"
 	"meridian/internal/setting/alerting"
 	"meridian/internal/setting/alerting/notifier"
+	"meridian/internal/setting/fleet"
 	"meridian/ops/alarm"
 )
 
@@ -29,6 +30,10 @@ func (n *Node) startMonitors(ctx context.Context) {
 	n.wg.Go(func() { n.watchAhead(ctx) })
 	n.wg.Go(func() { n.watchFleet(ctx) })
 	n.wg.Go(func() { n.followRevocations(ctx) })
+	n.wg.Go(func() { n.watchPacketLoss(ctx) })
+	if n.cfg.Site == fleet.CentreSite {
+		n.wg.Go(func() { n.preferOwnSites(ctx) })
+	}
 	if n.cfg.Sandbox == nil { // a sandbox's receivers may be production's
 		n.wg.Go(func() { n.deliverAlarms(ctx) })
 	}

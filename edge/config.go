@@ -50,6 +50,11 @@ type Config struct {
 	Node    string
 	Dir     string
 
+	// Site names the place that fails as a whole, such as a building. It may be empty. See fleet.CentreSite.
+	Site string
+	// SiteAddress is the RADIUS address that the site's nodes share, if they do. Something else assigns it.
+	SiteAddress netip.Addr
+
 	RadiusAuth netip.AddrPort // where Access-Requests come in
 	RadiusAcct netip.AddrPort // where Accounting-Requests come in
 	HTTP       string         // status, metrics and the node's API, host:port

@@ -79,7 +79,8 @@ func (n *Node) endurance() *fleet.Endurance {
 func (n *Node) ownProcess() *fleet.Process {
 	p := &fleet.Process{
 		Name: n.cfg.Node, Responds: true, Version: n.cfg.Version, CertificateEnds: n.certificateEnds().UTC(),
-		MaxLevel: n.cfg.level, Offline: n.endurance(),
+		MaxLevel: n.cfg.level, Offline: n.endurance(), Site: n.cfg.Site, RADIUS: n.ownRADIUS(),
+		Failed: n.diskFailed() != nil || n.partedFrom() != nil,
 	}
 	if offered := n.offeredLevel(); offered < n.cfg.level {
 		p.HeldAt = offered
@@ -96,11 +97,12 @@ func (n *Node) answerFleet() []byte {
 	reports, _ := n.regionTraffic(context.Background(), trafficQuery{Process: true})
 	out := fleet.Region{Level: members.Level}
 	for _, m := range members.Members {
-		p := fleet.Process{Name: m.ID, Responds: m.Answers, Version: m.Software, MaxLevel: m.Level}
+		p := fleet.Process{Name: m.ID, Responds: m.Answers, Version: m.Software, MaxLevel: m.Level, Site: m.Site}
 		own := func(t nodeTraffic) bool { return t.Process != nil && t.Process.Name == m.ID }
 		if i := slices.IndexFunc(reports, own); i >= 0 {
 			p = *reports[i].Process
 		}
+		p.Joining = !m.Voter
 		out.Nodes = append(out.Nodes, p)
 	}
 	body, _ := json.Marshal(out) // texts, numbers and times of certificates always encode

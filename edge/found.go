@@ -320,7 +320,7 @@ func (c *Config) gossipConfig() gossip.Config {
 	gc.Party = c.party()
 	gc.NodeID, gc.Region, gc.Bind, gc.Key, gc.Logger = c.Node, c.Region, c.Gossip, c.GossipKey, c.Logger
 	gc.RaftAddr, gc.ForwardAddr, gc.HTTPAddr, gc.Software = c.Raft, c.Forward, c.HTTP, c.Version
-	gc.HTTPS = c.HTTPCertFile != ""
+	gc.HTTPS, gc.Site = c.HTTPCertFile != "", c.Site
 	for _, p := range c.Peers {
 		if p.ID != c.Node {
 			gc.Join = append(gc.Join, p.Gossip)

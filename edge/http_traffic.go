@@ -37,7 +37,8 @@ type nodeTraffic struct {
 	NAS    map[string]activity.NASCounts `json:"nas,omitempty"`
 	Report *alerting.NodeReport          `json:"report,omitempty"`
 
-	Process *fleet.Process `json:"process,omitempty"`
+	Process   *fleet.Process `json:"process,omitempty"`
+	FitToLead bool           `json:"fit_to_lead,omitempty"` // comes with Process
 }
 
 // trafficTotals reads the counters that the RADIUS and Diameter servers keep anyway.
@@ -71,7 +72,7 @@ func (n *Node) recordTraffic(ctx context.Context) {
 
 func (n *Node) ownTraffic(q trafficQuery) nodeTraffic {
 	if q.Process {
-		return nodeTraffic{Process: n.ownProcess()}
+		return nodeTraffic{Process: n.ownProcess(), FitToLead: n.fitToLead()}
 	}
 	if q.Report {
 		return nodeTraffic{Report: n.ownReport()}

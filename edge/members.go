@@ -27,6 +27,7 @@ type Membership struct {
 // Member is a member as the asked node sees it.
 type Member struct {
 	ID       string `json:"id"`
+	Site     string `json:"site,omitempty"`
 	Raft     string `json:"raft"`
 	URL      string `json:"url,omitempty"`
 	Voter    bool   `json:"voter"`
@@ -160,7 +161,7 @@ func (n *Node) Membership(ctx context.Context) (Membership, error) {
 		g, _ := n.gossip.Member(m.ID)
 		out.Members = append(out.Members, Member{
 			ID: m.ID, Raft: m.Addr, URL: n.urlOf(m.ID), Voter: m.Voter, Leader: m.ID == out.Leader, Answers: answers,
-			Applied: st.AppliedIndex, Level: st.Level, Software: g.Software,
+			Applied: st.AppliedIndex, Level: st.Level, Software: g.Software, Site: g.Site,
 		})
 	}
 	out.Tolerates = alive - quorum(voters)

@@ -61,6 +61,7 @@ type Node struct {
 	forward *forward.Server
 	grpc    *grpc.Server
 	peers   *peerGuard
+	loss    packetLoss
 	gossip  *gossip.Gossip
 	radius  *radius.Server
 	aaa     *aaa.Handler

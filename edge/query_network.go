@@ -3,7 +3,6 @@ package edge
 import (
 	"context"
 	"encoding/json"
-	"net"
 	"net/netip"
 	"slices"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"meridian/edge/fsm"
 	"meridian/internal/pure/feed"
 	"meridian/internal/setting/diameter/peer"
+	"meridian/internal/setting/fleet"
 	"meridian/replication/link"
 )
 
@@ -38,25 +38,16 @@ type nasContact struct {
 	FlowsAt       netip.AddrPort `json:"flows_at"`
 	FlowsStranger string         `json:"flows_stranger,omitempty"`
 
-	Auth netip.AddrPort `json:"auth"`
-	Acct netip.AddrPort `json:"acct"`
+	fleet.RADIUS
 	// Diameter is where this node would serve the NAS as a Diameter peer.
 	Diameter peer.Listener `json:"diameter"`
-	// Interfaces are the machine's addresses, if the node listens on all of them.
-	Interfaces []string `json:"interfaces,omitempty"`
 }
 
 // maxInterfaces keeps the response small on a machine with many addresses.
 const maxInterfaces = 64
 
 func (n *Node) contactWith(nas string) *nasContact {
-	c := &nasContact{Auth: n.radius.AuthAddr(), Acct: n.radius.AcctAddr(), Diameter: n.diameter.Listener()}
-	if c.Auth.Addr().Unmap().IsUnspecified() {
-		all, _ := net.InterfaceAddrs() // without them, the centre asks the user for the address
-		for _, a := range all[:min(len(all), maxInterfaces)] {
-			c.Interfaces = append(c.Interfaces, a.String())
-		}
-	}
+	c := &nasContact{RADIUS: *n.ownRADIUS(), Diameter: n.diameter.Listener()}
 	c.FlowsAt, c.FlowsStranger = n.cfg.flowsAddr(), n.flows.Status().Stranger
 	nodes, _ := n.regionTraffic(context.Background(), trafficQuery{})
 	for _, node := range nodes {

@@ -77,6 +77,7 @@ type Status struct {
 // Peering is a node of the region as this one sees it.
 type Peering struct {
 	Node     string   `json:"node"`
+	Site     string   `json:"site,omitempty"`
 	Alive    bool     `json:"alive"`
 	Software string   `json:"version,omitempty"`
 	HTTP     string   `json:"http,omitempty"`
@@ -161,7 +162,7 @@ func (n *Node) peerings() []Peering {
 		}
 	}
 	for _, m := range n.gossip.Members() {
-		byID[m.ID] = Peering{Node: m.ID, Alive: true, Software: m.Software, HTTP: m.HTTPAddr, HTTPS: m.HTTPS}
+		byID[m.ID] = Peering{Node: m.ID, Site: m.Site, Alive: true, Software: m.Software, HTTP: m.HTTPAddr, HTTPS: m.HTTPS}
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -31,6 +31,9 @@ func (a *API) getNodes(ctx context.Context, _ *Call, in nodesQuery) (nodesRespon
 		return nodesResponse{}, errNoEnrolment()
 	}
 	nodes, err := a.Enrolment.Nodes(ctx, in.Name)
+	if err == nil && len(nodes) > 1 { // a region's only node cannot be removed
+		a.Enrolment.MarkRemoved(ctx, in.Name, nodes)
+	}
 	return nodesResponse{Items: nodes}, err
 }
 

@@ -30,6 +30,11 @@ const (
 // Disk is the state of the node's data disk and what it counted.
 func (s *Store) Disk() (disk.State, disk.Stats) { return s.disk.State(), s.disk.Stats() }
 
+// DiskFitToLead reports whether the disk would give this node no reason to give leadership up.
+func (s *Store) DiskFitToLead() bool {
+	return s.Damage() == nil && s.disk.State().Cause == disk.None && !s.disk.Slow(slowFor)
+}
+
 // refuses says why a command is not taken now. A failed disk takes nothing. On a
 // leader whose disk is low only what moves the region's clock and mode, frees
 // space or asks is taken; nodes that follow pass everything on, since what counts

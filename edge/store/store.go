@@ -74,11 +74,14 @@ type Config struct {
 // DefaultConfig returns the limits; Raft, Peers, Ring and Logger are to be given.
 func DefaultConfig() Config {
 	return Config{
-		Raft: raftnode.DefaultConfig(), Disk: disk.DefaultConfig(), Level: command.Level, First: command.FirstLevel, levelOf: command.LevelOf, QueueMax: 65536, BatchMax: 1024, BatchesMax: 4,
+		Raft: raftnode.DefaultConfig(), Disk: disk.DefaultConfig(), Level: command.Level, First: command.FirstLevel, levelOf: command.LevelOf, QueueMax: 65536, BatchMax: 1024, BatchesMax: batchesMax,
 		Linger: 4 * time.Millisecond, Spacing: 2 * time.Millisecond, ProposeTimeout: 10 * time.Second, SegmentBytes: 8 << 20,
 		ResealEach: resealEach, HealWait: 15 * time.Second,
 	}
 }
+
+// batchesMax lets a batch leave every Linger, although a commit between sites takes 80 to 160 ms.
+const batchesMax = 40
 
 // Validate reports every fault at once.
 func (c *Config) Validate() error {

@@ -33,6 +33,7 @@ type Config struct {
 	RaftAddr, ForwardAddr, HTTPAddr string // told to the others; may be empty
 	HTTPS                           bool   // HTTPAddr is served by TLS; told to the others
 	Software                        string // version, told to the others
+	Site                            string // told to the others; may be empty
 
 	JoinInterval  time.Duration // how often nodes of Join that are missing are tried
 	JoinTimeout   time.Duration // how long one connection to another node may take, and finding its address
@@ -138,6 +139,7 @@ type wireMeta struct {
 	HTTP     string `json:"h,omitempty"`
 	HTTPS    bool   `json:"s,omitempty"`
 	Software string `json:"v,omitempty"`
+	Site     string `json:"p,omitempty"`
 	Cluster  string `json:"c,omitempty"`
 	Min      uint32 `json:"l,omitempty"`
 	Max      uint32 `json:"u,omitempty"`
@@ -146,6 +148,6 @@ type wireMeta struct {
 func (c Config) meta() ([]byte, error) {
 	return json.Marshal(wireMeta{
 		Node: c.NodeID, Region: c.Region, Raft: c.RaftAddr, Forward: c.ForwardAddr, HTTP: c.HTTPAddr, HTTPS: c.HTTPS, Software: c.Software,
-		Cluster: c.Party.Cluster, Min: c.Party.Min, Max: c.Party.Max,
+		Cluster: c.Party.Cluster, Min: c.Party.Min, Max: c.Party.Max, Site: c.Site,
 	})
 }

@@ -26,6 +26,7 @@ type Member struct {
 	RaftAddr, ForwardAddr, HTTPAddr string
 	HTTPS                           bool // HTTPAddr is served by TLS
 	Software                        string
+	Site                            string
 	Party                           identity.Party
 }
 
@@ -259,7 +260,7 @@ func (g *Gossip) read(n *memberlist.Node) (Member, error) {
 		return Member{}, fmt.Errorf("gossip: node %q describes itself as %q", n.Name, w.Node)
 	}
 	return Member{
-		ID: w.Node, Region: w.Region, GossipAddr: n.Address(),
+		ID: w.Node, Region: w.Region, GossipAddr: n.Address(), Site: w.Site,
 		RaftAddr: w.Raft, ForwardAddr: w.Forward, HTTPAddr: w.HTTP, HTTPS: w.HTTPS, Software: w.Software,
 		Party: identity.Party{Cluster: w.Cluster, Min: w.Min, Max: w.Max, Software: w.Software},
 	}, nil

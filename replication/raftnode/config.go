@@ -44,7 +44,7 @@ type Config struct {
 	Handover      time.Duration // Close waits at most this long for another to lead
 
 	MaxAppendEntries int    // log entries in one call to a follower, and waiting to be appended; 1 to 1024
-	MaxRPCsInFlight  int    // pipelined calls to one follower
+	MaxRPCsInFlight  int    // pipelined calls to one follower; with few, an entry waits for the round trip of another
 	Log              Engine // what keeps the log
 	VerifyEach       uint64 // the log is read back and compared each so many entries; 0: never
 
@@ -62,8 +62,8 @@ type Config struct {
 	Logger *slog.Logger
 }
 
-// DefaultConfig suits three nodes on a local network: another node leads within
-// 1.5 s after the leader was killed. Who, where, TLS, Ring and Logger are to be
+// DefaultConfig suits nodes on a local network, where another node leads within
+// 1.5 s after the leader was killed, and in sites up to 80 ms apart. Who, where, TLS, Ring and Logger are to be
 // filled in.
 func DefaultConfig() Config {
 	return Config{
@@ -74,7 +74,7 @@ func DefaultConfig() Config {
 		RPCTimeout:        5 * time.Second,
 		Handover:          2 * time.Second,
 		MaxAppendEntries:  256,
-		MaxRPCsInFlight:   2,
+		MaxRPCsInFlight:   32,
 		Log:               EngineWAL,
 		VerifyEach:        256,
 		LogCache:          512,

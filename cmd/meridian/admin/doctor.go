@@ -28,7 +28,8 @@ func DoctorCommand() *cobra.Command {
 		Use: "doctor (--dir DIR | --config FILE | --store-url-file FILE)", Short: "Examine the centre's database, and say what to change",
 		Long: "Checks the version, replication and settings of PostgreSQL, or the version, licence and replication of\n" +
 			"CockroachDB. It also checks each region's last reported feature level, so run the new release's doctor before\n" +
-			"an upgrade. It changes nothing, and works before meridian init too.\n" +
+			"an upgrade. It says whether each region survives the loss of a site. It changes nothing, and works before\n" +
+			"meridian init too. " +
 			"The exit status is 1 if money or service is at risk.\n\n" +
 			"With --trial, it instead runs a short month in a scratch database on the same cluster: migrations, an import, a\n" +
 			"sale, usage, a payment with a forced retry, billing, a mass change, the close, every report, a BI login and\n" +

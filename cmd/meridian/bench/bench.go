@@ -47,6 +47,8 @@ type Config struct {
 	Out         io.Writer
 	Progress    io.Writer // is told what is being done; nil: nobody is
 	Logger      *slog.Logger
+
+	roundTrip time.Duration // between the members of a region
 }
 
 // Sizes are the customer bases that benchmarks create.

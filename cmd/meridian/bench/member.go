@@ -35,6 +35,8 @@ type memberSpec struct {
 	Peers []memberAddrs  `json:"peers"`
 	Load  loadDimensions `json:"load"`
 	Quiet bool           `json:"quiet,omitempty"` // logs nothing: that others are gone is what is measured
+
+	RoundTrip time.Duration `json:"round_trip,omitempty"` // is added to the connections to other members
 }
 
 type memberAddrs struct {
@@ -50,6 +52,7 @@ type request struct {
 	InFlight int     `json:"in_flight,omitempty"`
 	PerS     float64 `json:"per_s,omitempty"`
 	Seconds  float64 `json:"seconds,omitempty"`
+	After    uint64  `json:"after,omitempty"` // another member's Sent: this one continues the sessions from there
 }
 
 type reply struct {
@@ -63,6 +66,7 @@ type reply struct {
 	MiB   float64 `json:"mib,omitempty"`
 	Batch float64 `json:"batch,omitempty"`   // commands in a log entry, of those that came at this node
 	Hold  float64 `json:"hold_ms,omitempty"` // longest time that a snapshot kept commands from the state
+	Sent  uint64  `json:"sent,omitempty"`    // interims so far
 }
 
 // RunMember is the process of one member of a region that is measured: the
@@ -88,6 +92,7 @@ func RunMember(ctx context.Context, in io.Reader, out io.Writer, logger *slog.Lo
 			break
 		}
 		a, failed := m.answer(ctx, q)
+		a.Sent = m.load.next.Load()
 		if failed != nil {
 			a.Error = failed.Error()
 		}
@@ -122,6 +127,9 @@ func openMember(spec memberSpec, logger *slog.Logger) (_ *regionMember, err erro
 	}
 	fc := forward.DefaultConfig()
 	fc.Region, fc.TLS, fc.Logger = benchRegion, tlsConfig, logger
+	if spec.RoundTrip > 0 {
+		fc.Dial = dialFar(spec.RoundTrip)
+	}
 	m := &regionMember{load: newCommands(spec.Load, spec.Node)}
 	if m.pool, err = forward.NewPool(fc); err != nil {
 		return nil, err
@@ -130,7 +138,7 @@ func openMember(spec memberSpec, logger *slog.Logger) (_ *regionMember, err erro
 	cfg.Raft.NodeID, cfg.Raft.Region, cfg.Raft.Dir = spec.Node, benchRegion, spec.Dir
 	cfg.Raft.TLS, cfg.Raft.Logger, cfg.Ring, cfg.Logger = tlsConfig, logger, ring, logger
 	cfg.Raft.SnapshotThreshold = 1 << 40 // a snapshot is made when it is asked for
-	cfg.Found = spec.Found
+	cfg.Found, cfg.Raft.Dial = spec.Found, fc.Dial
 	forwards := map[string]string{}
 	for _, p := range spec.Peers {
 		cfg.Peers = append(cfg.Peers, raftnode.Peer{ID: p.Node, Addr: p.Raft})
@@ -162,6 +170,7 @@ func (m *regionMember) close() error {
 }
 
 func (m *regionMember) answer(ctx context.Context, q request) (reply, error) {
+	m.load.next.Store(max(m.load.next.Load(), q.After))
 	switch q.Do {
 	case "leads":
 		return reply{OK: m.store.IsLeader()}, nil

@@ -37,7 +37,8 @@ const (
 var regionParts = [...]struct {
 	name    string
 	measure func(ctx context.Context, cfg Config, dir string) ([]Result, error)
-}{{"speed", regionSpeed}, {"steady", regionSteady}, {"failover", regionFailover}, {"size", regionSize}, {"tiered", regionTiered}}
+}{{"speed", regionSpeed}, {"steady", regionSteady}, {"failover", regionFailover}, {"size", regionSize}, {"tiered", regionTiered},
+	{"sites", regionSites}}
 
 // RegionParts lists the parts that can be measured alone.
 func RegionParts() (names []string) {
@@ -261,7 +262,7 @@ func openRegion(cfg Config, dir string, nodes int, dim loadDimensions, quiet boo
 		if err := bundle.Save(keys, p.Node); err != nil {
 			return nil, err
 		}
-		m := &memberProcess{spec: memberSpec{Node: p.Node, Dir: filepath.Join(dir, p.Node), Keys: keys, Found: true, Peers: peers, Load: dim, Quiet: quiet}}
+		m := &memberProcess{spec: memberSpec{Node: p.Node, Dir: filepath.Join(dir, p.Node), Keys: keys, Found: true, Peers: peers, Load: dim, Quiet: quiet, RoundTrip: cfg.roundTrip}}
 		if err := m.start(); err != nil {
 			return nil, err
 		}

@@ -23,6 +23,9 @@ type Edge struct {
 	Node    string `yaml:"node" doc:"name of this node; it must be in peers and must never be reused for another machine" is:"name" need:"north-1"`
 	Dir     string `yaml:"dir" doc:"data directory" need:"data"`
 
+	Site        string `yaml:"site" doc:"the place that fails as a whole, such as a building; centre marks a node beside the centre, which leaves leadership to the other sites" is:"name"`
+	SiteAddress string `yaml:"site_address" doc:"IP address for RADIUS that the nodes of the site share, by keepalived or routing; the console gives it to routers"`
+
 	RadiusAuth string `yaml:"radius_auth" doc:"listen address for RADIUS Access-Requests" is:"address:port" need:"192.0.2.11:1812"`
 	RadiusAcct string `yaml:"radius_acct" doc:"listen address for RADIUS Accounting-Requests" is:"address:port" need:"192.0.2.11:1813"`
 	HTTP       string `yaml:"http" doc:"listen address of the node's API, status and metrics" is:"host:port" need:"192.0.2.11:8090"`
@@ -150,6 +153,7 @@ func LoadEdge(path string, environ []string) (edge.Config, logging.Config, error
 	cfg.Cluster, cfg.Region, cfg.Node, cfg.Dir = s.Cluster, s.Region, s.Node, l.path(s.Dir)
 	cfg.RadiusAuth, _ = netip.ParseAddrPort(s.RadiusAuth) // checked by load
 	cfg.RadiusAcct, _ = netip.ParseAddrPort(s.RadiusAcct)
+	cfg.Site, cfg.SiteAddress = s.Site, l.siteAddress(s)
 	cfg.HTTP, cfg.Raft, cfg.Forward, cfg.Gossip, cfg.Centre = s.HTTP, s.Raft, s.Forward, s.Gossip, s.Centre
 	l.api(s.HTTP, s.HTTPCertFile, s.HTTPKeyFile)
 	cfg.HTTPCertFile, cfg.HTTPKeyFile = l.path(s.HTTPCertFile), l.path(s.HTTPKeyFile)

@@ -47,7 +47,7 @@ func Command() *cobra.Command {
 	region.AddCommand(c.show("reviews", "List the ledger entries that need an admin's review", "region reviews --dir .demo", 0, "/v1/reviews"),
 		c.release(), c.closeRegion(), c.releaseSuspense(), c.reseal(), c.newEpoch(), c.takeRelease(), c.late())
 	region.AddCommand(c.regionActions()...)
-	region.AddCommand(c.versions(), c.raiseLevel())
+	region.AddCommand(c.versions(), c.sites(), c.raiseLevel())
 	node := cli.Group("edge", "Inspect and manage the edge nodes of a region",
 		c.show("status", "Show the status of a node and its region", "edge status --dir .demo", 0, "/status"),
 		c.edgeAccount())

@@ -45,7 +45,7 @@ func (c *ctl) nodeOf(ctx context.Context, region string) (string, error) {
 		return "", c.explain(err)
 	}
 	for i := range nodes {
-		if nodes[i].ReplacedAt != nil {
+		if nodes[i].ReplacedAt != nil || nodes[i].Removed {
 			continue
 		}
 		node, err := c.clientOf(nodes[i].URL())

@@ -14,13 +14,20 @@ import (
 	"meridian/cmd/meridian/cli/exitcode"
 	"meridian/cmd/meridian/client/apiclient"
 	"meridian/edge"
+	"meridian/internal/setting/fleet"
 )
 
 func (c *ctl) versions() *cobra.Command {
 	cmd := c.show("versions", "List the servers and nodes with their versions, levels, certificates and days offline",
 		"region versions --dir .demo", 0, "/v1/network/nodes")
 	return withColumns(cmd,
-		"region name responds version feature_level max_level held_at certificate_ends offline_days offline_limit")
+		"region name site responds version feature_level max_level held_at certificate_ends offline_days offline_limit")
+}
+
+func (c *ctl) sites() *cobra.Command {
+	cmd := c.show("sites", "Say for each region whether it survives the loss of a site",
+		"region sites --dir .demo", 0, "/v1/network/sites")
+	return withColumns(cmd, "region survives stops_without sites nodes_without_site nodes_down reported_at")
 }
 
 func (c *ctl) raiseLevel() *cobra.Command {
@@ -148,6 +155,7 @@ func (p *stopPlan) check(ctx context.Context) (m edge.Membership, fit []string, 
 		return m, nil, exitcode.Misuse("node %q is not a member: see meridian ctl edge members", p.node)
 	}
 	voters := slices.DeleteFunc(slices.Clone(m.Members), func(o edge.Member) bool { return !o.Voter })
+	slices.SortStableFunc(voters, func(a, b edge.Member) int { return fleet.CentreLast(a.Site, b.Site) })
 	var problems []string
 	for _, o := range voters {
 		if o.ID == p.node {

@@ -32,6 +32,9 @@ func (d *Dir) Configure(ctx context.Context, o Options) error {
 		return exitcode.Misuse("%s has not finished its set-up: run meridian init or join --dir %s again", d.root, d.root)
 	}
 	o = o.withDefaults(Single)
+	if err := o.checkSite(); err != nil {
+		return err
+	}
 	if err := checkFree(ctx, o.listeners(Single)); err != nil {
 		return err
 	}
@@ -45,11 +48,14 @@ func (d *Dir) change(ctx context.Context, o Options) error {
 		return nil
 	case d.Kind == Node && (o.Currency != "" || o.Zone != "" || o.API != "" || o.Advertise != ""):
 		return exitcode.Misuse("%s holds only a node: give --currency, --zone, --api and --advertise at the centre", d.root)
-	case d.Kind == Centre && o.RADIUS != "":
-		return exitcode.Misuse("%s holds only a centre: give --radius on a node", d.root)
+	case d.Kind == Centre && o.hasNodeFlags():
+		return exitcode.Misuse("%s holds only a centre: give --radius, --site and --site-address on a node", d.root)
 	case o.Host != old.Host && d.Node != nil && (d.Kind == Node || !net.ParseIP(old.Host).IsLoopback()):
 		return exitcode.Misuse("--host cannot change from %s, because the region knows node %s by that address: "+
 			"add a node at the new address with meridian ctl region invite %s, then remove this one", old.Host, d.Node.Name, d.Node.Region)
+	}
+	if err := o.checkSite(); err != nil {
+		return err
 	}
 	// Only new addresses are tried, because the user may have edited the others.
 	kept := old.listeners(d.Kind)
@@ -103,6 +109,12 @@ func (d *Dir) certifyLocalNode() error {
 func applyToNode(s *config.Edge, old, o Options) {
 	if o.RADIUS != old.RADIUS {
 		s.RadiusAuth, s.RadiusAcct = o.RADIUS, o.accounting()
+	}
+	if o.Site != old.Site {
+		s.Site = o.Site
+	}
+	if o.SiteAddress != old.SiteAddress {
+		s.SiteAddress = o.SiteAddress
 	}
 	if o.Host == old.Host {
 		return

@@ -52,6 +52,9 @@ func (d *Dir) Join(ctx context.Context, o Options, token enrolment.Token) error 
 		return exitcode.Misuse("this invitation is for a node: give --api and --advertise on a centre server")
 	}
 	o = o.withDefaults(Node)
+	if err := o.checkSite(); err != nil {
+		return err
+	}
 	if err := checkFree(ctx, o.listeners(Node)); err != nil {
 		return err
 	}

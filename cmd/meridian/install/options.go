@@ -14,7 +14,9 @@ import (
 	"meridian/central/api"
 	"meridian/central/core/regions/enrolment"
 	"meridian/cmd/meridian/cli/exitcode"
+	"meridian/cmd/meridian/config"
 	"meridian/internal/pure/money"
+	"meridian/replication/identity"
 )
 
 // The default ports.
@@ -41,6 +43,9 @@ type Options struct {
 	API       string `json:"api,omitempty"`       // IP:port
 	RADIUS    string `json:"radius,omitempty"`    // IP:port of authentication; accounting is the next port
 
+	Site        string `json:"site,omitempty"`
+	SiteAddress string `json:"site_address,omitempty"`
+
 	// PortShift is added to the ports on Host. It lets a sandbox run the nodes of several regions on one address.
 	PortShift int `json:"port_shift,omitempty"`
 }
@@ -59,6 +64,7 @@ func (o Options) Normalise() (Options, error) {
 	host, err := netip.ParseAddr(o.Host)
 	check(err == nil && !host.IsUnspecified(), "host", o.Host, "give one IP address of this machine that the other machines can reach")
 	check(net.ParseIP(o.Advertise) != nil || isHostName(o.Advertise), "advertise", o.Advertise, "give a host name or an IP address, without a port")
+	check(identity.ValidName(o.Site), "site", o.Site, "use 1 to 63 lower-case letters, digits and hyphens")
 	var ok bool
 	o.API, ok = withPort(o.API, portAPI)
 	check(ok, "api", o.API, "write IP or IP:port, such as 0.0.0.0:8080")
@@ -68,6 +74,16 @@ func (o Options) Normalise() (Options, error) {
 		return o, exitcode.Misuse("%w", errors.Join(faults...))
 	}
 	return o, nil
+}
+
+func (o Options) hasNodeFlags() bool { return o.RADIUS != "" || o.Site != "" || o.SiteAddress != "" }
+
+// checkSite is for complete options, because the site's address depends on --radius.
+func (o Options) checkSite() error {
+	if _, err := config.ParseSiteAddress(o.SiteAddress, o.RADIUS); err != nil {
+		return exitcode.Misuse("--site-address is %q, with --radius %s: %w", o.SiteAddress, o.RADIUS, err)
+	}
+	return nil
 }
 
 func isHostName(s string) bool {
@@ -87,7 +103,8 @@ func (o Options) over(base Options) Options {
 	return Options{
 		Currency: cmp.Or(o.Currency, base.Currency), Zone: cmp.Or(o.Zone, base.Zone), Host: cmp.Or(o.Host, base.Host),
 		Advertise: cmp.Or(o.Advertise, base.Advertise), API: cmp.Or(o.API, base.API), RADIUS: cmp.Or(o.RADIUS, base.RADIUS),
-		PortShift: cmp.Or(o.PortShift, base.PortShift),
+		PortShift: cmp.Or(o.PortShift, base.PortShift), Site: cmp.Or(o.Site, base.Site),
+		SiteAddress: cmp.Or(o.SiteAddress, base.SiteAddress),
 	}
 }
 
@@ -167,15 +184,15 @@ func checkFree(ctx context.Context, listeners []listener) error {
 }
 
 func (l listener) try(ctx context.Context) error {
-	var config net.ListenConfig
+	var lc net.ListenConfig
 	if l.network == "udp" {
-		conn, err := config.ListenPacket(ctx, l.network, l.address)
+		conn, err := lc.ListenPacket(ctx, l.network, l.address)
 		if err != nil {
 			return err
 		}
 		return conn.Close()
 	}
-	bound, err := config.Listen(ctx, l.network, l.address)
+	bound, err := lc.Listen(ctx, l.network, l.address)
 	if err != nil {
 		return err
 	}

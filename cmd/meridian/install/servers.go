@@ -97,8 +97,8 @@ func (d *Dir) pack(skip string) (handover, error) {
 
 // joinCentre redeems a token and makes this directory another server of that centre. o has its host.
 func (d *Dir) joinCentre(ctx context.Context, o Options, token enrolment.Token) error {
-	if o.RADIUS != "" {
-		return exitcode.Misuse("this invitation is for a centre server: give --radius on a node")
+	if o.hasNodeFlags() {
+		return exitcode.Misuse("this invitation is for a centre server: give --radius, --site and --site-address on a node")
 	}
 	if err := checkFree(ctx, o.listeners(Centre)); err != nil {
 		return err

@@ -41,6 +41,8 @@ func (i *installFlags) centre(f *pflag.FlagSet) {
 
 func (i *installFlags) node(f *pflag.FlagSet) {
 	f.StringVar(&i.options.RADIUS, "radius", "", "`IP[:port]` for RADIUS authentication; accounting uses the next port (default: --host, port 1812)")
+	f.StringVar(&i.options.Site, "site", "", "`name` of the node's site, such as a building; centre marks a node beside the centre")
+	f.StringVar(&i.options.SiteAddress, "site-address", "", "`IP` address for RADIUS that the site's nodes share; needs --radius 0.0.0.0")
 	f.BoolVar(&i.noStart, "no-start", false, "prepare the directory and exit, for example to start it with systemd")
 }
 

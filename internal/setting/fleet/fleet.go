@@ -27,6 +27,11 @@ type Process struct {
 	MaxLevel uint64     `json:"max_level,omitempty"` // of its version
 	HeldAt   uint64     `json:"held_at,omitempty"`   // the level that it offers, if that is below MaxLevel
 	Offline  *Endurance `json:"offline,omitempty"`
+
+	Site    string  `json:"site,omitempty"`
+	Joining bool    `json:"joining,omitempty"` // it has no vote yet
+	Failed  bool    `json:"failed,omitempty"`  // it responds, but takes no part in Raft
+	RADIUS  *RADIUS `json:"radius,omitempty"`
 }
 
 // Region is a region as its leader sees it.

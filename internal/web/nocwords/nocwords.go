@@ -153,6 +153,7 @@ var alarms = map[string]string{
 	"flows_sampled":            web.Mark("An exporter sends samples"),
 	"address_conflict":         web.Mark("Two sessions share an address"),
 	"list_not_fetched":         web.Mark("A router does not fetch its list"),
+	"packets_lost":             web.Mark("Packets between nodes are lost"),
 	"flows_silent":             web.Mark("An exporter is silent"),
 	"pool_high":                web.Mark("An address pool is nearly used up"),
 	"usage_uncharged":          web.Mark("Usage is not charged"),

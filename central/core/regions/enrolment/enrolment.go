@@ -77,6 +77,7 @@ type Node struct {
 	CertificateEnds time.Time  `json:"certificate_ends"`
 	ReplacedAt      *time.Time `json:"replaced_at,omitempty"`
 	RevokedAt       *time.Time `db:"-" json:"revoked_at,omitempty"` // set while its newest certificate is revoked
+	Removed         bool       `db:"-" doc:"It was a member, and its region no longer counts it. Known only while the region is connected." json:"removed,omitempty"`
 }
 
 // Store keeps invitations and nodes within one transaction.

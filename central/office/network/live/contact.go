@@ -3,6 +3,7 @@ package live
 import (
 	"context"
 	"net/netip"
+	"slices"
 	"time"
 
 	"meridian/central/api"
@@ -22,6 +23,8 @@ type NASContact struct {
 	AcctPort     uint16   `json:"acct_port,omitempty"`
 	LoopbackOnly bool     `doc:"The leader takes requests from its own machine only." json:"loopback_only,omitempty"`
 	OtherNodes   []string `doc:"The region's other nodes, which are RADIUS servers too." json:"other_nodes,omitempty"`
+
+	Servers []RADIUSServer `doc:"Every address to enter, in order. Of an offline region, as it last reported." json:"servers,omitempty"`
 
 	Diameter       *peer.Peer     `doc:"Present if the NAS is a Diameter peer." json:"diameter,omitempty"`
 	DiameterServer *peer.Listener `doc:"How that peer reaches the leader." json:"diameter_server,omitempty"`
@@ -48,6 +51,11 @@ func (s service) getContact(ctx context.Context, c *api.Call, in nasRequest) (ou
 	if err != nil {
 		return out, err
 	}
+	reports, err := s.regionReports(ctx, states, reportLife)
+	if err != nil {
+		return out, err
+	}
+	out.Servers = serversFor(out.firstAddress(), reports[out.Region].Report.Nodes)
 	type status struct {
 		Node  string
 		Nodes []RegionNode
@@ -80,6 +88,10 @@ func (s service) getContact(ctx context.Context, c *api.Call, in nasRequest) (ou
 		if n.Node != got.Node {
 			out.OtherNodes = append(out.OtherNodes, n.Node)
 		}
+	}
+	// A leader of 0.5.0 states its address only here.
+	if at := slices.IndexFunc(out.Servers, func(r RADIUSServer) bool { return r.Node == got.Node && r.AuthPort == 0 }); at >= 0 {
+		out.Servers[at].Address, out.Servers[at].AuthPort, out.Servers[at].AcctPort = out.Server, out.AuthPort, out.AcctPort
 	}
 	return out, nil
 }

@@ -18,6 +18,7 @@ const fleetPath = "/v1/network/nodes"
 type fleetMember struct {
 	Region          string    `doc:"Absent for a server of the centre." json:"region,omitempty"`
 	Name            string    `json:"name"`
+	Site            string    `json:"site,omitempty"`
 	Responds        bool      `doc:"False also for the nodes of an offline region." json:"responds"`
 	Version         string    `json:"version,omitempty"`
 	Level           uint64    `doc:"The region's feature level." json:"feature_level,omitempty"`
@@ -35,6 +36,7 @@ func (s service) fleetRoutes() {
 	loop.Start(s.Env, loop.Loop{Name: "store the versions of servers and nodes", Every: sampleEvery, AtOnce: true,
 		RealTime: true, Step: s.reportFleet})
 	s.Sample(s.fleetSamples)
+	s.sitesRoutes()
 	api.Get(s.API, api.Op{Path: fleetPath, ID: "list-servers-and-nodes", Tag: "Network",
 		Summary:     "List the servers and nodes with their versions, feature levels and certificates",
 		Description: "The regions are asked now. One that does not respond is listed as it last reported.",
@@ -49,7 +51,7 @@ func (s service) fleetRoutes() {
 func (r fleetReport) members(online bool, now time.Time) (out []fleetMember) {
 	for _, p := range r.Report.Nodes {
 		m := fleetMember{
-			Name: p.Name, Responds: p.Responds && online, Version: p.Version, Level: r.Report.Level, MaxLevel: p.MaxLevel,
+			Name: p.Name, Site: p.Site, Responds: p.Responds && online, Version: p.Version, Level: r.Report.Level, MaxLevel: p.MaxLevel,
 			HeldAt: p.HeldAt, CertificateEnds: p.CertificateEnds, ReportedAt: r.At.UTC(),
 		}
 		if r.Kind == kindRegion {
@@ -79,11 +81,9 @@ func (s service) fleetOf(ctx context.Context, user access.Principal, refresh boo
 		return nil, err
 	}
 	now, own := realNow(), s.ownReport()
-	out, regions := own.members(true, now), map[string]fleetReport{}
+	out = own.members(true, now)
 	for _, r := range stored {
-		if r.Kind == kindRegion {
-			regions[r.Name] = r
-		} else if r.Name != own.Name {
+		if r.Kind == kindServer && r.Name != own.Name {
 			out = append(out, r.members(now.Sub(r.At) < serverSilent, now)...)
 		}
 	}
@@ -91,17 +91,12 @@ func (s service) fleetOf(ctx context.Context, user access.Principal, refresh boo
 		out = nil
 	}
 	states = slices.DeleteFunc(states, func(r RegionState) bool { return r.State == Closed })
-	current := func(r RegionState) bool { return !refresh || now.Sub(regions[r.Name].At) < reportLife }
-	fresh, err := s.askRegions(ctx, slices.DeleteFunc(slices.Clone(states), current))
-	if err != nil {
-		s.Log.WarnContext(ctx, "the regions' reports were not stored", "error", err)
+	reports := reportsByRegion(stored)
+	if refresh {
+		s.refreshReports(ctx, reports, states, reportLife)
 	}
 	for _, region := range states {
-		report, ok := fresh[region.Name]
-		if !ok {
-			report = regions[region.Name]
-		}
-		out = append(out, report.members(region.State == Online, now)...)
+		out = append(out, reports[region.Name].members(region.State == Online, now)...)
 	}
 	return out, nil
 }

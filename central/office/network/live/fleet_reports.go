@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -73,7 +75,11 @@ func (s service) reportFleet(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	_, err = s.askRegions(ctx, states)
+	stored, err := s.storedReports(ctx)
+	if err != nil {
+		return err
+	}
+	_, err = s.askRegions(ctx, states, reportsByRegion(stored))
 	return errors.Join(err, s.DB.Do(ctx, "network.forget", func(ctx context.Context, tx store.Tx) error {
 		_, err := db.Exec(ctx, tx, "forget servers", `DELETE FROM fleet_reports WHERE name > '' AND kind = $1 AND at < $2`,
 			kindServer, realNow().Add(-serverGone))
@@ -81,8 +87,39 @@ func (s service) reportFleet(ctx context.Context) error {
 	}))
 }
 
+func reportsByRegion(stored []fleetReport) map[string]fleetReport {
+	reports := map[string]fleetReport{}
+	for _, r := range stored {
+		if r.Kind == kindRegion {
+			reports[r.Name] = r
+		}
+	}
+	return reports
+}
+
+// refreshReports asks the regions whose report is older than life, and replaces the reports of those that respond.
+func (s service) refreshReports(ctx context.Context, reports map[string]fleetReport, states []RegionState, life time.Duration) {
+	current := func(r RegionState) bool { return realNow().Sub(reports[r.Name].At) < life }
+	fresh, err := s.askRegions(ctx, slices.DeleteFunc(slices.Clone(states), current), reports)
+	if err != nil {
+		s.Log.WarnContext(ctx, "the regions' reports were not stored", "error", err)
+	}
+	maps.Copy(reports, fresh)
+}
+
+// regionReports returns the reports by region. Those of states are no older than life, if the region responds.
+func (s service) regionReports(ctx context.Context, states []RegionState, life time.Duration) (map[string]fleetReport, error) {
+	stored, err := s.storedReports(ctx)
+	if err != nil {
+		return nil, err
+	}
+	reports := reportsByRegion(stored)
+	s.refreshReports(ctx, reports, states, life)
+	return reports, nil
+}
+
 // askRegions stores and returns the reports of the regions that respond, by name. It returns them also with an error.
-func (s service) askRegions(ctx context.Context, states []RegionState) (map[string]fleetReport, error) {
+func (s service) askRegions(ctx context.Context, states []RegionState, earlier map[string]fleetReport) (map[string]fleetReport, error) {
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	var failures []error
@@ -95,6 +132,7 @@ func (s service) askRegions(ctx context.Context, states []RegionState) (map[stri
 			if !responded {
 				return
 			}
+			got.Remember(earlier[region.Name].Report)
 			report := fleetReport{region.Name, kindRegion, realNow(), got}
 			err := s.storeReport(ctx, report)
 			mu.Lock()

@@ -62,15 +62,15 @@ func connectPage(r *console.Request) error {
 // Instructions shows what to enter in a NAS, and follows whether it has sent its first packet.
 func Instructions(r *console.Request, c NASContact) templ.Component {
 	secret := takeSecret(r, c.ID)
-	auth, acct := c.ports()
+	only, several := c.servers()[0], len(c.Servers) > 1
 	shown := web.Text(web.T(r, "It was shown only once. To set a new one, edit the NAS."))
 	if secret != "" {
 		shown = web.ID(secret).WithNote(web.T(r, "Copy it now. It is not shown again."))
 	}
 	facts := []web.Fact{
-		{Label: web.T(r, "RADIUS server"), Value: web.ID(cmp.Or(c.Server, unknownServer))},
-		{Label: web.T(r, "Authentication port"), Value: web.ID(auth)},
-		{Label: web.T(r, "Accounting port"), Value: web.ID(acct)},
+		{Label: web.T(r, "RADIUS server"), Value: web.ID(only.address()), Hide: several},
+		{Label: web.T(r, "Authentication port"), Value: web.ID(only.auth()), Hide: several},
+		{Label: web.T(r, "Accounting port"), Value: web.ID(only.acct()), Hide: several},
 		{Label: web.T(r, "CoA port of the NAS"), Value: web.ID(c.coaPort()), Hide: c.CoA == ""},
 		{Label: web.T(r, "Shared secret"), Value: shown},
 	}

@@ -22,6 +22,7 @@ func fleetPage(r *console.Request) error {
 				return web.Link(m.Region, regionPath(m.Region))
 			}},
 			{Title: web.T(r, "Node"), Cell: func(m fleetMember) web.Cell { return web.ID(m.Name) }},
+			{Title: web.T(r, "Site"), Cell: func(m fleetMember) web.Cell { return web.ID(m.Site) }},
 			{Title: web.T(r, "Status"), Cell: func(m fleetMember) web.Cell {
 				if !m.Responds {
 					return web.Tag(web.Warn, web.T(r, "Not responding"))

@@ -71,6 +71,10 @@ func lastContact(ctx context.Context, s RegionState) web.Cell {
 }
 
 func regionsPage(r *console.Request) error {
+	sites, err := readSites(r, "recent", "true")
+	if err != nil {
+		return err
+	}
 	return console.List[RegionState]{
 		Title: web.T(r, "Regions"), Live: refresh, Empty: web.T(r, "There is no region yet. An admin creates one with meridian ctl region create."),
 		Actions: []web.Action{{Label: web.T(r, "Servers and nodes"), Href: "/console/nodes"}},
@@ -83,6 +87,9 @@ func regionsPage(r *console.Request) error {
 			{Title: web.T(r, "Status"), Cell: func(s RegionState) web.Cell { return stateTag(r, s) }},
 			{Title: web.T(r, "Last contact"), Cell: func(s RegionState) web.Cell { return lastContact(r, s) }},
 			{Title: web.T(r, "Leader"), Cell: func(s RegionState) web.Cell { return web.ID(s.Leader) }},
+			{Title: web.T(r, "Survives the loss of a site"), Cell: func(s RegionState) web.Cell {
+				return survivalCell(r, sites[s.Name])
+			}},
 			{Title: web.T(r, "Backlog"), Numeric: true, Cell: func(s RegionState) web.Cell {
 				if s.State != Online {
 					return web.Cell{} // it has grown since the last heartbeat
@@ -115,8 +122,12 @@ func regionPage(r *console.Request) error {
 	if err := r.Get(web.URL(route, "limit", strconv.Itoa(periodsShown)), &offline); err != nil {
 		return err
 	}
+	sites, err := readSites(r, "region", region.Name)
+	if err != nil {
+		return err
+	}
 	page := api.ListOf(registry.NAS, console.PageSize, func(n NAS) string { return n.ID })
-	return r.Render(region.Name, regionView(r, region, page, health.Items, offline.Items))
+	return r.Render(region.Name, regionView(r, region, page, health.Items, offline.Items, sites[region.Name]))
 }
 
 func regionHead(r *console.Request, s RegionState) web.Head {
@@ -159,6 +170,7 @@ func regionTiles(ctx context.Context, region RegionDetails) []web.Tile {
 func nodeColumns(ctx context.Context, leader string) []web.Column[RegionNode] {
 	return []web.Column[RegionNode]{
 		{Title: web.T(ctx, "Node"), Cell: func(n RegionNode) web.Cell { return web.ID(n.Node) }},
+		{Title: web.T(ctx, "Site"), Cell: func(n RegionNode) web.Cell { return web.ID(n.Site) }},
 		{Title: web.T(ctx, "Status"), Cell: func(n RegionNode) web.Cell {
 			switch {
 			case !n.Alive:

@@ -155,6 +155,7 @@ type LeaderStatus struct {
 // RegionNode is a member of a region.
 type RegionNode struct {
 	Node    string   `json:"node"`
+	Site    string   `json:"site,omitempty"`
 	Alive   bool     `json:"alive"`
 	Version string   `json:"version,omitempty"`
 	HTTP    string   `doc:"The address of its API and console." json:"http,omitempty"`

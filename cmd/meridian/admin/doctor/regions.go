@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 
 	"meridian/central/base/store"
@@ -11,8 +12,8 @@ import (
 	"meridian/internal/setting/fleet"
 )
 
-// examineRegions has a finding on the feature level of each region that has connected. It reads the schema of any
-// release, because it runs before an upgrade.
+// examineRegions has findings on the feature level and the sites of each region that has connected. It reads the
+// schema of any release, because it runs before an upgrade.
 func examineRegions(ctx context.Context, tx store.Tx) ([]Finding, error) {
 	installed, err := hasTable(ctx, tx, "ledger_entries")
 	if err != nil || !installed {
@@ -25,11 +26,18 @@ func examineRegions(ctx context.Context, tx store.Tx) ([]Finding, error) {
 	}
 	var out []Finding
 	for _, region := range regions {
-		level, known, err := lastLevel(ctx, tx, region)
+		report, err := lastReport(ctx, tx, region)
+		if err != nil {
+			return nil, err
+		}
+		level, known, err := lastLevel(ctx, tx, region, report.Level)
 		if err != nil {
 			return nil, err
 		}
 		out = append(out, judgeLevel(region, level, known))
+		if len(report.Nodes) > 0 {
+			out = append(out, judgeSites(region, report.Survival()))
+		}
 	}
 	return out, nil
 }
@@ -41,31 +49,30 @@ func hasTable(ctx context.Context, tx store.Tx, name string) (bool, error) {
 
 // lastLevel returns the highest level in a region's last report and last watermark. A watermark states no level
 // below 8, so a known level can be 0.
-func lastLevel(ctx context.Context, tx store.Tx, region string) (level uint64, known bool, _ error) {
-	level, err := reportedLevel(ctx, tx, region)
-	if err != nil {
-		return 0, false, err
-	}
+func lastLevel(ctx context.Context, tx store.Tx, region string, reported uint64) (level uint64, known bool, _ error) {
 	raw, err := corerows.LastEntry(ctx, tx, region, int16(journal.KindWatermark))
 	if err != nil || len(raw) == 0 {
-		return level, level > 0, err
+		return reported, reported > 0, err
 	}
 	watermark, err := journal.DecodeEntry(raw)
 	if err != nil {
 		return 0, false, fmt.Errorf("read the last watermark of region %s: %w", region, err)
 	}
-	return max(level, watermark.Level()), true, nil
+	return max(reported, watermark.Level()), true, nil
 }
 
-// reportedLevel is 0 if the region has no report. Releases before 0.5.0 stored none.
-func reportedLevel(ctx context.Context, tx store.Tx, region string) (uint64, error) {
+// lastReport is empty if the region has no report. Releases before 0.5.0 stored none.
+func lastReport(ctx context.Context, tx store.Tx, region string) (report fleet.Region, _ error) {
 	stored, err := hasTable(ctx, tx, "fleet_reports")
 	if err != nil || !stored {
-		return 0, err
+		return report, err
 	}
-	level, err := db.Value[int64](ctx, tx, "read a region's reported level", `SELECT coalesce((
-		SELECT (report->>'level')::INT8 FROM fleet_reports WHERE name = $1 AND kind = 'region'), 0)`, region)
-	return uint64(level), err
+	text, err := db.Value[string](ctx, tx, "read a region's report", `SELECT coalesce((
+		SELECT report::TEXT FROM fleet_reports WHERE name = $1 AND kind = 'region'), '{}')`, region)
+	if err == nil {
+		err = json.Unmarshal([]byte(text), &report)
+	}
+	return report, err
 }
 
 func judgeLevel(region string, level uint64, known bool) Finding {

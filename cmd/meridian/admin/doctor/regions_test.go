@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"testing"
 
@@ -63,4 +64,11 @@ func TestRegionsBelowTheGateAreAProblem(t *testing.T) {
 	exec(`INSERT INTO fleet_reports VALUES ('eight', 'region', '{"level":9}'), ('new', 'region', '{"level":8}')`)
 	want["region eight"], want["region new"] = OK, Problem
 	expect("with reports", want)
+
+	const nodes = `{"level":9,"nodes":[{"name":"a","site":"east","responds":true},{"name":"b","site":"west","responds":true},
+		{"name":"c","site":"%s","responds":true}]}`
+	exec(`UPDATE fleet_reports SET report = $1::JSONB WHERE name = 'eight'`, fmt.Sprintf(nodes, "centre"))
+	exec(`INSERT INTO fleet_reports VALUES ('nine', 'region', $1::JSONB)`, fmt.Sprintf(nodes, "east"))
+	want["sites of eight"], want["sites of nine"] = OK, Advice
+	expect("with sites", want)
 }
