@@ -250,6 +250,28 @@ func (s *threeSites) addressMoves() {
 	}
 }
 
+// newAddress follows "Moving or removing a node" in docs/admin/deployment.md. The site's address is now a routed one.
+func (s *threeSites) newAddress(old *siteNode) {
+	const address = "203.0.113.12"
+	s.centre.run("meridian ctl edge prepare-stop --url https://" + old.address + ":8090")
+	old.node.stop(s.t, patience)
+	old.keepalived.stop(s.t, patience)
+	old.run(fmt.Sprintf("mv node old; ip addr flush dev eth0; ip addr add %s/24 dev eth0; ip route add default via %s",
+		address, old.lan.gateway()))
+	old.write("invitation", s.centre.run("meridian ctl region invite north --replace "+old.name))
+	old.serve(s.command("--site "+old.site) + " < invitation")
+	old.run("ip addr add " + old.shared + "/32 dev lo")
+	old.lan.router.run("ip route add " + old.shared + "/32 via " + address)
+	s.survivalIs("yes")
+	eventually(s.t, patience, func() error {
+		if got := s.connect(); !slices.Contains(got, address) || slices.Contains(got, old.address) {
+			return fmt.Errorf("the console lists %q", got)
+		}
+		return nil
+	})
+	s.during("only the routed address is asked", []string{old.shared}, func() {}, func() {})
+}
+
 // TestReleaseThreeSites follows docs/admin/sites.md, and loses each site in turn under traffic, with round trips of
 // 20 and 80 ms. No login is rejected, and every acknowledged session is charged once.
 func TestReleaseThreeSites(t *testing.T) {
@@ -296,6 +318,7 @@ func TestReleaseThreeSites(t *testing.T) {
 		}
 	}
 	s.addressMoves()
+	s.newAddress(s.nodes[1])
 
 	for line, sessions := range s.sessions {
 		eventually(t, patience, func() error {

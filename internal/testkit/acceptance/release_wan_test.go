@@ -27,6 +27,7 @@ type wan struct {
 type wanSite struct {
 	network netip.Prefix
 	plug    func(*host, string) *host
+	router  *host
 	tun     *os.File
 	access  bool // the routers' network, which is near every site and reaches one that is cut off
 
@@ -43,13 +44,13 @@ func (w *wan) change(do func()) {
 // site adds a LAN with a /24 network.
 func (w *wan) site(network string, access bool) *wanSite {
 	s := &wanSite{network: netip.MustParsePrefix(network), plug: newLAN(w.t), access: access}
-	gateway := s.plug(newHost(w.t), s.gateway())
-	gateway.inside(func() (err error) {
+	s.router = s.plug(newHost(w.t), s.gateway())
+	s.router.inside(func() (err error) {
 		s.tun, err = openTun("wan")
 		return err
 	})
 	w.t.Cleanup(func() { _ = s.tun.Close() })
-	gateway.run("ip link set wan txqueuelen 10000 up; ip route add default dev wan; echo 1 > /proc/sys/net/ipv4/ip_forward")
+	s.router.run("ip link set wan txqueuelen 10000 up; ip route add default dev wan; echo 1 > /proc/sys/net/ipv4/ip_forward")
 	w.change(func() { w.sites = append(w.sites, s) })
 	go w.carry(s)
 	return s
