@@ -296,6 +296,11 @@ func (n *Node) disconnectsFailing() error {
 	if noTarget > 0 {
 		problems = append(problems, fmt.Errorf("%d requests were for a NAS that is unknown or has no CoA address", noTarget))
 	}
+	if len(problems) > 0 {
+		if nas := n.effects.TakeFailing(); len(nas) > 0 {
+			problems = []error{fmt.Errorf("at %s: %w", strings.Join(nas, ", "), errors.Join(problems...))}
+		}
+	}
 	var queued int
 	n.store.View(func(s *fsm.State) { queued = s.EffectsQueued() })
 	return errors.Join(append(problems, crowded(queued, fsm.MaxEffects, "requests are waiting for their NAS"))...)

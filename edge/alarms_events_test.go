@@ -57,7 +57,7 @@ func TestLooksTellOfEventsOnce(t *testing.T) {
 	}{
 		{"queue_full", "commands refused", func() { fillQueue(t, n) }},
 		{"kernel_drops", "packets dropped: raise net.core.rmem_max", func() { overflow(t, n, cfg) }},
-		{"disconnects_failing", "1 requests were for a NAS that is unknown or has no CoA address", func() {
+		{"disconnects_failing", "at nowhere: 1 requests were for a NAS that is unknown or has no CoA address", func() {
 			now := time.Now()
 			body, err := feed.Encode(&feed.Epoch{Region: "north", Epoch: 2, At: now.Unix()})
 			if err != nil {

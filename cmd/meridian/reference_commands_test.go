@@ -25,7 +25,7 @@ var commandPages = []commandPage{
 	{"money", "Commands: money", true,
 		"adjust bank billing books cards chargeback credit deposit invoice overdue partners rerate series tax terminals"},
 	{"network", "Commands: network", true,
-		"address alarms binding cdr-source edge identifier ip-lookup login-rules nas nat-rule regional-credential reply test-login"},
+		"address address-pool alarms binding cdr-source edge identifier ip-lookup login-rules nas nat-rule regional-credential reply test-login"},
 	{"analysis", "Commands: analysis", true, "assurance churn report"},
 	{"admin", "Commands: administration", true, ""},
 }

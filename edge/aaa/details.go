@@ -33,6 +33,12 @@ const (
 	framedIPv6Route attr.Type = 99 // RFC 3162 section 2.5
 )
 
+// Vendors' attributes with a subscriber's IPv6 address.
+const (
+	huaweiIPv6Address = 158 // Huawei-Framed-IPv6-Address
+	nokiaIPv6Address  = 99  // Alc-Ipv6-Address
+)
+
 // maxPrefixes bounds the IPv6 prefixes of one kind that a session keeps.
 const maxPrefixes = 4
 
@@ -86,6 +92,9 @@ func (h *Handler) accountingDetails(req *radius.Request, a *attr.Accounting, eve
 	if h.level() >= command.LevelGiven {
 		d.Routes = routesOf(l, &d.Attributes)
 	}
+	if h.level() >= command.LevelQuirks {
+		d.Quirks = h.quirksOf(req)
+	}
 	return d
 }
 
@@ -108,6 +117,16 @@ func routesOf(l attr.List, a *command.Attributes) string {
 		}
 		if network != "" && network != kept && !slices.Contains(strings.Split(kept, ","), network) {
 			list = append(list, network)
+		}
+	}
+	for _, id := range [...]struct {
+		vendor uint32
+		number uint8
+	}{{vendorHuawei, huaweiIPv6Address}, {vendorNokia, nokiaIPv6Address}} {
+		if v, ok := l.VSA(id.vendor, id.number); ok && len(v) == 16 {
+			if address := addressText(v); address != "" && address != a.FramedIPv6 {
+				list = append(list, address)
+			}
 		}
 	}
 	slices.Sort(list)

@@ -25,6 +25,7 @@ type Effects struct {
 	logger  *slog.Logger
 	warned  limiter
 	stats   effectCounters
+	failing failingNAS
 
 	// The loop's own.
 	items     map[uint64]*item            // at most Window, and what is in flight

@@ -8,16 +8,30 @@ import (
 	"meridian/edge/fsm"
 	"meridian/radius/attr"
 	"meridian/radius/nasprofile"
-	"meridian/radius/vendor"
 )
 
 // needsRequest reports whether a NAS can act on the effect. A higher volume limit means nothing to a NAS that cannot
 // take one by CoA: its sessions are ended by a Disconnect when the balance is used up.
 func needsRequest(ef *fsm.Effect, p *nasprofile.Profile) bool {
 	if ef.Kind == fsm.EffectProfile {
-		return p.ChangesService()
+		change := changeOf(ef, p)
+		return p.ChangesService() && (change.UpBps != 0 || change.DownBps != 0 || change.Garden != "")
 	}
 	return ef.Kind != fsm.EffectLimit || ef.Seconds && p.RaisesTime() || !ef.Seconds && p.RaisesVolume()
+}
+
+// changeOf returns what an effect changes. A NAS that names a service by its speeds is not sent those that it has: it
+// would refuse a second instance of that service.
+func changeOf(ef *fsm.Effect, p *nasprofile.Profile) nasprofile.Values {
+	if ef.Kind == fsm.EffectLimit {
+		return valuesOf(new(limitProfile(ef.Limit, ef.Seconds)))
+	}
+	v := nasprofile.Values{UpBps: ef.UpBps, DownBps: ef.DownBps, Garden: ef.Garden}
+	v.OldUpBps, v.OldDownBps = ef.OldUpBps, ef.OldDownBps
+	if p.NamesOldSpeeds() && !p.Replaces(&v) {
+		v.UpBps, v.DownBps = 0, 0
+	}
+	return v
 }
 
 // current returns all that the session of a CoA is allowed now. It is empty for a session that is not known any more.
@@ -90,10 +104,8 @@ func effectAttributes(ef *fsm.Effect, profile *nasprofile.Profile, current autho
 	var err error
 	switch ef.Kind {
 	case fsm.EffectDisconnect:
-	case fsm.EffectLimit:
-		err = appendCoA(&b, profile, limitProfile(ef.Limit, ef.Seconds), current)
-	case fsm.EffectProfile:
-		err = appendCoA(&b, profile, vendor.Profile{UpBps: ef.UpBps, DownBps: ef.DownBps, Garden: ef.Garden}, current)
+	case fsm.EffectLimit, fsm.EffectProfile:
+		err = profile.CoA(&b, new(changeOf(ef, profile)), &current.values, current.extras[:]...)
 	default:
 		return nil, fmt.Errorf("effect %d of kind %d: %w", ef.ID, ef.Kind, errKind)
 	}

@@ -42,6 +42,7 @@ func (e *Effects) dispatch(ctx context.Context, now time.Time) {
 		}
 		if nas == nil || nas.client == nil || !nas.coa.IsValid() {
 			it.finish(command.EffectFailed)
+			e.failing.note(key.NAS)
 			e.stats.noTarget.Add(1)
 			continue
 		}
@@ -118,6 +119,7 @@ func (e *Effects) settle(a attempt) {
 // report.
 func (e *Effects) fail(it *item, err error) {
 	it.finish(command.EffectFailed)
+	e.failing.note(it.effect.Session.NAS)
 	e.stats.failed.Add(1)
 	if e.warned.allow() {
 		e.logger.Warn("NAS did not do what was asked", slog.String("nas", it.effect.Session.NAS), slog.String("session", it.effect.Session.ID),

@@ -28,11 +28,6 @@ type authorized struct {
 	extras [3]nasprofile.Extras
 }
 
-func appendCoA(b *attr.Builder, p *nasprofile.Profile, change vendor.Profile, current authorized) error {
-	changed := valuesOf(&change)
-	return p.CoA(b, &changed, &current.values, current.extras[:]...)
-}
-
 // identifyBy appends those attributes of identify by which the profile names a session.
 func identifyBy(b *attr.Builder, p *nasprofile.Profile, ef *fsm.Effect) error {
 	var all attr.Builder

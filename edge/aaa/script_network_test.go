@@ -50,6 +50,8 @@ func (s *stage) networkAttribute(b *attr.Builder, name, v string) bool {
 		b.Uint32(attr.FramedProtocol, attr.ProtocolPPP)
 	case name == "NAS-Port-Type":
 		b.Uint32(attr.NASPortType, map[string]uint32{"Wireless-802.11": portTypeWireless, "Ethernet": attr.PortEthernet}[v])
+	case name == "viewpoint":
+		b.VSA(vendorChilli, chilliViewPoint, binary.BigEndian.AppendUint32(nil, uint32(s.number(v)))) //nolint:gosec // 1 or 2
 	case nokia:
 		b.VSA(vendorNokia, uint8(s.number(number)), binary.BigEndian.AppendUint64([]byte{0, 1}, uint64(s.number(v))))
 	default:
@@ -80,6 +82,8 @@ func (s *stage) networkStep(op string, a []string, online []fsm.OnlineSession) b
 		slices.Sort(s.asked)
 		s.want(s.asked, a)
 		s.asked = nil
+	case "failed": // the Disconnects so far that a NAS without CoA could not be sent
+		s.want(s.failed, a[0])
 	case "ignoring":
 		s.View(func(st *fsm.State) { n, _ := st.IgnoredDisconnects(); s.want(n, a[0]) })
 	case "doubts":

@@ -36,6 +36,7 @@ type stage struct {
 	limit       int64           // volume or time that the NAS was last told
 	disconnects map[string]bool // by Acct-Session-Id
 	asked       []string        // the same, by NAS and id, each time
+	failed      int             // Disconnects that could not be sent
 	accepted    attr.List       // the last Access-Accept
 	second      *radtest.NAS
 
@@ -198,6 +199,8 @@ func (s *stage) settle() {
 				} else if e.Kind == fsm.EffectLimit && (e.Seconds || vendor.RaisesVolume(s.vendor)) {
 					s.limit = e.Limit
 				}
+			} else if e.Kind == fsm.EffectDisconnect {
+				s.failed++
 			}
 			done.Done = append(done.Done, command.EffectResult{ID: e.ID, Outcome: outcome})
 		}

@@ -87,13 +87,22 @@ type Details struct {
 	Outer    string // of a Reserve: the outer EAP identity, if it is not the login
 
 	Routes string // of an Accounting: see journal.Remarks. It needs LevelGiven
+
+	Quirks Quirks // of an Accounting; they need LevelQuirks
+}
+
+// Quirks are how a NAS differs from the standards, by its profile or by the request itself.
+type Quirks struct {
+	Reversed    bool // In counts the download, and Out the upload
+	StopResets  bool // the NAS sets its counters to zero after each Stop, also if the session continues
+	NamesSpeeds bool // a CoA with new speeds must name the old ones
 }
 
 // flags lists the stored bits, the lowest first. The arguments say that Learn, Outer and Routes are stored.
-func (d *Details) flags(learns, outer, routes *bool) [13]*bool {
+func (d *Details) flags(learns, outer, routes *bool) [16]*bool {
 	return [...]*bool{
 		&d.IsService, &d.Dated, &d.HasDelay, &d.RaisesVolume, &d.RaisesTime, &d.Resolved, learns, &d.InGarden, &d.NotInGarden,
-		&d.PPP, &d.HasClass, outer, routes,
+		&d.PPP, &d.HasClass, outer, routes, &d.Quirks.Reversed, &d.Quirks.StopResets, &d.Quirks.NamesSpeeds,
 	}
 }
 

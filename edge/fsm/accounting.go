@@ -35,6 +35,7 @@ func (s *State) applyAccounting(c *command.Accounting) command.Result {
 		}
 		return s.applyBoot(nas, c)
 	}
+	c = s.oriented(c)
 	report := session.Report{Event: c.Event, Seconds: c.Seconds, In: c.In, Out: c.Out, Giga: c.Giga}
 	if c.Status == command.Start {
 		report.Seconds = 0
@@ -145,6 +146,7 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 		s.leaveAddresses(sess)
 	}
 	s.followClock(sess, c, r)
+	s.noteSpeeds(sess, c)
 	before, owed, cuts := sess.Meter, sess.OverrunTotal, sess.Cuts
 	d := s.advanceSession(sess, c, r)
 	sess.Seen = max(sess.Seen, s.seconds())

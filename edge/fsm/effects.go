@@ -31,6 +31,8 @@ type Effect struct {
 	DownBps  int64
 	Garden   string
 
+	OldUpBps, OldDownBps int64 // that the NAS applies, if it needs them; only State.Effects sets them
+
 	Sent           Sent   // how the NAS named the session
 	CallingStation string // "" unless Sent.Known
 }
@@ -90,7 +92,7 @@ func (s *State) Effects(limit int) []Effect {
 			if len(out) == limit {
 				return out
 			}
-			out = append(out, *line[i])
+			out = append(out, s.withOldSpeeds(*line[i]))
 		}
 	}
 	return out

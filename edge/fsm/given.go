@@ -45,17 +45,18 @@ func (s *State) startNetworks(sess *Session, c *command.Accounting) {
 		return
 	}
 	sess.keepRoutes(c)
+	s.giveAttributes(sess, c, kindNAS, sess.Key.NAS)
 	sub := s.subscriptionOf(sess)
 	if sub == nil || sess.walled() || c.Details.InGarden {
 		return
 	}
-	s.giveAttributes(sess, kindSubscription, sub.ID)
+	s.giveAttributes(sess, c, kindSubscription, sub.ID)
 	if o := s.inForce(sub, s.seconds()); o != nil {
-		s.giveAttributes(sess, kindOffering, o.ID)
+		s.giveAttributes(sess, c, kindOffering, o.ID)
 	}
 }
 
-func (s *State) giveAttributes(sess *Session, kind feed.SettingKind, key string) {
+func (s *State) giveAttributes(sess *Session, c *command.Accounting, kind feed.SettingKind, key string) {
 	value, ok := s.Setting(kind, key)
 	if !ok {
 		return
@@ -66,6 +67,9 @@ func (s *State) giveAttributes(sess *Session, kind feed.SettingKind, key string)
 	_ = json.Unmarshal([]byte(value), &extra) // the centre has validated it
 	for _, p := range pool.NetworksIn(extra.Attributes) {
 		sess.give(p)
+	}
+	if block, ok := pool.MaskedBlock(extra.Attributes, c.FramedIP); ok && c.Details.PPP {
+		sess.give(block)
 	}
 }
 

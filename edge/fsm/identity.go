@@ -61,6 +61,7 @@ func (s *State) applyDetailed(nas *NAS, c *command.Accounting, r session.Report)
 			return res
 		}
 	}
+	dated = s.withoutEarlierStops(sess, c, dated)
 	s.followStopStart(sess, c, dated)
 	return s.report(sess, nas, c, s.plausibleTime(sess, c, dated))
 }
@@ -230,6 +231,9 @@ func (s *State) begin(nas *NAS, c *command.Accounting, r session.Report, via str
 		s.takeReservation(sess, reserved)
 	}
 	s.keepSent(sess, c)
+	if c.Details.Quirks.Reversed {
+		sess.remark().reversed = true
+	}
 	d := sess.extra()
 	d.skew, d.via = skew, strings.Clone(via)
 	if via == "" {

@@ -35,10 +35,13 @@ func (s *State) noteIgnored(sess *Session, c *command.Accounting, before session
 	}
 }
 
-// askAgain follows the rules of a report. It repeats the Disconnects that they do not: those by staff and out of the
-// garden. If no reason for one is left, such as after a payment, the session is in order again.
+// askAgain follows the rules of a report. It repeats the failed or ignored Disconnects that they do not: those by staff
+// and out of the garden. If no reason for one is left, such as after a payment, the session is in order again.
 func (s *State) askAgain(sess *Session) {
 	x := sess.rarely()
+	if x != nil && x.byStaff && x.acked == 0 && sess.Open && s.Level >= command.LevelQuirks {
+		s.disconnect(sess)
+	}
 	if x == nil || !x.ignored || x.acked != 0 {
 		return
 	}

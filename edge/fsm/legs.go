@@ -232,7 +232,7 @@ func (s *State) asSession(sess *Session, l *leg, c *command.Accounting) *command
 	if !l.ended && c.NAS == sess.nas() {
 		x.Details.RaisesVolume, x.Details.RaisesTime = c.Details.RaisesVolume, c.Details.RaisesTime
 		x.Details.InGarden, x.Details.NotInGarden = c.Details.InGarden, c.Details.NotInGarden
-		x.Details.Routes = sess.withRoutes(c)
+		x.Details.Routes, x.Details.Quirks = sess.withRoutes(c), c.Details.Quirks
 	}
 	if c.Status == command.Stop && !s.carried(sess) {
 		x.Status = command.Stop

@@ -89,11 +89,7 @@ func (s *State) switchProfile(sub *Subscription, sess *Session, o *version) {
 	if name == sess.profile || p.BarService || up == 0 && down == 0 && p.Garden == "" {
 		return
 	}
-	e := &Effect{Kind: EffectProfile, UpBps: up, DownBps: down, Garden: p.Garden, Profile: name}
-	if s.queueFor(sess, e) {
-		s.beforeSession(sess)
-		sess.profile = name
-	}
+	s.queueProfile(sess, &Effect{Kind: EffectProfile, UpBps: up, DownBps: down, Garden: p.Garden, Profile: name})
 }
 
 // said is the speed that a NAS is told of a profile: one without a limit takes off what

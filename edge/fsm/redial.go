@@ -329,6 +329,8 @@ func (s *State) settleEffect(sess *Session, e *Effect, outcome command.EffectOut
 		if failed && s.Level >= command.LevelRouters {
 			sess.remark().unreachable = true
 		}
+	case e.Kind == EffectProfile:
+		s.settleSpeeds(sess, e, outcome)
 	case e.Kind == EffectLimit && failed && sess.details != nil && sess.details.granted == e.Limit:
 		s.beforeSession(sess)
 		sess.details.granted = 0

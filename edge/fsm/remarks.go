@@ -17,6 +17,8 @@ type remarks struct {
 	resets          []counterResets
 	unreachable     bool // a Disconnect has failed
 	badTime         bool // an impossible session time is recorded
+	reversed        bool // as in command.Quirks
+	speeds          speeds
 }
 
 // Flags of remarks in a dump. Below command.LevelPlausible only the first is set.
@@ -24,6 +26,8 @@ const (
 	remarkUnreachable = 1 << iota
 	remarkBadTime
 	remarkGuards // follow each counter's resets
+	remarkReversed
+	remarkSpeeds // follow the flags
 )
 
 // remark returns the session's remarks for writing.
@@ -92,7 +96,18 @@ func (x *remarks) append(w *canon.Writer) {
 	if slices.ContainsFunc(x.resets, func(r counterResets) bool { return r.guard != counter.Guard{} }) {
 		flags |= remarkGuards
 	}
+	if x.reversed {
+		flags |= remarkReversed
+	}
+	if x.speeds.known {
+		flags |= remarkSpeeds
+	}
 	w.Byte(flags)
+	if x.speeds.known {
+		w.Varint(x.speeds.up)
+		w.Varint(x.speeds.down)
+		w.Bool(x.speeds.changing)
+	}
 	w.Uvarint(uint64(len(x.resets)))
 	for _, r := range x.resets {
 		for _, v := range [...]uint64{r.counter, r.In.Base, r.In.Low, r.Out.Base, r.Out.Low} {
@@ -121,8 +136,12 @@ func (x *remarks) read(r *canon.Reader) {
 	record := journal.Entry{Ref: r.String(), Usage: &journal.UsageRecord{}}
 	flags := r.Byte()
 	x.Remarks, x.unreachable, x.badTime = record.Remarks(), flags&remarkUnreachable != 0, flags&remarkBadTime != 0
-	if x.Append("", 0) != record.Ref || flags >= remarkGuards<<1 {
+	if x.Append("", 0) != record.Ref || flags >= remarkSpeeds<<1 {
 		r.Fail("the remarks %q of a session, with flags %d, are not known", record.Ref, flags)
+	}
+	x.reversed = flags&remarkReversed != 0
+	if flags&remarkSpeeds != 0 {
+		x.speeds = speeds{up: r.Varint(), down: r.Varint(), changing: r.Bool(), known: true}
 	}
 	x.resets = make([]counterResets, r.Count(5))
 	for i := range x.resets {

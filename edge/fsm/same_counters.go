@@ -77,8 +77,8 @@ func (s *State) stopsAgain(c *command.Accounting, m session.Meter, r session.Rep
 }
 
 // followStopStart takes a further Stop from a NAS that reports by a Stop and a Start in place of an Interim-Update. It
-// gives up the session that the Start has opened. Once the counters of such a Stop have fallen, each has only the
-// bytes since its Start.
+// gives up the session that the Start has opened. Such a Stop has only the bytes since its Start if the NAS's profile
+// says so, or once the counters of one have fallen.
 func (s *State) followStopStart(sess *Session, c *command.Accounting, r session.Report) {
 	m := sess.Meter
 	if s.Level < command.LevelPlausible || c.Status != command.Stop || !sess.Final || r.Seconds <= m.Seconds ||
@@ -90,12 +90,12 @@ func (s *State) followStopStart(sess *Session, c *command.Accounting, r session.
 		!session.SameStart(own.Key.Start, m.Event)) {
 		own = own.later
 	}
-	if own == nil {
-		return
+	if own != nil {
+		s.takeIn(sess, &newcomer{own: own})
 	}
-	s.takeIn(sess, &newcomer{own: own})
 	x := sess.counterState(0)
-	if r.In|r.Out != 0 && (!hasCounted(r, m) || x.In.Base|x.Out.Base != 0) {
+	fallen := own != nil && r.In|r.Out != 0 && (!hasCounted(r, m) || x.In.Base|x.Out.Base != 0)
+	if fallen || c.Details.Quirks.StopResets {
 		fromZero := counter.Resets{In: counter.Reset{Base: m.In}, Out: counter.Reset{Base: m.Out}}
 		sess.keepCounterState(counterResets{Resets: fromZero})
 	}

@@ -64,10 +64,8 @@ func (s *State) switchCapped(sub *Subscription, sess *Session, o *version) {
 		return
 	}
 	p = sub.capped(o, p)
-	if s.queueFor(sess, &Effect{Kind: EffectProfile, UpBps: said(p.UpBps, true), DownBps: said(p.DownBps, true), Garden: p.Garden, Profile: name}) {
-		s.beforeSession(sess)
-		sess.profile = name
-	}
+	up, down := said(p.UpBps, true), said(p.DownBps, true)
+	s.queueProfile(sess, &Effect{Kind: EffectProfile, UpBps: up, DownBps: down, Garden: p.Garden, Profile: name})
 }
 
 // unsureAfter is the profile name of a session whose NAS did not take a profile.

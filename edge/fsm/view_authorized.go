@@ -24,6 +24,10 @@ func (s *State) Authorization(key journal.SessionKey) (Authorization, bool) {
 	if sess == nil {
 		return Authorization{}, false
 	}
+	return s.authorizationOf(sess, key.NAS)
+}
+
+func (s *State) authorizationOf(sess *Session, nas string) (Authorization, bool) {
 	sub := s.subscriptions.get(sess.Subscription)
 	if sub == nil {
 		return Authorization{}, false
@@ -40,7 +44,7 @@ func (s *State) Authorization(key journal.SessionKey) (Authorization, bool) {
 	}
 	p = sub.capped(o, p)
 	return Authorization{
-		UpBps: p.UpBps, DownBps: p.DownBps, Garden: p.Garden, Interim: int(s.interim(o, key.NAS)), InterimExact: s.paceAt(key.NAS).Step > 0,
+		UpBps: p.UpBps, DownBps: p.DownBps, Garden: p.Garden, Interim: int(s.interim(o, nas)), InterimExact: s.paceAt(nas).Step > 0,
 		Limit: sess.told(), Seconds: o.metersIn(tariff.Seconds), Subscription: sub.ID, Offering: o.ID,
 		Elapsed: sess.Meter.Seconds + max(s.seconds()-sess.Seen, 0),
 	}, true

@@ -67,6 +67,13 @@ func specs() map[string]Spec {
 			Description: "pppd with its RADIUS plugin", Identify: everything,
 			Accept: []string{serviceLine, protocolLine, timeLine, interimLine, `Session-Octets-Limit = {volume_32}`},
 		},
+		"pfsense": {
+			Description: "pfSense's captive portal", Identify: everything, MaxSpeed: math.MaxUint32, StopResets: true,
+			Accept: []string{
+				timeLine, interimLine, `WISPr-Bandwidth-Max-Up = {up}`, `WISPr-Bandwidth-Max-Down = {down}`,
+				`pfSense-Max-Total-Octets = {volume_32}`,
+			},
+		},
 		"cisco": {
 			Description: "Cisco IOS XE with ISG", Accept: bng(`Cisco-AVPair = "ip:addr-pool={pool}"`, cisco...), CoA: cisco,
 			Identify: sessionID, NoZeroSpeed: true,
@@ -74,7 +81,7 @@ func specs() map[string]Spec {
 		"juniper": {
 			Description: "Juniper MX", Accept: bng(poolLine, juniper...), Identify: sessionID, NoZeroSpeed: true,
 			MinInterim: 600, InterimStep: 600,
-			CoA: append([]string{timeLine, `if speed: ERX-Service-Deactivate = "rate-limit"`}, juniper...),
+			CoA: append([]string{timeLine, `ERX-Service-Deactivate = "rate-limit({old_up},{old_down})"`}, juniper...),
 		},
 		"huawei": {
 			Description: "Huawei ME60 and NE", Accept: append(bng(poolLine, huawei...), `Huawei-Remanent-Volume = {volume_kib}`), CoA: huawei,

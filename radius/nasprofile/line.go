@@ -217,7 +217,7 @@ func (x *part) setShare(text string) bool {
 	times, timesErr := strconv.ParseInt(above, 10, 32)
 	over, overErr := strconv.ParseInt(below, 10, 32)
 	x.times, x.over = times, over
-	return timesErr == nil && overErr == nil && x.of&hasSpeed != 0 && min(times, over) > 0 &&
+	return timesErr == nil && overErr == nil && x.of&(hasSpeed|hasOldSpeed) != 0 && min(times, over) > 0 &&
 		(!isPercent || times <= maxPercent)
 }
 

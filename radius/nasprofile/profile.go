@@ -23,6 +23,9 @@ type Spec struct {
 	NoZeroSpeed bool     `json:"no_zero_speed,omitempty" doc:"A direction without a limit gets the highest speed, and not 0."`
 	MinInterim  int64    `json:"min_interim,omitempty" doc:"The shortest interim interval that the NAS takes, in seconds. Without it and interim_step, those of the NAS's vendor apply."`
 	InterimStep int64    `json:"interim_step,omitempty" doc:"The NAS rounds the interim interval up to a multiple of so many seconds."`
+
+	ReversedCounters bool `json:"reversed_counters,omitempty" doc:"The NAS reports the download as input, and the upload as output."`
+	StopResets       bool `json:"stop_resets,omitempty" doc:"The NAS may send a Stop and a Start in place of an Interim-Update, and counts bytes from zero after each Stop."`
 }
 
 // longestInterim bounds MinInterim and InterimStep, in seconds.
@@ -107,6 +110,15 @@ func (p *Profile) RaisesTime() bool { return p.inCoA&hasTime != 0 }
 
 // ChangesService reports whether a CoA can change the speed or the garden of a session.
 func (p *Profile) ChangesService() bool { return p.inCoA&(hasSpeed|hasGarden) != 0 }
+
+// NamesOldSpeeds reports whether a CoA with new speeds names those that it replaces.
+func (p *Profile) NamesOldSpeeds() bool { return p.inCoA&hasOldSpeed != 0 }
+
+// Replaces reports whether a change has speeds that differ from its old ones as the NAS is sent them.
+func (p *Profile) Replaces(change *Values) bool {
+	same := func(a, b int64) bool { return p.speed(a, 0, 0) == p.speed(b, 0, 0) }
+	return change.facts()&hasOldSpeed == 0 || !same(change.UpBps, change.OldUpBps) || !same(change.DownBps, change.OldDownBps)
+}
 
 // Extras is a compiled list of extra attributes. It is read-only, and nil is an empty list.
 type Extras []line

@@ -26,6 +26,8 @@ type Values struct {
 	InterimSeconds int64
 	Pool, Garden   string
 
+	OldUpBps, OldDownBps int64 // in a CoA with speeds: those that they replace
+
 	Login, Subscription string
 
 	FramedIP                    netip.Addr
@@ -51,8 +53,11 @@ const (
 	hasLogin
 	hasSubscription
 	isPPP
+	hasOldUp
+	hasOldDown
 
-	hasSpeed = hasUp | hasDown
+	hasSpeed    = hasUp | hasDown
+	hasOldSpeed = hasOldUp | hasOldDown // both are present if one is
 )
 
 // sends reports whether a line is sent with these values, whose facts are f.
@@ -66,6 +71,9 @@ func (v *Values) facts() (f facts) {
 		if present {
 			f |= 1 << i
 		}
+	}
+	if f&hasSpeed != 0 && (v.OldUpBps > 0 || v.OldDownBps > 0) {
+		f |= hasOldSpeed
 	}
 	return f
 }
@@ -95,6 +103,9 @@ type placeholder struct {
 var placeholders = map[string]placeholder{
 	"up": {hasUp, plain}, "up_kbit": {hasUp, kbit}, "up_mbit": {hasUp, mbit}, "up_rate": {hasUp, rate},
 	"down": {hasDown, plain}, "down_kbit": {hasDown, kbit}, "down_mbit": {hasDown, mbit}, "down_rate": {hasDown, rate},
+	"old_up": {hasOldUp, plain}, "old_up_kbit": {hasOldUp, kbit}, "old_up_mbit": {hasOldUp, mbit},
+	"old_down": {hasOldDown, plain}, "old_down_kbit": {hasOldDown, kbit}, "old_down_mbit": {hasOldDown, mbit},
+	"old_up_rate": {hasOldUp, rate}, "old_down_rate": {hasOldDown, rate},
 	"volume": {hasVolume, plain}, "volume_low": {hasVolume, lowWord}, "volume_high": {hasVolume | hasGigawords, highWord},
 	"volume_kib": {hasVolume, kibibytes}, "volume_mib": {hasVolume, mebibytes},
 	"volume_32": {hasVolume, short}, "time_left": {hasTime, left},
@@ -119,6 +130,10 @@ func (x *part) number(p *Profile, v *Values) int64 {
 		n = p.speed(v.UpBps, x.times, x.over)
 	case hasDown:
 		n = p.speed(v.DownBps, x.times, x.over)
+	case hasOldUp:
+		n = p.speed(v.OldUpBps, x.times, x.over)
+	case hasOldDown:
+		n = p.speed(v.OldDownBps, x.times, x.over)
 	case hasTime:
 		n = v.TimeSeconds
 	case hasInterim:

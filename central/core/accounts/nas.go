@@ -63,7 +63,8 @@ func (s *Service) SetNASServicesTx(ctx context.Context, tx store.Tx, in NASServi
 	return before, after, s.saveNAS(ctx, tx, &after)
 }
 
-// NASChange is what of a NAS becomes another; what is empty stays.
+// NASChange is what of a NAS becomes another; what is empty stays. A CoA address at the NAS's own address
+// follows it.
 type NASChange struct{ NAS, Address, Vendor, Secret, CoA string }
 
 // ChangeNAS is ChangeNASTx in a transaction of its own.
@@ -85,7 +86,7 @@ func (s *Service) ChangeNASTx(ctx context.Context, tx store.Tx, in NASChange) (b
 		return before, after, fault.Missing("nas", in.NAS, "the NAS", "check the NAS id, or register the NAS first")
 	}
 	before, after = found[0], found[0]
-	after.Address, after.Vendor, after.CoA = cmp.Or(sameAddress(in.Address), before.Address), cmp.Or(in.Vendor, before.Vendor), cmp.Or(in.CoA, before.CoA)
+	after.Address, after.Vendor, after.CoA = cmp.Or(sameAddress(in.Address), before.Address), cmp.Or(in.Vendor, before.Vendor), cmp.Or(in.CoA, followingCoA(&before))
 	after.CoA = fullCoA(after.Address, after.CoA)
 	var c fault.Collector
 	c.Need(in != NASChange{NAS: in.NAS}, "nas", in.NAS, "the request changes nothing", "give a new address, vendor, secret or coa")

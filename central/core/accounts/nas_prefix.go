@@ -3,6 +3,7 @@ package accounts
 import (
 	"net"
 	"net/netip"
+	"strconv"
 	"strings"
 
 	"meridian/central/base/fault"
@@ -30,6 +31,14 @@ func fullCoA(address, coa string) string {
 		return net.JoinHostPort(ip.String(), port)
 	}
 	return coa
+}
+
+// followingCoA returns only the port of a CoA address that is at the NAS's own address, and any other as it is.
+func followingCoA(n *NAS) string {
+	if to, err := netip.ParseAddrPort(n.CoA); err == nil && to.Addr().Unmap().String() == n.Address {
+		return ":" + strconv.Itoa(int(to.Port()))
+	}
+	return n.CoA
 }
 
 // checkSharedCoA wants a port alone, because each device of a prefix is reached at its own address.

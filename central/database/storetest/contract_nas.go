@@ -56,7 +56,7 @@ func testNAS(t *testing.T, open Opener) {
 	}
 	changed, err := w.Accounts.ChangeNAS(w.Ctx, accounts.NASChange{NAS: "bng", Address: "127.0.2.4", Secret: "another-secret"})
 	w.must(err)
-	if changed.Address != "127.0.2.4" || changed.CoA != "127.0.2.1:3799" || changed.Calls != "telephony" || changed.Version != 3 {
+	if changed.Address != "127.0.2.4" || changed.CoA != "127.0.2.4:3799" || changed.Calls != "telephony" || changed.Version != 3 {
 		t.Errorf("after the second change: %+v", changed)
 	}
 	secret, err := w.Rings["north"].Open(nil, changed.Secret, []byte("nas/bng"))

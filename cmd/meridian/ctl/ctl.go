@@ -67,7 +67,7 @@ func Command() *cobra.Command {
 	cmd.AddCommand(c.bank(), c.branch())
 	cmd.AddCommand(c.assurance(), c.churn())
 	cmd.AddCommand(c.loginRules(), c.identifier(), c.binding())
-	cmd.AddCommand(c.reply(), c.testLogin("ctl"))
+	cmd.AddCommand(c.reply(), c.testLogin("ctl"), c.addressPools())
 	cmd.AddCommand(c.terminals())
 	cmd.AddCommand(c.cards())
 	cmd.AddCommand(c.cdrSources(), c.trafficClasses(), c.alarms())

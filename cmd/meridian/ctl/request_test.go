@@ -44,6 +44,10 @@ func TestRequestsHoldOnlyWhatWasGiven(t *testing.T) {
 		// The installation has no currency.
 		"account create --customer c1": `POST /v1/accounts {"customer":"c1","currency":"EUR"}`,
 
+		"address-pool set --region n --name a --ipv4 10.0.0.0/24,10.0.1.0/24 --static": `POST /v1/address-pools ` +
+			`{"region":"n","name":"a","ipv4":["10.0.0.0/24","10.0.1.0/24"],"static":true}`,
+		"address-pool remove --region n --name a": `POST /v1/address-pools/remove {"region":"n","name":"a"}`,
+
 		"nat-rule end --region n --name a --until 2027-01-31": `POST /v1/nat-rules/end {"region":"n","name":"a","until":"2027-01-31T00:00:00Z"}`,
 	} {
 		if status, out := runCtl(strings.Fields(args + " --token t --url " + server.URL)...); status != 0 {

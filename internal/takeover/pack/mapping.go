@@ -113,7 +113,7 @@ func Choices(field string) []string {
 	case "service":
 		return []string{"internet", "tv", "voice", "partner"}
 	case "vendor":
-		return []string{"mikrotik", "accel-ppp", "cisco", "juniper", "huawei", "nokia", "coovachilli", "pppd", "generic"}
+		return []string{"mikrotik", "accel-ppp", "cisco", "juniper", "huawei", "nokia", "coovachilli", "pppd", "pfsense", "generic"}
 	case "company", "postpaid", "closed", "unlimited_credit", "speed_unknown", "tax_included",
 		"add_on", "net_price", "in_arrears", "calendar", "exit_fee_declines":
 		return []string{"yes", "no"}

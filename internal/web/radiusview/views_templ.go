@@ -178,7 +178,9 @@ func profileView(p nasprofile.Spec, edited bool) templ.Component {
 			web.Fact{Label: web.T(ctx, "A session is named by"), Value: web.Text(list(p.Identify))},
 			web.Fact{Label: web.T(ctx, "Highest speed"), Value: web.Text(web.Speed(ctx, p.MaxSpeed)), Hide: p.MaxSpeed == 0},
 			web.Fact{Label: web.T(ctx, "Shortest interim interval"), Value: seconds(ctx, p.MinInterim), Hide: p.MinInterim == 0},
-			web.Fact{Label: web.T(ctx, "Step of the interim interval"), Value: seconds(ctx, p.InterimStep), Hide: p.InterimStep == 0}).Render(ctx, templ_7745c5c3_Buffer)
+			web.Fact{Label: web.T(ctx, "Step of the interim interval"), Value: seconds(ctx, p.InterimStep), Hide: p.InterimStep == 0},
+			web.Fact{Label: web.T(ctx, "Accounting"), Value: web.Text(web.T(ctx, "The NAS reports the download as input")), Hide: !p.ReversedCounters},
+			web.Fact{Label: web.T(ctx, "Accounting"), Value: web.Text(web.T(ctx, "The NAS counts bytes from zero after each Stop")), Hide: !p.StopResets}).Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -211,7 +213,7 @@ func gardenView(g *reply.Garden) templ.Component {
 			var templ_7745c5c3_Var7 string
 			templ_7745c5c3_Var7, templ_7745c5c3_Err = templ.JoinStringErrs(web.T(ctx, "Off: blocked subscribers are refused."))
 			if templ_7745c5c3_Err != nil {
-				return templ.Error{Err: templ_7745c5c3_Err, FileName: `views.templ`, Line: 54, Col: 58}
+				return templ.Error{Err: templ_7745c5c3_Err, FileName: `views.templ`, Line: 56, Col: 58}
 			}
 			_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var7))
 			if templ_7745c5c3_Err != nil {

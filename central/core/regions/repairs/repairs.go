@@ -5,6 +5,7 @@ package repairs
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -170,6 +171,7 @@ func (c Centre) nas(ctx context.Context, tx store.Tx, e *Entry, change *local.Re
 			ID: in.NAS, Region: e.Region, Address: in.Address, Vendor: in.Vendor, Secret: in.Secret, CoA: in.CoA,
 		})
 	default:
+		in.CoA = cmp.Or(in.CoA, ours.CoA) // the repair has it if it follows the address
 		_, _, err = c.Accounts.ChangeNASTx(ctx, tx, in)
 	}
 	return "", err

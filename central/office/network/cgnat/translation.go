@@ -34,6 +34,7 @@ const (
 	NotHeard       Doubt = "sessions_not_reported"
 	ClockUnknown   Doubt = "clock_unknown"
 	GivenLater     Doubt = "attributes_changed"
+	Proxied        Doubt = "logins_proxied"
 )
 
 // Sources of a translation.

@@ -170,6 +170,11 @@ func (p *finder) lookup(ctx context.Context, ip netip.Addr, port int, at time.Ti
 		for _, reply := range live { // a session may have got the address since its last report
 			out.incompleteIf(len(out.Holders)+len(translated) == 0 && reply.Heard != 0 && at.Unix() > reply.Heard, cgnat.NotHeard)
 		}
+		if len(out.Holders)+len(translated) == 0 {
+			if err := out.doubtProxied(ctx, tx); err != nil {
+				return out, err
+			}
+		}
 		return out, out.identify(ctx, tx)
 	})
 	if err == nil && len(translated) > 0 {

@@ -34,6 +34,8 @@ func explanation(d cgnat.Doubt) string {
 			"The router’s clock may have been wrong, and the error is not known exactly. Check the router’s own log."),
 		cgnat.GivenLater: web.Mark(
 			"A subscriber has this address among their own attributes, which have changed since this time. Check the audit log."),
+		cgnat.Proxied: web.Mark(
+			"Some logins are passed to another RADIUS server, and their sessions are not recorded here. Check that server’s log."),
 		cgnat.NotHeard: web.Mark("Some connections have not reported since this time, and may have got the address. Look again later."),
 	}[d]
 }

@@ -124,9 +124,13 @@ func changeNAS(r *console.Request, n NAS) bool {
 		return false
 	}
 	secret := f.Values.Get("secret")
-	if secret != "" || f.Get("address") != n.Address || f.Get("vendor") != n.Vendor || f.Get("coa") != n.CoA {
+	coa := f.Get("coa")
+	if coa == n.CoA { // it may then follow a new address
+		coa = ""
+	}
+	if secret != "" || f.Get("address") != n.Address || f.Get("vendor") != n.Vendor || coa != "" {
 		if !r.Submit("/v1/nas/change", map[string]string{"nas": n.ID, "address": f.Get("address"),
-			"vendor": f.Get("vendor"), "secret": secret, "coa": f.Get("coa")}, nil) {
+			"vendor": f.Get("vendor"), "secret": secret, "coa": coa}, nil) {
 			return false
 		}
 		// If the second write is refused, the form comes back without the secret, and must not repeat this key.

@@ -26,7 +26,10 @@ var vendorSettings = map[string]string{
 
 	"accel-ppp": `[radius]
 nas-identifier=accel-ppp
-server={server},{secret},auth-port={auth},acct-port={acct}
+gw-ip-address=10.255.255.254
+server={server},{secret},auth-port={auth},acct-port={acct},fail-timeout=15,max-fail=10
+acct-timeout=0
+acct-delay-time=1
 dae-server=0.0.0.0:{coa},{secret}
 
 [shaper]
@@ -45,6 +48,7 @@ radiusauthport {auth}
 radiusacctport {acct}
 radiussecret   {secret}
 coaport        {coa}
+swapoctets
 coanoipcheck{many}`,
 
 	"cisco": `aaa new-model

@@ -34,7 +34,7 @@ func TestSettingsOfEachVendor(t *testing.T) {
 	for _, vendor := range nasprofile.Vendors() {
 		c := NASContact{NAS: NAS{Vendor: vendor, Address: "192.0.2.1", CoA: "192.0.2.1:1700"}, Server: "192.0.2.10", AuthPort: 11812, AcctPort: 11813}
 		got := c.settings("a-plain-secret")
-		if vendor == "generic" {
+		if vendor == "generic" || vendor == "pfsense" {
 			if got != "" {
 				t.Errorf("%s has settings:\n%s", vendor, got)
 			}
@@ -48,6 +48,17 @@ func TestSettingsOfEachVendor(t *testing.T) {
 		c.CoA = ""
 		if got := c.settings(`x"; /system reboot`); strings.Contains(got, "reboot") || strings.Contains(got, "1700") || !strings.Contains(got, unknownSecret) {
 			t.Errorf("%s without CoA, and with a secret that needs quotes:\n%s", vendor, got)
+		}
+	}
+}
+
+// With its defaults, accel-ppp ends the sessions of a node that is down, and discards their addresses.
+func TestAccelPPPOutlivesANode(t *testing.T) {
+	c := NASContact{NAS: NAS{Vendor: "accel-ppp", Address: "192.0.2.1"}, Server: "192.0.2.10"}
+	got := c.settings("a-plain-secret")
+	for _, want := range []string{"\nacct-timeout=0\n", ",fail-timeout=15,max-fail=10\n", "\ngw-ip-address="} {
+		if !strings.Contains(got, want) {
+			t.Errorf("%q is not in\n%s", want, got)
 		}
 	}
 }

@@ -35,7 +35,7 @@ const (
 // PoolName names an address pool.
 type PoolName struct {
 	Region string `json:"region" minLength:"1"`
-	Name   string `json:"name" pattern:"^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$" patternDescription:"up to 64 letters, digits, dots, hyphens and underscores"`
+	Name   string `flag:",required" help:"the pool's {name}" json:"name" pattern:"^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$" patternDescription:"up to 64 letters, digits, dots, hyphens and underscores"`
 }
 
 func (n PoolName) ref() regionsettings.Ref {

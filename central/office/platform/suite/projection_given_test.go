@@ -57,4 +57,13 @@ func TestLookupCorrectsClocksAndFindsGivenNetworks(t *testing.T) {
 			t.Errorf("%s: %q, doubts %v, complete %v; want %q, %q", tc.name, got, out.Doubts, out.Complete, tc.want, tc.doubt)
 		}
 	}
+
+	c.Post("/v1/radius-access/north/proxy-routes", map[string]any{"name": "old", "unknown": true,
+		"servers": []map[string]string{{"auth": "127.0.9.9:1812", "secret": "a-shared-secret"}}}, nil)
+	if _, out := lookUp(c.Client, "10.0.0.1", march("10 11:01")); out.Complete || !slices.Contains(out.Doubts, cgnat.Proxied) {
+		t.Errorf("nobody, beside a home server: doubts %v, complete %v", out.Doubts, out.Complete)
+	}
+	if got, out := lookUp(c.Client, "10.0.0.1", march("10 10:01")); got != "north anna confirmed" || !out.Complete {
+		t.Errorf("a holder, beside a home server: %q, complete %v", got, out.Complete)
+	}
 }

@@ -37,16 +37,15 @@ func ParseRoute(text string) (netip.Prefix, bool) {
 // NetworksIn lists every address, prefix and routed block that lines of reply attributes can give a session.
 func NetworksIn(lines []string) (list []netip.Prefix) {
 	for _, line := range lines {
-		name, value, _ := strings.Cut(strings.ToLower(line), "=")
-		name, value = strings.Trim(name, " \t+:"), strings.Trim(value, " \t\",")
-		name = name[strings.LastIndexAny(name, " :")+1:] // without a condition
+		name, value := splitLine(line)
 		if name == "cisco-avpair" {
 			name, value, _ = strings.Cut(value, "=")
 			name, _, _ = strings.Cut(name, "#")
 		}
 		switch name {
 		case "framed-ip-address", "framed-ipv6-address", "framed-ipv6-prefix", "delegated-ipv6-prefix",
-			"framed-route", "framed-ipv6-route", "ip:route", "ipv6:route", "ipv6:prefix":
+			"framed-route", "framed-ipv6-route", "ip:route", "ipv6:route", "ipv6:prefix",
+			"huawei-framed-ipv6-address", "alc-ipv6-address":
 			p, ok := ParseRoute(value)
 			if ok && p.Addr().IsGlobalUnicast() && !slices.Contains(list, p) && !asksNAS(p) {
 				list = append(list, p)
@@ -54,6 +53,28 @@ func NetworksIn(lines []string) (list []netip.Prefix) {
 		}
 	}
 	return list
+}
+
+// longestSharedMask is the length up to which a Framed-IP-Netmask is taken to describe a network of many subscribers.
+const longestSharedMask = 24
+
+// MaskedBlock returns the block that a Framed-IP-Netmask among lines of reply attributes routes to a PPP line with an
+// address.
+func MaskedBlock(lines []string, address string) (netip.Prefix, bool) {
+	for _, line := range lines {
+		if name, mask := splitLine(line); name == "framed-ip-netmask" {
+			p, ok := ParseRoute(address + " " + mask)
+			return p, ok && p.Addr().Is4() && p.Bits() > longestSharedMask && !p.IsSingleIP()
+		}
+	}
+	return netip.Prefix{}, false
+}
+
+// splitLine returns the attribute and the value of a line, in lower case and without a condition.
+func splitLine(line string) (name, value string) {
+	name, value, _ = strings.Cut(strings.ToLower(line), "=")
+	name, value = strings.Trim(name, " \t+:"), strings.Trim(value, " \t\",")
+	return name[strings.LastIndexAny(name, " :")+1:], value
 }
 
 // asksNAS reports whether an address tells the NAS to choose one (RFC 2865 section 5.8).
