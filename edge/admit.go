@@ -16,6 +16,7 @@ import (
 	"meridian/internal/setting/alerting"
 	"meridian/internal/setting/fleet"
 	"meridian/internal/setting/grant"
+	"meridian/internal/setting/packetlog"
 	"meridian/internal/setting/reply"
 	"meridian/internal/setting/simtraffic"
 	"meridian/internal/takeover/shadow"
@@ -112,6 +113,8 @@ func (n *Node) answerCentre(q link.Query) []byte {
 		return n.answerPorts(q.Subject)
 	case feed.QueryLogins:
 		return n.answerLoginLog(q.Subject)
+	case packetlog.QueryKind:
+		return n.answerPackets(q.Subject)
 	case shadow.ProbeQuery:
 		return n.answerProbe(q.Subject)
 	case shadow.Query:

@@ -121,6 +121,8 @@ func (n *Node) watched() []watched {
 			Means: "This node cannot deliver its alarms to a receiver. It keeps trying."}, n.notifier.Problem},
 		{alarm.Definition{Name: "eap_crl_expiring", Severity: alarm.Warning,
 			Means: "This node's revocation list for EAP-TLS is missing, unreadable or about to expire. Without a current one, it refuses certificates."}, func() error { return n.aaa.CRLProblem() }},
+		{alarm.Definition{Name: "copies_lost", Severity: alarm.Warning, Hold: eventHold,
+			Means: "A server that gets copies of the accounting is down or too slow, and has missed some. Charging is not affected."}, n.copiesLost},
 		{alarm.Definition{Name: "cdr_errors", Severity: alarm.Warning,
 			Means: "Records of CDR files are not charged until someone corrects them or their file."}, n.importer.Problem},
 	}, n.flowAlarms()...)

@@ -97,7 +97,7 @@ func (n *Node) trends(w *earlyWatch, t alerting.AlarmThresholds, now time.Time) 
 	disk, _ := n.store.Disk()
 	if minute := now.Truncate(watch.SampleEach); !minute.Equal(w.sampled) {
 		w.sampled = minute
-		w.disk.Add(float64(disk.SizeBytes - disk.FreeBytes))
+		w.disk.Add(float64(disk.SizeBytes-disk.FreeBytes) - float64(n.record.Load().Stats().Bytes)) // the record gives way
 		w.memory.Add(float64(n.memory.Load()))
 		w.latency.Add(float64(n.meanLatency(w).Milliseconds()))
 	}

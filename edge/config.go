@@ -112,6 +112,9 @@ type Config struct {
 	// centre that is restored from a backup.
 	KeepAcknowledged      time.Duration
 	KeepAcknowledgedBytes int64
+	// KeepPackets and KeepPacketsBytes limit the record of RADIUS packets. 0 keeps none.
+	KeepPackets      time.Duration
+	KeepPacketsBytes int64
 	// HeadsEach is how often the node compares its heads with the other nodes', SignEach
 	// how much region time may pass until it signs one.
 	HeadsEach, SignEach time.Duration
@@ -155,6 +158,7 @@ func DefaultConfig() Config {
 		StaleAfter: 10 * time.Second, SnapshotEntries: 8192, RaftLog: raftnode.EngineWAL,
 		HeadsEach: time.Second, SignEach: 10 * time.Second, Disk: disk.DefaultConfig(),
 		ShutdownTimeout: 8 * time.Second, KeepAcknowledged: 72 * time.Hour, KeepAcknowledgedBytes: 4 << 30,
+		KeepPackets: 7 * 24 * time.Hour, KeepPacketsBytes: 2 << 30,
 	}
 }
 

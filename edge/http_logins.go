@@ -60,6 +60,9 @@ func (n *Node) answerLogins(filter []byte) ([]byte, error) {
 	if s.Probe != nil {
 		return json.Marshal(n.aaa.Probe(context.Background(), *s.Probe))
 	}
+	if s.Packets != nil {
+		return n.answerOwnPackets(*s.Packets)
+	}
 	if s.Proxied != nil {
 		return json.Marshal(n.ownProxied(*s.Proxied))
 	}

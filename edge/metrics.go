@@ -55,6 +55,7 @@ func describedMetrics() []metrics.Metric {
 		{Name: "effects_failed_total", Help: "CoA and Disconnect requests abandoned."},
 	}
 	list = append(list, radiusMetrics()...)
+	list = append(list, packetMetrics()...)
 	list = append(list, diameterMetrics()...)
 	list = append(list, raftMetrics()...)
 	list = append(list, linkMetrics()...)
@@ -93,6 +94,7 @@ func flag(b bool) float64 {
 func (n *Node) samples() []metrics.Sample {
 	a := &adder{}
 	n.radiusSamples(a)
+	n.packetSamples(a)
 	n.diameterSamples(a)
 	n.raftSamples(a)
 	n.linkSamples(a)

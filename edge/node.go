@@ -65,6 +65,7 @@ type Node struct {
 	gossip  *gossip.Gossip
 	radius  *radius.Server
 	aaa     *aaa.Handler
+	record  packetRecord
 	memory  atomic.Uint64 // live heap when it was last looked at, octets
 	effects *aaa.Effects
 	coa     *coa.Client
@@ -217,6 +218,7 @@ func (n *Node) openReplication() error {
 		return err
 	}
 	sc.Ring, sc.Logger, sc.Found = n.cfg.DataRing, n.logger, n.cfg.Start == Found
+	sc.Receipts = n.record.receipts(n.cfg)
 	if err := n.readLife(&sc); err != nil {
 		return err
 	}

@@ -30,6 +30,7 @@ func (n *Node) openRADIUS() error {
 	hc.Node, hc.StaleAfter, hc.RegionTime = n.cfg.Node, n.cfg.StaleAfter, n.regionTime.at
 	hc.CRLFile = cmp.Or(n.cfg.EAPCRLFile, filepath.Join(n.cfg.Dir, "eap.crl"))
 	hc.Sandbox = n.cfg.Sandbox != nil
+	hc.Record = n.openRecord()
 	var err error
 	if n.aaa, err = aaa.New(hc, n.store, opener{n.cfg.Ring}, n.logger); err != nil {
 		return err
@@ -74,6 +75,7 @@ func (n *Node) closeRADIUS() (err error) {
 		if n.aaa != nil {
 			err = errors.Join(err, n.aaa.Close())
 		}
+		n.record.Load().Close()
 	})
 	return err
 }

@@ -42,6 +42,7 @@ func (n *Node) routes() []route {
 		{"GET /v1/radius/settings", grant.NetworkRead, nil, n.getRADIUSSettings},
 		{"GET /v1/radius/test-login", grant.SessionsRead, personal, n.getTestLogin},
 		{"GET /v1/logins", grant.SessionsRead, personal, n.getLogins},
+		{"GET /v1/packets", grant.SessionsRead, personal, n.getPackets},
 		{"GET /v1/sessions", grant.SessionsRead, personal, n.getSessions},
 		{"GET /v1/uncharged", grant.SessionsRead, personal, n.getUncharged},
 		{"POST /v1/sessions/disconnect", grant.SessionsDisconnect, personal, n.postDisconnect},

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"meridian/internal/setting/packetlog"
 	"meridian/internal/takeover/shadow"
 )
 
@@ -34,6 +35,8 @@ type search struct {
 	Proxied *shadow.Cursor `json:"proxied,omitempty"`
 	// Probe asks it for a shadow.ProbeResult.
 	Probe *shadow.Probe `json:"probe,omitempty"`
+	// Packets asks it for a packetlog.Page.
+	Packets *packetlog.Query `json:"packets,omitempty"`
 }
 
 // readSearch reads the filter of a request, or responds with 400. Beside limit, it allows the named parameters only: a

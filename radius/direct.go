@@ -31,6 +31,8 @@ func Direct(h Handler, client *Client, acct bool, source netip.AddrPort, datagra
 		Code: packet.Code(), Identifier: packet.Identifier(), Authenticator: packet.Authenticator(), Attributes: packet.Attributes(),
 		Client: client, Source: source, Received: received, packet: packet, state: &clientState{},
 	}}
+	ex.note = &ex.ownNote
+	ex.observer, _ = h.(Observer)
 	if reason, err := ex.verify(); err != nil {
 		drop(reason)
 		return
@@ -51,6 +53,7 @@ func (ex *exchange) answerDirectly(code Code, attrs []byte) error {
 		ex.direct(Answer{Dropped: true, Reason: DropBadReply})
 		return fmt.Errorf("build %v: %w", code, err)
 	}
+	ex.observe(buf, false)
 	ex.direct(Answer{Packet: buf})
 	return nil
 }

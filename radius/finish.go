@@ -28,7 +28,11 @@ func (s *Server) discard(ex *exchange, reason DropReason, err error) {
 func (s *Server) abandon(ex *exchange, reason DropReason) {
 	s.dup.forget(ex.key(), ex.serial)
 	s.drop(ex.port, reason, ex.Source, nil)
-	s.report(ex.port, reason, ex.Source, ex.Client, ex.packet.raw)
+	if s.cfg.OnDrop != nil {
+		d := DroppedPacket(ex.packet, reason, ex.Source, ex.Client)
+		d.Accounting, d.Received, d.Note = ex.port.acct, ex.Received, ex.ownNote
+		s.cfg.OnDrop(d)
+	}
 	s.end(ex)
 }
 
@@ -52,7 +56,7 @@ func (s *Server) releaseExchange(ex *exchange) {
 	if cap(ex.buf) > keepBuffer {
 		ex.buf = nil
 	}
-	ex.Request = Request{}
+	ex.Request, ex.ownNote = Request{}, Note{}
 	ex.port = nil
 	s.exchanges.Put(ex)
 }

@@ -37,6 +37,7 @@ type Request struct {
 	secret []byte       // replies are made with it
 	proven bool         // the packet showed that secret is the client's
 	state  *clientState // what is remembered of the client
+	note   *Note
 }
 
 // Secret is the client's secret that the packet was made with; while a secret is being changed and an Access-Request proves neither, the one
@@ -127,6 +128,9 @@ type exchange struct {
 	serial uint64 // tells it from another request with its key
 	buf    []byte
 	direct func(Answer) // instead of a server; see Direct
+
+	observer Observer // nil if the handler is none
+	ownNote  Note
 }
 
 // keepBuffer is the largest buffer that a pooled exchange keeps, in octets.

@@ -95,7 +95,7 @@ func (s *Server) receive(p *port, m *ipv4.Message, now time.Time) *exchange {
 	ex.port, ex.class = p, kind
 	ex.Request = Request{
 		Code: packet.Code(), Identifier: packet.Identifier(), Authenticator: packet.Authenticator(), Attributes: packet.Attributes(),
-		Client: client, Source: source, Local: p.asked(m), Received: now, packet: packet,
+		Client: client, Source: source, Local: p.asked(m), Received: now, packet: packet, note: &ex.ownNote,
 	}
 	return ex
 }
@@ -174,6 +174,7 @@ func (s *Server) process(ex *exchange, now time.Time) {
 		s.discard(ex, DropInProgress, nil)
 	case isAnswered:
 		s.ended()
+		ex.observe(d.buf, true)
 		s.send(ex, d, &ex.port.resent)
 		s.releaseExchange(ex)
 	case isNew:
@@ -299,6 +300,7 @@ func (s *Server) reply(ex *exchange, code Code, attrs attr.List) error {
 		return ErrReplaced
 	}
 	ex.port.observe(now.Sub(ex.Received))
+	ex.observe(d.buf, false)
 	sent := s.send(ex, d, &ex.port.replies[code])
 	s.end(ex)
 	if !sent && s.closing.Load() {

@@ -54,7 +54,8 @@ func New(cfg Config, clients Clients, h Handler, log *slog.Logger) (*Server, err
 		answered: make(chan struct{}, 1), stop: make(chan struct{}), finished: make(chan struct{}),
 	}
 	s.states.limit = int64(cfg.MaxClients)
-	s.exchanges.New = func() any { return &exchange{server: s, buf: make([]byte, 0, 512)} }
+	observer, _ := h.(Observer)
+	s.exchanges.New = func() any { return &exchange{server: s, observer: observer, buf: make([]byte, 0, 512)} }
 	s.datagrams.New = func() any { return &datagram{buf: make([]byte, 0, 256)} }
 	return s, nil
 }

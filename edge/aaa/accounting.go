@@ -51,6 +51,7 @@ func (h *Handler) accounting(req *radius.Request, w *radius.Responder) {
 		a.EventTime = at.Add(received.Sub(req.Received)).Round(time.Second) // the NAS has the real date
 	}
 	c := h.report(req, &a, received)
+	h.noteReport(req, c)
 	h.counters.acctWaiting.Add(1)
 	h.proposeAccounting(req.Attributes, c, func(res command.Result, err error) {
 		h.counters.acctWaiting.Add(-1)

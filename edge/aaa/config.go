@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"time"
 
+	"meridian/edge/packets"
 	"meridian/radius"
 )
 
@@ -55,6 +56,9 @@ type Config struct {
 
 	// CRLFile has the revocation lists for EAP-TLS. It is read again whenever it changes.
 	CRLFile string
+
+	// Record keeps the packets; nil keeps none. Its Identify should be the Handler's.
+	Record *packets.Record
 }
 
 // DefaultConfig returns the documented defaults; Node is the caller's.

@@ -68,7 +68,7 @@ func (h *Handler) rejectInner(req *radius.Request, w *radius.Responder, reply *e
 	defer h.builders.Put(b)
 	eap.AppendMessage(b, reply.Message)
 	h.countersOf(req.Client).rejected.Add(1)
-	h.logins.refusals(why).add(keyOf(req.Attributes, req.Client, req.Source, c), h.logins.date(req.Received))
+	h.logins.answered(req, c)
 	h.sendReject(w, why, b)
 }
 
@@ -77,12 +77,8 @@ func (h *Handler) rejectInner(req *radius.Request, w *radius.Responder, reply *e
 func (h *Handler) noteAbandoned(req *radius.Request) func(user string, err error) {
 	key, at := keyOf(req.Attributes, req.Client, req.Source, nil), h.logins.date(req.Received)
 	return func(user string, err error) {
-		why, c := eapCause(err)
-		part := h.logins.refusals(why)
-		if c.result == LoginDropped {
-			part = &h.logins.drops
-		}
+		_, c := eapCause(err)
 		key.login, key.cause = cmp.Or(text([]byte(user)), key.login), c
-		part.add(key, at)
+		h.noteWithoutPacket(key, at)
 	}
 }

@@ -77,6 +77,7 @@ func (h *Handler) Start(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("start RADIUS handler: %w", err)
 	}
+	h.restoreLogins(ctx)
 	h.realms.start(ctx)
 	h.Refresh()
 	h.wait.Go(func() { h.watch(ctx) })

@@ -36,10 +36,12 @@ type LoginRecord struct {
 	CallingStation string    `json:"calling_station,omitempty"`
 	Accounting     bool      `json:"accounting,omitempty"` // the packet came to the accounting port
 	Node           string    `json:"node"`
+	Restored       bool      `json:"restored,omitempty"` // it is from before the node's last start
 }
 
-// loginLog keeps recent outcomes in memory. It has separate parts so that neither successful logins, nor guessed names,
-// nor a flood of packets push out the refusals of real subscribers. It holds no credentials.
+// loginLog sums up recent outcomes in memory, and is read from the packet record at a start. It has separate parts so
+// that neither successful logins, nor guessed names, nor a flood of packets push out the refusals of real subscribers.
+// It holds no credentials.
 type loginLog struct {
 	accepts, rejects, unknown, drops loginPart
 
@@ -48,10 +50,10 @@ type loginLog struct {
 
 // loginKey is what makes two requests repetitions of each other.
 type loginKey struct {
-	login, nas, station string
-	source              netip.Addr
-	accounting          bool
-	cause               *cause
+	login, nas, station  string
+	source               netip.Addr
+	accounting, restored bool
+	cause                *cause
 }
 
 type loginEntry struct {
@@ -124,20 +126,28 @@ func (l *loginLog) date(at time.Time) time.Time {
 	return at
 }
 
-func (l *loginLog) accepted(req *radius.Request) {
-	l.accepts.add(keyOf(req.Attributes, req.Client, req.Source, &causeAccepted), l.date(req.Received))
+func (l *loginLog) accepted(req *radius.Request) { l.answered(req, &causeAccepted) }
+
+func (l *loginLog) rejected(req *radius.Request, why Reject) { l.answered(req, causeOf(req, why)) }
+
+// answered adds a request that is about to get its reply, and notes its outcome for the record.
+func (l *loginLog) answered(req *radius.Request, c *cause) {
+	key, note := keyOf(req.Attributes, req.Client, req.Source, c), req.Note()
+	note.Login, note.Station, note.Outcome = key.login, key.station, c
+	l.add(key, l.date(req.Received))
 }
 
-func (l *loginLog) rejected(req *radius.Request, why Reject) {
-	l.refusals(why).add(keyOf(req.Attributes, req.Client, req.Source, causeOf(req, why)), l.date(req.Received))
-}
-
-// refusals returns the part that keeps a reason's rejections.
-func (l *loginLog) refusals(why Reject) *loginPart {
-	if why == RejectUnknown || why == RejectCardGuessing {
-		return &l.unknown
+func (l *loginLog) add(key loginKey, at time.Time) {
+	switch c := key.cause; {
+	case c.result == LoginAccepted:
+		l.accepts.add(key, at)
+	case c.result == LoginDropped:
+		l.drops.add(key, at)
+	case c.ofStranger():
+		l.unknown.add(key, at)
+	default:
+		l.rejects.add(key, at)
 	}
-	return &l.rejects
 }
 
 // garbledPassword reports whether User-Password decrypts to noise. An Access-Request without Message-Authenticator has
@@ -152,16 +162,22 @@ func garbledPassword(req *radius.Request) bool {
 	return err == nil && len(password) >= block-1 && !clean(password)
 }
 
-// NoteDrop records a packet that got no reply in the login log. It is meant for radius.Config.OnDrop.
+// NoteDrop records a packet that got no reply in the record and the login log. It is meant for radius.Config.OnDrop.
 func (h *Handler) NoteDrop(d radius.Dropped) {
 	c := &dropCauses[d.Reason]
+	if d.Reason == radius.DropInProgress {
+		c = &causeInProgress
+	}
 	if c.reason == "" {
 		return
 	}
-	h.countersOf(d.Client).dropped.Add(1)
-	key := keyOf(d.Attributes, d.Client, d.Source, c)
+	key, now := keyOf(d.Attributes, d.Client, d.Source, c), time.Now() //meridian:wallclock
 	key.accounting = d.Accounting
-	h.logins.drops.add(key, h.logins.date(time.Now())) //meridian:wallclock
+	h.recordDrop(&d, &key, now)
+	if c != &causeInProgress {
+		h.countersOf(d.Client).dropped.Add(1)
+		h.logins.add(key, h.logins.date(now))
+	}
 }
 
 // Logins returns up to limit records of this node's login log for which match is true, newest first.
@@ -178,6 +194,7 @@ func (h *Handler) Logins(match func(*LoginRecord) bool, limit int) []LoginRecord
 			At: time.Unix(0, e.last).UTC(), First: time.Unix(0, e.first).UTC(), Count: e.count,
 			Result: e.cause.result, Reason: e.cause.reason, Message: e.cause.message,
 			Login: e.login, NAS: e.nas, Source: e.source.String(), CallingStation: e.station, Accounting: e.accounting, Node: h.cfg.Node,
+			Restored: e.restored,
 		}
 		if match(&r) {
 			out = append(out, r)

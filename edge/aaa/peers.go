@@ -75,7 +75,6 @@ func (h *Handler) NotePeer(e PeerEvent) {
 		c.heard.Store(at)
 	}
 	key := loginKey{login: e.Login, nas: e.NAS, station: e.Station, source: e.Source, cause: &causeAccepted}
-	part := &h.logins.accepts
 	switch {
 	case e.Kind == PeerHeard:
 		return
@@ -84,11 +83,10 @@ func (h *Handler) NotePeer(e PeerEvent) {
 		return
 	case e.Kind != PeerLogin:
 		c.dropped.Add(1)
-		key.cause, part = &peerCauses[e.Kind], &h.logins.drops
+		key.cause = &peerCauses[e.Kind]
 	case e.Reason != command.ReasonNone:
 		c.rejected.Add(1)
-		why := rejectOf(e.Reason)
-		key.cause, part = &rejectCauses[why], h.logins.refusals(why)
+		key.cause = &rejectCauses[rejectOf(e.Reason)]
 		switch e.Reason {
 		case command.ReasonUnknown:
 			key.cause = &causeNoIdentity
@@ -99,5 +97,5 @@ func (h *Handler) NotePeer(e PeerEvent) {
 	default:
 		c.logins.Add(1)
 	}
-	part.add(key, h.logins.date(now))
+	h.noteWithoutPacket(key, h.logins.date(now))
 }

@@ -33,6 +33,7 @@ type realms struct {
 	clientCAs    *settings.Cache[realm.ClientCA]
 	clients      *settings.Cache[realm.Client]
 	routes       *settings.Cache[realm.Route]
+	copies       *settings.Cache[realm.Copy]
 
 	settingFaults, eapFaults, proxyFaults, radsecFaults limiter
 
@@ -53,6 +54,7 @@ type realmSnapshot struct {
 	routes          map[string]*route // by name
 	byRealm, byNAS  map[string]*route
 	unknown         *route // for logins that are neither here nor in a realm
+	copies          []*copyTarget
 }
 
 // route is a realm.Route at work.
@@ -68,6 +70,7 @@ func newRealms(h *Handler, opener Opener) (*realms, error) {
 		h: h, opener: opener, eap: server, crl: eap.NewCRLFile(h.cfg.CRLFile), clientCAs: settings.NewCache[realm.ClientCA](realm.KindClientCA),
 		certificates: settings.NewCache[realm.Certificate](realm.KindCertificate), options: settings.NewCache[realm.TLSOptions](realm.KindOptions),
 		clients: settings.NewCache[realm.Client](realm.KindClient), routes: settings.NewCache[realm.Route](realm.KindRoute),
+		copies: settings.NewCache[realm.Copy](realm.KindCopy),
 	}
 	for _, l := range []*limiter{&r.settingFaults, &r.eapFaults, &r.proxyFaults, &r.radsecFaults} {
 		l.every = h.cfg.LogEvery
@@ -88,6 +91,9 @@ func (r *realms) close() {
 	defer r.mu.Unlock()
 	r.stopRadSec()
 	r.eap.Close()
+	for _, to := range r.snap.Load().copies {
+		to.copier.Close()
+	}
 }
 
 // refresh makes a new snapshot if a setting has changed, or the last one had a fault.
@@ -102,6 +108,7 @@ func (r *realms) refresh() {
 		for _, c := range [...]bool{r.certificates.Refresh(s), r.options.Refresh(s), r.clientCAs.Refresh(s), r.clients.Refresh(s), r.routes.Refresh(s)} {
 			changed = changed || c
 		}
+		changed = r.copies.Refresh(s) || changed
 	})
 	if !changed {
 		return
@@ -116,7 +123,7 @@ func (r *realms) refresh() {
 			next.nasByPin[pin.Fingerprint] = nas
 		}
 	}
-	err := errors.Join(r.openCertificate(next), r.openEAP(next, options), r.openRoutes(next))
+	err := errors.Join(r.openCertificate(next), r.openEAP(next, options), r.openRoutes(next), r.openCopies(next))
 	r.snap.Store(next)
 	if next.certificate == nil {
 		options.RadSecPort = 0

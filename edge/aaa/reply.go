@@ -28,8 +28,9 @@ func (h *Handler) accept(req *radius.Request, w *radius.Responder, v *candidate,
 		return
 	}
 	h.counters.accepts.Add(1)
+	req.Note().Subscription = v.found.Subscription
 	if v.walled != nil {
-		h.logins.accepts.add(keyOf(req.Attributes, req.Client, req.Source, &causeGarden), h.logins.date(req.Received))
+		h.logins.answered(req, &causeGarden)
 	} else {
 		h.logins.accepted(req)
 	}

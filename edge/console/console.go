@@ -79,6 +79,7 @@ func Pages() []Page {
 		{"GET " + home + "pools", grant.NetworkRead, web.Mark("Address pools"), poolsPage},
 		{"GET " + home + "sessions", grant.SessionsRead, web.Mark("Sessions"), sessionsPage},
 		{"GET " + home + "logins", grant.SessionsRead, web.Mark("Login log"), loginsPage},
+		{"GET " + packetsPath, grant.SessionsRead, "", packetsPage},
 		{"GET " + home + "sessions/end", grant.SessionsDisconnect, "", endPage},
 		{"POST " + home + "sessions/end", grant.SessionsDisconnect, "", endPage},
 		{"GET " + creditPath, grant.RegionsHelp, "", creditPage},

@@ -101,7 +101,11 @@ func (r *request) sessionColumns() []web.Column[openSession] {
 			}
 			return nas
 		}},
-		{Title: web.T(ctx, "Started"), Cell: func(s openSession) web.Cell { return web.TimeCell(ctx, s.Since) }},
+		{Title: web.T(ctx, "Started"), Cell: func(s openSession) web.Cell {
+			c := web.TimeCell(ctx, s.Since)
+			c.Href = web.URL(packetsPath, "nas", s.NAS, "id", s.ID, "since", s.Since.Format(time.RFC3339))
+			return c
+		}},
 		{Title: web.T(ctx, "Last update"), Cell: func(s openSession) web.Cell { return web.Text(web.Ago(ctx, s.Seen)) }},
 		{Title: web.T(ctx, "Download"), Numeric: true, Cell: func(s openSession) web.Cell { return web.Text(web.Bytes(ctx, s.Out)) }},
 		{Title: web.T(ctx, "Upload"), Numeric: true, Cell: func(s openSession) web.Cell { return web.Text(web.Bytes(ctx, s.In)) }},

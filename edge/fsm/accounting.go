@@ -149,6 +149,7 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 	s.noteSpeeds(sess, c)
 	before, owed, cuts := sess.Meter, sess.OverrunTotal, sess.Cuts
 	d := s.advanceSession(sess, c, r)
+	s.receipt.counted(sess, d)
 	sess.Seen = max(sess.Seen, s.seconds())
 	if s.takesAddress(sess.FramedIP, c) {
 		fill(&sess.FramedIP, c.FramedIP)

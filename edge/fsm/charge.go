@@ -228,6 +228,7 @@ func (s *State) cut(sess *Session) {
 	e.Kind, e.Usage, e.Detail = journal.KindUsage, u, s.adjusts(sess)
 	if sess.Subscription == "" || sess.Offering == "" {
 		e.Kind, e.Detail = journal.KindQuarantine, s.unrated(sess)
+		s.receipt.cutUnrated(sess, e.Detail)
 	}
 	e.Quantity, e.Ref = sess.sold(), sess.ref()
 	s.emit(e)
@@ -300,6 +301,7 @@ func (s *State) quarantine(c *command.Accounting, why string) {
 	if c.Details.InGarden {
 		why = journal.DetailGarden
 	}
+	s.receipt.uncharged(why)
 	r := session.Report{Event: c.Event, Seconds: c.Seconds}
 	e := journal.Entry{
 		Kind: journal.KindQuarantine, Detail: why, Ref: s.quarantineRef(c),

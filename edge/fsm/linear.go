@@ -33,6 +33,7 @@ func (s *State) payLinear(sess *Session, sub *Subscription, o *version, u rating
 	addSlice(&sess.Slices, rating.Slice{Rule: o.linear.Rule, Quantity: u.Quantity, Amount: cost})
 	if cost > 0 {
 		s.pay(sess, b, int64(cost))
+		s.receipt.paid(sess, b, int64(cost))
 	}
 	return true
 }

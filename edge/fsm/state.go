@@ -226,6 +226,7 @@ type State struct {
 	exempted int64 // scratch of payExempt
 	capped   int64 // scratch from exempt to the entries of its bill
 	out      []verify.RawEntry
+	receipt  *Receipt // scratch of ApplyWithReceipt
 	frozen   []*Frozen
 }
 

@@ -235,6 +235,7 @@ func (s *State) usePart(sess *Session, sub *Subscription, o *version, i int, u r
 		}
 	}
 	s.settleUse(sess, o, o.meters[i], r)
+	s.receipt.owed(sess, o, int64(r.Overrun))
 	if r.Overrun > 0 {
 		s.overrun(sess, o, o.meters[i], r.Unpaid, r.Overrun)
 	}
@@ -246,6 +247,7 @@ func (s *State) settleUse(sess *Session, o *version, component int, r *charging.
 	s.giveBack(sess, o, component, r)
 	for _, x := range r.Payments {
 		b := s.bucket(x.Bucket)
+		s.receipt.paid(sess, b, x.Amount)
 		if n := x.Amount - sess.rated.spend(b, x.Amount); n > 0 {
 			s.pay(sess, b, n)
 		}

@@ -206,6 +206,7 @@ func (s *State) late(t tombstone, c *command.Accounting, r session.Report) comma
 	sess.Account, sess.Subscription = s.ownerOfRecord(c)
 	d, refused := s.countBytes(sess, &m, &counterResets{}, c.NAS, r, counter.Arrival{Alone: true})
 	s.refuse(sess, m, refused)
+	s.receipt.late(start, d)
 	t.setHour(max(t.hour(), s.forgottenAfter(m.Event)))
 	if !t.count(m) {
 		s.quarantine(c, "the session was closed, and its counters are beyond what is remembered of one")

@@ -39,6 +39,8 @@ type adapter struct {
 	unread         unread
 	entries        entryReader   // raft applies from one goroutine
 	level          atomic.Uint64 // of the state
+	receipts       Receipts
+	receipt        fsm.Receipt // scratch
 
 	mu      sync.RWMutex
 	state   *fsm.State
@@ -191,6 +193,8 @@ func (a *adapter) applyEntry(index uint64, commands []command.Command) ([]comman
 			turn := a.state.StateTurn()
 			out[i] = a.state.Apply(c)
 			err = a.head(index, a.state.StateTurn() != turn)
+		case *command.Accounting:
+			out[i] = a.applyAccounting(c)
 		default:
 			out[i] = a.state.Apply(c)
 		}

@@ -54,6 +54,8 @@ type Config struct {
 	// Lending lets them ask for entries, of a store that cannot open yet because its own
 	// disk has lost some; end takes that back. nil: nobody can ask.
 	Lending func(lend func(forward.EntriesQuery) ([][]byte, error)) (end func(), err error)
+	// Receipts may be nil.
+	Receipts Receipts
 	// levelOf is command.LevelOf, unless a test makes it another version's.
 	levelOf func(command.Command) uint64
 
@@ -268,7 +270,7 @@ func (s *Store) openReplica() (*replica, error) {
 	}
 	seg.retain = s.cfg.Retention
 	a := &adapter{node: s.cfg.Raft.NodeID, dir: s.cfg.Raft.Dir, retained: s.cfg.Raft.SnapshotsRetained, levels: levels{s.cfg.First, s.cfg.Level}, segments: seg, state: fsm.New(), changed: s.changed, heads: &s.heads, writing: &s.writing, hurt: s.hurt, spawn: s.wg.Go}
-	a.written = s.uncharged.note
+	a.written, a.receipts = s.uncharged.note, s.cfg.Receipts
 	a.snapshotFailed = func(err error) {
 		s.snapshotsFailed.Add(1)
 		s.cfg.Logger.Error("a snapshot was not written", "error", a.noted(err))

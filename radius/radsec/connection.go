@@ -138,7 +138,7 @@ func (c *connection) handle(packet radius.Packet) {
 	done := func(a radius.Answer) {
 		if a.Dropped {
 			c.dropped.Add(1)
-			c.cfg.OnDrop(radius.Dropped{Reason: a.Reason, Accounting: acct, Source: c.from, Client: client, Attributes: packet.Attributes()})
+			c.cfg.OnDrop(radius.DroppedPacket(packet, a.Reason, c.from, client))
 			if slices.Contains([]radius.DropReason{radius.DropAuthenticator, radius.DropMA, radius.DropMAMultiple}, a.Reason) {
 				c.hangUp() // RFC 6613 §2.6.4
 			}

@@ -26,7 +26,7 @@ import (
 // Config says what to measure and how.
 type Config struct {
 	Name       string
-	Part       string // of region: one of RegionParts, empty: all
+	Part       string // of region: one of RegionParts; of peer: outsidePart; empty: all
 	Network    string // first two octets of the processes' addresses
 	Runs       int    // at least 3
 	RunSeconds int
@@ -112,8 +112,10 @@ func Run(ctx context.Context, cfg Config) (err error) {
 	if !ok {
 		return exitcode.Misuse("bench %q is not known: use one of %s", cfg.Name, strings.Join(Names(), ", "))
 	}
-	if cfg.Part != "" && (cfg.Name != "region" || !slices.Contains(RegionParts(), cfg.Part)) {
-		return exitcode.Misuse("--part %q of bench %s is not known: region has %s", cfg.Part, cfg.Name, strings.Join(RegionParts(), ", "))
+	parts := map[string][]string{"region": RegionParts(), "peer": {outsidePart}}
+	if cfg.Part != "" && !slices.Contains(parts[cfg.Name], cfg.Part) {
+		return exitcode.Misuse("--part %q of bench %s is not known: region has %s, and peer has %s",
+			cfg.Part, cfg.Name, strings.Join(RegionParts(), ", "), outsidePart)
 	}
 	if cfg.Dir != "" && cfg.Name != "scale" {
 		return exitcode.Misuse("--dir is for bench scale only: leave it out")

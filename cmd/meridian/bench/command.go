@@ -45,7 +45,7 @@ func Command() *cobra.Command {
 	f := cmd.Flags()
 	f.BoolVar(&cfg.JSON, "json", false, "print one JSON object per line")
 	f.BoolVar(&cfg.Benchstat, "benchstat", false, "print one line per run, in the format of go test -bench")
-	f.StringVar(&cfg.Part, "part", "", "region: measure only this `part`: "+strings.Join(RegionParts(), ", "))
+	f.StringVar(&cfg.Part, "part", "", "region: measure only this `part`: "+strings.Join(RegionParts(), ", ")+"; peer: "+outsidePart)
 	f.IntVar(&cfg.Runs, "runs", cfg.Runs, "runs per figure, at least 3; sandbox makes one unless this is given")
 	f.IntVar(&cfg.RunSeconds, "run-seconds", cfg.RunSeconds, "length of one run in seconds")
 	f.IntVar(&cfg.Subscribers, "subscribers", cfg.Subscribers, "region, seed and flows: subscribers in the measured region; flows takes at most 100000")

@@ -44,7 +44,7 @@ type freeRADIUS struct {
 }
 
 func checkFreeRADIUS() error {
-	for _, path := range []string{freeRADIUSProgram, freeRADIUSDriver, freeRADIUSQueries} {
+	for _, path := range []string{freeRADIUSProgram, freeRADIUSDriver, freeRADIUSQueries, radclient} {
 		if _, err := os.Stat(path); err != nil {
 			return exitcode.Missing("%w: run make bench-peer as root, which installs Debian's freeradius and freeradius-postgresql", err)
 		}

@@ -35,6 +35,9 @@ func peerBench(ctx context.Context, cfg Config) ([]Result, error) {
 		if err := c.setUp(ctx, dir); err != nil {
 			return nil, err
 		}
+		if err := c.outside(ctx, dir); err != nil || cfg.Part == outsidePart {
+			return c.results, err
+		}
 		return c.run(ctx)
 	})(ctx, cfg)
 }
@@ -53,7 +56,10 @@ type sides [2]*region
 var sideNames = [2]string{"meridian", "freeradius"}
 
 func (c *contest) setUp(ctx context.Context, dir string) error {
-	const subscribers = benchSubscribers + stormSubscribers
+	subscribers := benchSubscribers + stormSubscribers
+	if c.cfg.Part == outsidePart {
+		subscribers = provisionStep
+	}
 	if err := c.plant.StartNodes(); err != nil {
 		return err
 	}

@@ -67,6 +67,9 @@ type Edge struct {
 	KeepAcknowledged    time.Duration `yaml:"keep_acknowledged" doc:"how long the node keeps ledger entries that the centre has acknowledged, to resend them if the centre is restored from a backup; 0 keeps none" min:"0s" max:"8760h"`
 	KeepAcknowledgedMiB int64         `yaml:"keep_acknowledged_mib" doc:"disk space in MiB for those entries; the oldest go first, and all go when the disk is low" min:"0" max:"10_000_000"`
 
+	KeepPackets    time.Duration `yaml:"keep_packets" doc:"how long the node keeps RADIUS requests and its replies, without their secrets; 0 keeps none, and the login log then ends with a restart" min:"0s" max:"2160h"`
+	KeepPacketsMiB int64         `yaml:"keep_packets_mib" doc:"disk space in MiB for those packets; the oldest go first, and all go before the disk is low" min:"0" max:"65_536"`
+
 	HoldLevel uint64 `yaml:"hold_level" doc:"feature level above which the region rises only by meridian ctl region raise-level; 1 to 8 count as 9; 0 lets it rise with its last upgraded node" min:"0" max:"1000"`
 
 	Flows string `yaml:"flows" doc:"listen address for NetFlow and IPFIX, opened while the region has an exporter; empty means the address of radius_acct with its port plus 242, so 2055 beside 1813" is:"address:port"`
@@ -128,6 +131,7 @@ func DefaultEdge() Edge {
 		Dir: "data", TickEach: d.TickEach, IsolatedAfter: d.IsolatedAfter, StaleAfter: d.StaleAfter,
 		SnapshotEntries: d.SnapshotEntries, RaftLog: string(d.RaftLog), ShutdownTimeout: d.ShutdownTimeout, Log: defaultLog(),
 		KeepAcknowledged: d.KeepAcknowledged, KeepAcknowledgedMiB: d.KeepAcknowledgedBytes >> 20,
+		KeepPackets: d.KeepPackets, KeepPacketsMiB: d.KeepPacketsBytes >> 20,
 		DataRingKMS: KMS{Timeout: kms.DefaultTimeout}, RingKMS: KMS{Timeout: kms.DefaultTimeout},
 		Disk: Disk{LowMiB: d.Disk.LowBytes >> 20, ReserveMiB: d.Disk.ReserveBytes >> 20, StallAfter: d.Disk.StallAfter},
 		Policy: Policy{
@@ -185,6 +189,7 @@ func LoadEdge(path string, environ []string) (edge.Config, logging.Config, error
 	cfg.LinkRate, cfg.HoldLevel = s.LinkRate, s.HoldLevel
 	cfg.SnapshotEntries, cfg.ShutdownTimeout = s.SnapshotEntries, s.ShutdownTimeout
 	cfg.KeepAcknowledged, cfg.KeepAcknowledgedBytes = s.KeepAcknowledged, s.KeepAcknowledgedMiB<<20
+	cfg.KeepPackets, cfg.KeepPacketsBytes = s.KeepPackets, s.KeepPacketsMiB<<20
 	if cfg.RaftLog = raftnode.Engine(s.RaftLog); !cfg.RaftLog.Valid() {
 		l.fault("raft_log", "write wal or boltdb")
 	}

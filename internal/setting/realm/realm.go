@@ -17,6 +17,7 @@ const (
 	KindClientCA    feed.SettingKind = "radius-client-ca"   // a ClientCA under the key Single
 	KindClient      feed.SettingKind = "radsec-client"      // a Client under the id of its NAS
 	KindRoute       feed.SettingKind = "radius-proxy"       // a Route under its name
+	KindCopy        feed.SettingKind = "radius-copy"        // a Copy under its name
 
 	// Single is the key of a setting of which a region has one.
 	Single = "region"
@@ -119,3 +120,14 @@ type Server struct {
 
 // SecretAAD is the associated data of a route's secrets.
 func SecretAAD(route string) string { return "radius-proxy/" + route }
+
+// Copy sends a copy of the acknowledged accounting to another RADIUS server.
+type Copy struct {
+	Region  string   `json:"region"` // names the sender in Proxy-State
+	Address string   `json:"address"`
+	Secret  []byte   `json:"secret"`        // sealed with CopyAAD
+	NAS     []string `json:"nas,omitempty"` // empty: all
+}
+
+// CopyAAD is the associated data of a Copy's secret.
+func CopyAAD(name string) string { return "radius-copy/" + name }

@@ -13,7 +13,7 @@ var layers = map[string][]string{
 	"internal": {"pure", "process", "format", "send", "setting", "web", "trial", "takeover", "testkit"},
 	"edge": {
 		"session", "balance", "command", "activity", "watch", "console", "fsm", "settings", "store",
-		"heads", "uplink", "mediation", "aaa", "internal",
+		"heads", "uplink", "mediation", "packets", "aaa", "internal",
 	},
 	"central": {"base", "core", "database", "api", "peers", "office", "upgrade"},
 	officeDir: {

@@ -89,10 +89,10 @@ function busy(part) {
 }
 
 function replace(part, fresh) {
-  const open = all("details", part).map((details) => details.open);
+  const open = new Map(all("details", part).map((details, i) => [details.id || i, details.open]));
   const scrolled = all(".scroll", part).map((table) => table.scrollLeft);
   part.replaceChildren(...fresh.childNodes);
-  all("details", part).forEach((details, i) => (details.open = open[i] ?? false));
+  all("details", part).forEach((details, i) => (details.open = open.get(details.id || i) ?? false));
   all(".scroll", part).forEach((table, i) => (table.scrollLeft = scrolled[i] ?? 0));
 }
 

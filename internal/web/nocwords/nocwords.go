@@ -111,6 +111,7 @@ var reasons = map[string]string{
 	"bad_reply":                web.Mark("The reply could not be built"),
 	"stale":                    web.Mark("The node has no leader or is catching up"),
 	"unavailable":              web.Mark("The region is unavailable"),
+	"retransmission":           web.Mark("The NAS repeated a request in progress"),
 	"overload":                 web.Mark("The node is overloaded"),
 }
 
@@ -147,6 +148,7 @@ var alarms = map[string]string{
 	"latency_rising":           web.Mark("RADIUS replies are slowing down"),
 	"alarms_undelivered":       web.Mark("Alarms are not delivered"),
 	"eap_crl_expiring":         web.Mark("The EAP-TLS revocation list needs renewal"),
+	"copies_lost":              web.Mark("Copies of accounting are lost"),
 	"cdr_errors":               web.Mark("CDR records are not charged"),
 	"flows_lost":               web.Mark("Flows are being lost"),
 	"flows_misdated":           web.Mark("An exporter's clock is wrong"),

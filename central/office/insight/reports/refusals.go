@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -31,6 +32,7 @@ func (s *Service) SampleRefusals(ctx context.Context) error {
 		var log live.LoginAttempts
 		_, err := s.env.API.Do(ctx, reader, api.Local{Method: http.MethodGet,
 			Target: web.URL("/v1/network/logins", "region", region, "refused", "true", "limit", "1000")}, &log)
+		log.Items = slices.DeleteFunc(log.Items, func(l live.LoginAttempt) bool { return l.Restored }) // counted before the restart
 		if err == nil && len(log.Items) > 0 {
 			err = s.env.DB.Do(ctx, "reports.refusals", func(ctx context.Context, tx store.Tx) error { return s.storeRefusals(ctx, tx, region, log.Items) })
 		}

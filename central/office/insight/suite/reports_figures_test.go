@@ -138,6 +138,7 @@ func (w *reportsWorld) lose(when, nas string) {
 func (w *reportsWorld) refuse(when string, count uint64) {
 	log := must(json.Marshal(body{"logins": []live.LoginAttempt{
 		{Node: "n1", NAS: "nas-1", Login: "bob", Reason: "password", First: at("02-03"), At: at(when), Count: count},
+		{Node: "n1", NAS: "nas-1", Login: "bob", Reason: "password", First: at("02-02"), At: at("02-03"), Count: 9, Restored: true},
 		{Node: "n1", NAS: "nas-1", Login: "no\x00body", Reason: "unknown", First: at("02-03"), At: at("02-03"), Count: 2}}}))
 	w.Exec(`INSERT INTO region_contacts (region, heard_at, node, backlog) VALUES ('north', '2200-01-01', 'n1', 0) ON CONFLICT (region) DO NOTHING`)
 	w.Await("the refusals are stored", func() bool {

@@ -75,7 +75,7 @@ func Ask[T any](ctx context.Context, env *feature.Env, user access.Principal, re
 // askAll asks the regions at the same time, and passes each response to use, in the regions' order.
 // Regions that have never connected, or are closed, leave no gap.
 func askAll[T any](
-	ctx context.Context, link asker, states []RegionState, kind string, search feed.NetworkSearch,
+	ctx context.Context, link asker, states []RegionState, kind string, search any,
 	use func(region string, response T),
 ) ([]Gap, error) {
 	subject, err := json.Marshal(search)
@@ -219,6 +219,7 @@ type LoginAttempt struct {
 	Message        string    `doc:"The reason in English." json:"message,omitempty"`
 	NAS            string    `doc:"Absent if the source address is not registered." json:"nas,omitempty"`
 	Source         string    `doc:"The address that the request came from." json:"source"`
+	Restored       bool      `doc:"It is from before its node's last start, and may sum up the requests differently than it did then." json:"restored,omitempty"`
 }
 
 // LoginAttempts is the newest lines of the login log. It has no further pages, because its lines keep moving.

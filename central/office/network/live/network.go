@@ -25,6 +25,7 @@ func Register(env *feature.Env) {
 	s.routes()
 	s.diameterRoutes()
 	s.nameRoutes()
+	s.packetRoutes()
 	s.healthRoutes()
 	s.addressListRoutes()
 	s.endedAddressRoutes()
@@ -67,7 +68,7 @@ func (s service) routes() {
 		Description: "The regions are asked now. Those that cannot respond are named in gaps.",
 		Permission:  access.SessionsRead, Scope: api.Filtered, Refs: api.Refs{"region": api.RegionRef}}, s.listSessions)
 	api.Get(s.API, api.Op{Path: "/v1/network/logins", ID: "list-logins", Summary: "Search the login log", Tag: tag,
-		Description: "The regions are asked now. Their nodes keep recent logins in memory only.",
+		Description: "The regions are asked now. Their nodes keep only recent logins.",
 		Permission:  access.SessionsRead, Scope: api.Filtered, Refs: api.Refs{"region": api.RegionRef}}, s.listLogins)
 	api.Get(s.API, api.Op{Path: "/v1/network/nas/{id}", ID: "get-nas-contact", Summary: "Get the RADIUS address for a NAS, and its last packet", Tag: tag,
 		Description: "Its region is asked now.",

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"meridian/central/api"
 	"meridian/central/base/fault"
@@ -67,7 +68,13 @@ func sessionColumns(r *console.Request) []web.Column[OpenSession] {
 		{Title: web.T(r, "Device"), Hide: !personal, Cell: func(s OpenSession) web.Cell { return web.ID(s.CallingStation) }},
 		{Title: web.T(r, "Region"), Cell: func(s OpenSession) web.Cell { return web.ID(s.Region) }},
 		{Title: "NAS", Cell: func(s OpenSession) web.Cell { return web.ID(s.NAS) }},
-		{Title: web.T(r, "Started"), Cell: func(s OpenSession) web.Cell { return web.TimeCell(r, s.Since) }},
+		{Title: web.T(r, "Started"), Cell: func(s OpenSession) web.Cell {
+			c := web.TimeCell(r, s.Since)
+			if personal {
+				c.Href = web.URL(packetsPath, "region", s.Region, "nas", s.NAS, "id", s.ID, "since", s.Since.Format(time.RFC3339))
+			}
+			return c
+		}},
 		{Title: web.T(r, "Last update"), Cell: func(s OpenSession) web.Cell {
 			c := web.TimeCell(r, s.Seen)
 			c.Text = web.Ago(r, s.Seen)
@@ -140,6 +147,9 @@ func loginsPage(r *console.Request) error {
 	var found LoginAttempts
 	return console.List[LoginAttempt]{
 		Title: web.T(r, "Login log"), Live: refresh, NoExport: true, Lead: loginsLead(&found),
+		Actions: []web.Action{{
+			Label: web.T(r, "Follow a login"), Href: web.URL(packetsPath, "q", r.Query("q")), Hide: !r.Can(access.PersonalRead),
+		}},
 		Filters: append(filters, web.Field{Name: "refused", Label: web.T(r, "Only refusals"), Type: "checkbox"}),
 		Empty:   web.T(r, "No login has reached the regions. Check the RADIUS settings of the NAS."),
 		Fetch: func(query url.Values) (api.List[LoginAttempt], error) {

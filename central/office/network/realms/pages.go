@@ -30,6 +30,8 @@ func (s *service) pages() {
 	p.Form(pagePath+"/{region}/client", access.RadiusConfigure, ofRegion(clientPage))
 	p.Form(pagePath+"/{region}/route", access.RadiusConfigure, ofRegion(routePage))
 	p.Form(pagePath+"/{region}/remove-route", access.RadiusConfigure, ofRegion(removeRoutePage))
+	p.Form(pagePath+"/{region}/copy", access.RadiusConfigure, ofRegion(copyPage))
+	p.Form(pagePath+"/{region}/remove-copy", access.RadiusConfigure, ofRegion(removeCopyPage))
 }
 
 // ofRegion gives a page the settings of the region in its address.
@@ -163,5 +165,6 @@ func removeRoutePage(r *console.Request, a RadiusAccess) error {
 		return r.Redirect(back, web.T(r, "The route is removed."))
 	}
 	title := web.T(r, "Remove the route {name}", r.Query("name"))
-	return r.Render(title, removeView(title, a.Region, r.Form))
+	effect := web.T(r, "Its logins will be refused. Accounting of its open sessions will no longer reach the home servers, and is not charged here.")
+	return r.Render(title, removeView(title, a.Region, effect, r.Form))
 }

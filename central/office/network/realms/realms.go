@@ -30,6 +30,7 @@ type RadiusAccess struct {
 	Options     realm.TLSOptions   `json:"options"`
 	Clients     []RadSecClient     `json:"radsec_clients" nullable:"false"`
 	Routes      []ProxyRoute       `json:"proxy_routes" nullable:"false"`
+	Copies      []AccountingCopy   `json:"accounting_copies" nullable:"false"`
 }
 
 // ServerCertificate describes what the region's nodes show to EAP peers and RadSec clients.
@@ -63,6 +64,9 @@ func Register(env *feature.Env) {
 		}
 		return secrets
 	})
+	regionsettings.HasSecrets(env, realm.KindCopy, func(name string, c *realm.Copy) []regionsettings.Secret {
+		return []regionsettings.Secret{{Sealed: &c.Secret, AAD: realm.CopyAAD(name)}}
+	})
 	op := func(path, id, summary string) api.Op {
 		return api.Op{Path: Path + "/{region}" + path, ID: id, Summary: summary, Tag: "Network",
 			Permission: access.RadiusConfigure, Scope: api.ByRef, Refs: api.Refs{"region": api.RegionRef}}
@@ -79,6 +83,8 @@ func Register(env *feature.Env) {
 	api.Post(env.API, op("/radsec-clients", "set-radsec-client", "Set the certificates by which a NAS is known over RadSec"), write(s, s.setClient))
 	api.Post(env.API, op("/proxy-routes", "set-proxy-route", "Create or replace a proxy route"), write(s, s.setRoute))
 	api.Post(env.API, op("/proxy-routes/remove", "remove-proxy-route", "Remove a proxy route"), write(s, s.removeRoute))
+	api.Post(env.API, op("/accounting-copies", "set-accounting-copy", "Copy the accounting to another RADIUS server"), write(s, s.setCopy))
+	api.Post(env.API, op("/accounting-copies/remove", "remove-accounting-copy", "Stop copying the accounting to a server"), write(s, s.removeCopy))
 	s.pages()
 	s.watchCertificates()
 }
@@ -154,6 +160,9 @@ func (s *service) read(ctx context.Context, tx store.Tx, region string) (RadiusA
 		if c.Region == region {
 			out.Clients = append(out.Clients, RadSecClient{c.Key, c.Value.Certificates})
 		}
+	}
+	if out.Copies, err = readCopies(ctx, tx, region); err != nil {
+		return out, err
 	}
 	routes, err := regionsettings.List[realm.Route](ctx, tx, realm.KindRoute)
 	for _, r := range routes {

@@ -64,10 +64,13 @@ func TestRealmSettings(t *testing.T) {
 	submit("/route", "name", "old", "realms", "@Branch.example", "unknown", "true", "servers",
 		"192.0.2.9\n192.0.2.10:1645 192.0.2.11:1646", "secret", "home-secret")
 	submit("/route", "name", "old", "realms", "branch.example", "unknown", "true", "servers", "192.0.2.9")
+	submit("/copy", "name", "dpi", "address", "192.0.2.20", "secret", "home-secret")
+	submit("/copy", "name", "dpi", "address", "192.0.2.20", "nas", "one")
 	for path, wants := range map[string][]string{
 		radiusPage: {"script", "TTLS, EAP-TLS, EAP-MSCHAPv2", "Devices CA",
-			"Revocation is not checked", "TCP 2083", "branch.example", "192.0.2.9:1812 192.0.2.9:1813"},
+			"Revocation is not checked", "TCP 2083", "branch.example", "192.0.2.9:1812 192.0.2.9:1813", "192.0.2.20:1813"},
 		radiusPage + "/client-ca":      {"BEGIN CERTIFICATE"},
+		radiusPage + "/copy?name=dpi":  {"Only these NAS"},
 		"/console/radius-access":       {"south", "TCP 2083"},
 		radiusPage + "/route?name=old": {"192.0.2.9:1813"},
 	} {
@@ -94,6 +97,9 @@ func TestRealmSettings(t *testing.T) {
 		{"/certificate/generate", "server_name", `{"server_name":"no name"}`},
 		{"/radsec-clients", "certificates", realms.RadSecClientChange{NAS: "two", Certificates: cert}},
 		{"/radsec-clients", "nas", realms.RadSecClientChange{NAS: "far", Certificates: expired}},
+		{"/accounting-copies", "address", `{"name":"b","address":"192.0.2.20","secret":"s"}`},
+		{"/accounting-copies", "secret", `{"name":"dpi","address":"192.0.2.21"}`},
+		{"/accounting-copies", "nas", `{"name":"dpi","address":"192.0.2.20","nas":["far"]}`},
 		{"/proxy-routes", "realms", `{"name":"b","realms":["BRANCH.example"],"servers":[{"auth":"192.0.2.9","secret":"s"}]}`},
 		{"/proxy-routes", "unknown", `{"name":"b","unknown":true,"servers":[{"auth":"192.0.2.9","secret":"s"}]}`},
 		{"/proxy-routes", "servers[0].auth", `{"name":"b","realms":["b"],"servers":[{"auth":"radius.example","secret":"s"}]}`},
@@ -111,10 +117,11 @@ func TestRealmSettings(t *testing.T) {
 		t.Errorf("the audit log lacks the changes, or a secret is shown: %s", shown)
 	}
 	submit("/remove-route?name=old", "_step", "confirm")
+	submit("/remove-copy?name=dpi", "_step", "confirm")
 	submit("/client", "nas", "one")
 	submit("/client-ca", "certificates", "")
 	var got realms.RadiusAccess
-	if c.Get(radiusRoute, &got); len(got.Routes)+len(got.Clients) != 0 || got.Options.PEAP || got.ClientCA != nil || got.Options.MSCHAPv2 != "vpn" {
+	if c.Get(radiusRoute, &got); len(got.Routes)+len(got.Clients)+len(got.Copies) != 0 || got.Options.PEAP || got.ClientCA != nil || got.Options.MSCHAPv2 != "vpn" {
 		t.Errorf("after the removals: %+v", got)
 	}
 }

@@ -146,6 +146,7 @@ var sections = []struct{ section, pages string }{
 	{"network/noc-console#sessions-and-the-login-log", "sessions"},
 	{"network/noc-console#get-a-credential-before-you-need-it", "profile/regional"},
 	{"network/troubleshooting#why-was-a-login-refused", "logins"},
+	{"network/troubleshooting#what-did-the-router-send", "logins/packets"},
 	{"network/nas#register-the-nas", "nas/*/edit nas/*/remove regions/*/add-nas"},
 	{"network/outages#watch-the-routers", "nas"},
 	{"network/nas#settings-to-copy", "nas/*/connect"},

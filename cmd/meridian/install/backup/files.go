@@ -8,6 +8,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"meridian/edge/packets"
 )
 
 // writeFile creates a private file. It does not sync it.
@@ -110,7 +112,8 @@ func (m mirror) updateDir(from, to string) error {
 			names[e.Name()] = true
 		}
 	}
-	delete(names, "lost+found") // only root can read it
+	delete(names, "lost+found")    // only root can read it
+	delete(names, packets.DirName) // personal data with a retention of its own
 	for name := range names {
 		if err := m.update(filepath.Join(from, name), filepath.Join(to, name)); err != nil {
 			return err

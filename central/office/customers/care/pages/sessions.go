@@ -17,6 +17,9 @@ import (
 	"meridian/internal/web"
 )
 
+// packetsPath shows what the router sent.
+const packetsPath = "/console/logins/packets"
+
 func sessionsPage(r *console.Request) error {
 	o, err := frame.Load(r, "service", r.Query("service"))
 	if err != nil {
@@ -33,7 +36,13 @@ func sessionsPage(r *console.Request) error {
 		Above: web.Group(liveCards(r, o), heading(web.T(r, "Past sessions"))),
 		Empty: web.T(r, "No past sessions are recorded. A session appears here a few minutes after it ends."),
 		Columns: []web.Column[past]{
-			{Title: web.T(r, "Started"), Cell: func(s past) web.Cell { return web.TimeCell(r, s.StartedAt) }},
+			{Title: web.T(r, "Started"), Cell: func(s past) web.Cell {
+				c := web.TimeCell(r, s.StartedAt)
+				if personal && !s.OfFlows() {
+					c.Href = web.URL(packetsPath, "region", s.Region, "nas", s.NAS, "id", s.SessionID, "since", s.StartedAt.UTC().Format(time.RFC3339))
+				}
+				return c
+			}},
 			{Title: web.T(r, "Duration"), Cell: func(s past) web.Cell { return durationCell(r, &s, personal) }},
 			{Title: web.T(r, "Login"), Hide: !personal || o.Total < 2, Cell: func(s past) web.Cell { return web.ID(s.Login) }},
 			{Title: web.T(r, "IP address"), Hide: !personal, Cell: func(s past) web.Cell { return web.ID(cmp.Or(s.IPv4, s.IPv6, s.IPv6Prefixes)) }},
@@ -135,7 +144,13 @@ func liveCards(r *console.Request, o *status.Overview) templ.Component {
 func openColumns(r *console.Request, o *status.Overview, withAction bool) []web.Column[openSession] {
 	personal := r.Can(access.PersonalRead)
 	return []web.Column[openSession]{
-		{Title: web.T(r, "Started"), Cell: func(s openSession) web.Cell { return web.TimeCell(r, s.Since) }},
+		{Title: web.T(r, "Started"), Cell: func(s openSession) web.Cell {
+			c := web.TimeCell(r, s.Since)
+			if personal && r.Can(access.SessionsRead) {
+				c.Href = web.URL(packetsPath, "region", s.service.Region, "q", s.service.ID)
+			}
+			return c
+		}},
 		{Title: web.T(r, "Login"), Hide: !personal || o.Total < 2, Cell: func(s openSession) web.Cell { return web.ID(s.service.Login) }},
 		{Title: web.T(r, "IP address"), Hide: !personal, Cell: func(s openSession) web.Cell { return web.ID(s.Address).WithNote(s.MAC) }},
 		{Title: web.T(r, "NAS"), Cell: func(s openSession) web.Cell { return web.ID(s.NAS) }},
