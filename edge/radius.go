@@ -22,6 +22,9 @@ func (o opener) Open(sealed []byte, aad string) ([]byte, error) {
 	return o.ring.Open(nil, sealed, []byte(aad))
 }
 
+// inlinePackets is radius.Config.Inline: half of the largest batch.
+const inlinePackets = 32
+
 func (n *Node) openRADIUS() error {
 	hc := aaa.DefaultConfig()
 	hc.Addr = n.cfg.RadiusAuth.Addr()
@@ -48,7 +51,7 @@ func (n *Node) openRADIUS() error {
 	}
 	rc := radius.DefaultConfig()
 	rc.AuthAddr, rc.AcctAddr, rc.Ready = n.cfg.RadiusAuth, n.cfg.RadiusAcct, n.aaa.Ready
-	rc.OnDrop = n.aaa.NoteDrop
+	rc.OnDrop, rc.Inline = n.aaa.NoteDrop, inlinePackets
 	n.radiusLimits = rc
 	if n.radius, err = radius.New(rc, n.aaa, n.aaa, n.logger); err != nil {
 		return fmt.Errorf("edge: %w", err)

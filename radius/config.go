@@ -21,6 +21,7 @@ type Config struct {
 	ReadBuffer int
 
 	Workers     int           // goroutines that verify packets and call the Handler
+	Inline      int           // a socket's reader does that itself for a batch of at most so many packets, while none is queued
 	Queue       int           // packets waiting for a worker, both sides together
 	QueueMaxAge time.Duration // a packet that waited longer is dropped: its NAS has given up on it
 	MaxInFlight int           // requests at the Handler that are not answered yet
@@ -82,6 +83,7 @@ func (c Config) Validate() error {
 	}
 	between("ReadBuffer", c.ReadBuffer, 64<<10, 1<<30)
 	between("Workers", c.Workers, 1, 1024)
+	between("Inline", c.Inline, 0, readBatch-1)
 	between("Queue", c.Queue, 16, 1<<20)
 	between("MaxInFlight", c.MaxInFlight, 1, 1<<20)
 	between("ReplyCacheMax", c.ReplyCacheMax, dupShards, 1<<24)

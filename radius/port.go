@@ -44,6 +44,9 @@ type port struct {
 	limit   int
 	closed  bool
 	wake    chan struct{}
+
+	collecting bool        // the reader will send what is pending
+	collected  []*datagram // of the reader
 }
 
 // datagram is a reply on its way out; the memory is pooled.
@@ -152,7 +155,7 @@ func (p *port) send(d *datagram, counter *atomic.Uint64) bool {
 	}
 	p.pending = append(p.pending, d)
 	counter.Add(1)
-	first := len(p.pending) == 1
+	first := len(p.pending) == 1 && !p.collecting
 	p.mu.Unlock()
 	if first {
 		select {
@@ -179,13 +182,17 @@ func (p *port) sender(release func(*datagram)) {
 			<-p.wake
 			continue
 		}
-		for at := 0; at < len(list); at += writeBatch {
-			w.write(list[at:min(at+writeBatch, len(list))])
-		}
-		for i, d := range list {
-			release(d)
-			list[i] = nil
-		}
+		w.writeAll(list, release)
+	}
+}
+
+func (w *batchWriter) writeAll(list []*datagram, release func(*datagram)) {
+	for at := 0; at < len(list); at += writeBatch {
+		w.write(list[at:min(at+writeBatch, len(list))])
+	}
+	for i, d := range list {
+		release(d)
+		list[i] = nil
 	}
 }
 

@@ -22,8 +22,9 @@ func (s *Server) read(p *port) {
 		}
 	}
 	in, shed := make([]*exchange, 0, readBatch), make([]*exchange, 0, readBatch)
+	w, wanted := newBatchWriter(p), readBatch
 	for {
-		n, err := p.batch.ReadBatch(messages, 0)
+		n, err := p.batch.ReadBatch(messages[:wanted], 0)
 		if s.closing.Load() {
 			return
 		}
@@ -35,11 +36,16 @@ func (s *Server) read(p *port) {
 			continue // ReadBatch waits for the socket to be readable, so an error that lasts does not spin without a packet to read
 		}
 		now := time.Now()
+		wanted = min(max(4*n, 8), readBatch) // each message costs something, also one that stays empty
 		in, shed = in[:0], shed[:0]
 		for i := range messages[:n] {
 			if ex := s.receive(p, &messages[i], now); ex != nil {
 				in = append(in, ex)
 			}
+		}
+		if len(in) > 0 && n <= s.cfg.Inline && s.queue.len() == 0 {
+			s.serveInline(p, in, w, now)
+			continue
 		}
 		for _, ex := range s.queue.push(in, shed) {
 			reason := ex.class.shedReason()

@@ -323,7 +323,7 @@ func newServer(tb testing.TB, h radius.Handler, c radius.Clients) *radius.Server
 	tb.Helper()
 	cfg := radius.DefaultConfig()
 	any4 := netip.MustParseAddrPort("127.0.0.1:0")
-	cfg.AuthAddr, cfg.AcctAddr = any4, any4
+	cfg.AuthAddr, cfg.AcctAddr, cfg.Inline = any4, any4, 32
 	srv, err := radius.New(cfg, c, h, quiet())
 	if err != nil {
 		tb.Fatal(err)
