@@ -30,6 +30,7 @@ var mayConnect = map[string]string{
 	"central/office/network/alerts/receivers.go": "it only validates settings",
 	"central/office/network/alerts/centre.go":    "startCentre starts no delivery",
 	"edge/alarms_delivery.go":                    "startMonitors starts no delivery",
+	"edge/aaa/copies.go":                         "openCopies opens none",
 	"edge/aaa/realms.go":                         "openRoutes opens no pool",
 	"edge/radius.go":                             "CoA needs a NAS's CoA address, which a restore as a sandbox clears",
 	"edge/revoked.go":                            "it dials only the other nodes of its own region, for Raft and forwarding",
