@@ -64,6 +64,14 @@ func proposedFor(p approvals.Proposal) (in RegionReason, err error) {
 	return in, err
 }
 
+// waitingFor finds the open proposal of an action for a region, if there is one.
+func (a *API) waitingFor(ctx context.Context, tx store.Tx, action, region string) (approvals.Proposal, bool, error) {
+	return a.Approvals.WaitingTx(ctx, tx, func(p approvals.Proposal) bool {
+		var other RegionReason
+		return p.Action == action && json.Unmarshal(p.Body, &other) == nil && other.Region == region
+	})
+}
+
 // proposeFor keeps a request about a region until another admin approves it. One of its
 // kind waits at a time: a second one would be carried out on what the first has made.
 func (a *API) proposeFor(
@@ -73,11 +81,7 @@ func (a *API) proposeFor(
 	if err != nil {
 		return closingBody{}, fmt.Errorf("encode the proposal: %w", err)
 	}
-	same := func(p approvals.Proposal) bool {
-		var other RegionReason
-		return p.Action == action && json.Unmarshal(p.Body, &other) == nil && other.Region == in.Region
-	}
-	if p, waits, err := a.Approvals.WaitingTx(ctx, tx, same); err != nil {
+	if p, waits, err := a.waitingFor(ctx, tx, action, in.Region); err != nil {
 		return closingBody{}, err
 	} else if waits {
 		return closingBody{}, fault.New(fault.Conflict, "region", in.Region, "proposal "+p.ID+" of "+p.ProposedBy+" already asks for this", "approve or reject that proposal")

@@ -64,7 +64,7 @@ func (a *API) newEpoch(ctx context.Context, tx store.Tx, c *Call, in RegionReaso
 	if ok && o.Heir == heir {
 		// A repeated request must not end the epoch that still waits for this ledger.
 		region, err := a.Registry.GetTx(ctx, tx, "region", in.Region)
-		if waits := !region.Revoked && region.Seq == 0 && region.RaftTerm == 0; err != nil || waits {
+		if err != nil || region.Untaken() {
 			c.Object = "region/" + in.Region
 			return epochPage(o), err
 		}

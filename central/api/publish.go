@@ -225,6 +225,8 @@ func (a *API) carryOut(ctx context.Context, tx store.Tx, c *Call, p approvals.Pr
 		return a.takeReleaseNow(ctx, tx, p)
 	case approvals.ReconcileLate:
 		return a.approveLate(ctx, tx, p)
+	case approvals.RebuildRegion:
+		return a.beginRebuild(ctx, tx, p)
 	case approvals.NewEpoch:
 		return a.openEpochNow(ctx, tx, p)
 	}

@@ -236,6 +236,11 @@ func (a *API) recoveryRoutes() {
 		Permission: access.RegionsManage, Scope: National,
 	}, a.releaseRegion)
 	Post(a, Op{
+		Path: "/v1/regions/rebuild", ID: "rebuild-region", Tag: "Recovery",
+		Summary:    "Propose to rebuild a region that has lost all nodes, and then prepare it",
+		Permission: access.RegionsManage, Scope: National,
+	}, a.rebuild)
+	Post(a, Op{
 		Path: "/v1/regions/close", ID: "close-region", Tag: "Recovery", Summary: "Propose to close a lost region",
 		Permission: access.RegionsManage, Scope: National,
 	}, a.closeRegion)

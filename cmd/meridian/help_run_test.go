@@ -27,7 +27,8 @@ func notRun() []string {
 		// They start servers or take minutes. The acceptance tests run them.
 		"up", "init", "join", "demo", "central", "edge", "bench", "load", "verify", "backup", "restore",
 		// They need a failure, a second node, an archive, an export directory or an enrolment listener that the demo does not have.
-		"archive", "analytics export", "ctl region release", "ctl region release-suspense", "ctl region new-epoch", "ctl region take-release",
+		"archive", "analytics export", "ctl region release", "ctl region release-suspense", "ctl region new-epoch", "ctl region rebuild",
+		"ctl region take-release",
 		"ctl region late", "ctl region invite", "ctl region nodes", "ctl region revoke-certificate", "certify", "ctl rerate",
 		"ctl edge replace", "ctl edge transfer", "ctl edge prepare-stop", "ctl edge clear", "ctl recovery write-off",
 		"ctl recovery release", "ctl recovery check-cards", "ctl recovery block-vouchers",

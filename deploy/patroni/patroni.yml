@@ -1,5 +1,5 @@
 # Patroni for the centre's database, the same on each of three machines. docs/admin/high-availability.md has the steps.
-# A machine's name, addresses and passwords come from the variables in patroni.env.
+# A machine's name, addresses, passwords and PostgreSQL version come from the variables in patroni.env.
 scope: meridian
 
 etcd3:
@@ -37,8 +37,6 @@ bootstrap:
     - data-checksums
 
 postgresql:
-  data_dir: /var/lib/postgresql/15/meridian
-  bin_dir: /usr/lib/postgresql/15/bin
   authentication:
     superuser:
       username: postgres

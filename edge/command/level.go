@@ -82,6 +82,7 @@ const (
 	LevelQuirks    = 10 // a profile says how its NAS counts and names speeds, and a failed Disconnect is repeated
 	LevelClosed    = 10 // a region remembers that a NAS signs, a garden takes no IPv6 prefix, and profiles inherit speeds
 	LevelOneTime   = 10 // a new epoch keeps one-time allowances, and a refunded message returns its free units
+	LevelRecorded  = 10 // a session of an ended epoch is quarantined without what the ledger has of it
 	LevelStandby   = 10 // an offline region carries out scheduled terminations and plan changes
 	LevelIncluded  = 10 // an allowance has its fee's days, and packs, used volume and counts outlast a plan change
 	LevelSold      = 10 // a personal discount follows its service, and a minimum is by days and dated in its period

@@ -80,7 +80,7 @@ func (s *State) applyAccounting(c *command.Accounting) command.Result {
 // turnsAway quarantines a request for which no session may be opened, and reports whether it did.
 func (s *State) turnsAway(nas *NAS, c *command.Accounting, report session.Report) bool {
 	if s.ofEndedEpoch(c, report) && !s.outlivesEpoch(nas, c, report) {
-		s.quarantine(c, "the session began in an epoch that has ended")
+		s.quarantineOfEndedEpoch(c)
 		s.holdAddressesOf(c)
 		s.buryQuarantined(c, report)
 		s.disconnectStranger(c, report.Start())

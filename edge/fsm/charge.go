@@ -298,6 +298,10 @@ func (s *State) usageRecord(sess *Session) *journal.UsageRecord {
 // quarantine records a report that no session can take: it is
 // acknowledged and kept, and charges nothing.
 func (s *State) quarantine(c *command.Accounting, why string) {
+	s.emit(s.quarantineEntry(c, why))
+}
+
+func (s *State) quarantineEntry(c *command.Accounting, why string) journal.Entry {
 	if c.Details.InGarden {
 		why = journal.DetailGarden
 	}
@@ -312,5 +316,5 @@ func (s *State) quarantine(c *command.Accounting, why string) {
 		},
 	}
 	e.Account, e.Subscription = s.ownerOfRecord(c)
-	s.emit(e)
+	return e
 }

@@ -143,6 +143,7 @@ func (s *State) applyService(e *feed.Service) {
 	s.countOn(sub, e.Counted, now)
 	s.continueCounts(sub, s.inForce(sub, now))
 	s.noteLeft(sub, e, now)
+	s.noteRecorded(e.Sessions, now)
 	s.services++
 	s.serve()
 }

@@ -98,3 +98,24 @@ func TestFeesAreOwedAsFarAsTheSuspenseCoversThem(t *testing.T) {
 	}
 	r.want("what is left after two fees", r.s.suspenseOf("flat"), 5*eur)
 }
+
+func TestAnEndedEpochsSessionIsListedWithItsUnchargedPart(t *testing.T) {
+	r := rebuiltRegion(t)
+	r.s.noteRecorded([]feed.Recorded{{NAS: "nas", ID: "volume", Out: 4000, Seconds: 3600}}, r.now)
+	for _, total := range []uint64{5000, 5000, 4500, 5400} {
+		r.reportOld(command.Interim, "volume", "", total)
+		r.tick(60)
+	}
+	r.reportOld(command.Stop, "volume", "", 5700)
+	var rows []uint64
+	for _, e := range r.entries {
+		if e.Kind == journal.KindQuarantine {
+			rows = append(rows, e.Usage.OutOctets)
+		}
+	}
+	r.want("bytes of each row", fmt.Sprint(rows), "[1000 0 0 400 300]")
+	for end := r.now + r.s.Policy.TombstoneLife; r.now <= end; {
+		r.tick(3600)
+	}
+	r.want("what is remembered in the end", r.s.records[recordedKey("nas", "volume")], "")
+}

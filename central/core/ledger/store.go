@@ -62,6 +62,9 @@ type Store interface {
 	// fees and one-time charges, owed ones too, what was given back of them, and
 	// allowances given; by (subscription, region, epoch, seq), suspense left out.
 	ServiceOf(ctx context.Context, subscriptions []string) ([]journal.Entry, error)
+	// LastRecordsOf lists the newest usage record of each session of accounts, among those written since an instant,
+	// Unix microseconds, in any order. Suspense is left out.
+	LastRecordsOf(ctx context.Context, accounts []string, since int64) ([]Record, error)
 	// SaveCounted notes the newest records of what subscriptions count by period.
 	SaveCounted(ctx context.Context, in []Counted) error
 	// CountedOf lists the entries that were written together with those records of

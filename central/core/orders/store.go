@@ -58,6 +58,8 @@ type Store interface {
 	// ChangesOf lists the orders that have changed the offering of subscriptions, or ended them, as
 	// they were executed.
 	ChangesOf(ctx context.Context, subscriptions []string) ([]Order, error)
+	// LastMove returns the newest executed move of an account, or store.ErrNotFound.
+	LastMove(ctx context.Context, account string) (Order, error)
 	// Carry saves the region and epoch of open orders.
 	Carry(ctx context.Context, in []Order) error
 }

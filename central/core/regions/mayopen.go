@@ -36,7 +36,7 @@ func (s *Service) mayOpen(ctx context.Context, tx store.Tx, region string, heir 
 		return r, fault.New(fault.Conflict, "heir", heir.String(), fmt.Sprintf("this centre never issued epoch %d; the newest is %d", heir.Epoch, r.Epoch),
 			"use the ledger position from the link error in the region's /status")
 	}
-	if r.Revoked || r.Seq == 0 && r.RaftTerm == 0 { // closed, or nobody has taken the present epoch
+	if r.Revoked || r.Untaken() {
 		return r, nil
 	}
 	const closeIt = "if the entries that the centre lacks are lost for good, close the region first (meridian ctl region close)"

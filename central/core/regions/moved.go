@@ -179,20 +179,3 @@ func (s *Service) moveBuckets(ctx context.Context, tx store.Tx, r Region, accoun
 	out.journals = append(out.journals, journals...)
 	return err
 }
-
-// stay gives up a move of which the old home's epoch has ended: that epoch's order was
-// lost with it, or will never be followed by a release.
-func (s *Service) stay(ctx context.Context, tx store.Tx, subs []accounts.Subscription) error {
-	var changed []accounts.Subscription
-	for i := range subs {
-		if subs[i].MovingTo != "" {
-			subs[i].MovingTo = ""
-			subs[i].Version++
-			changed = append(changed, subs[i])
-		}
-	}
-	if err := s.Accounts(tx).SaveState(ctx, changed); err != nil {
-		return fmt.Errorf("give %d moves up: %w", len(changed), err)
-	}
-	return nil
-}

@@ -155,7 +155,8 @@ func (s *Service) PrepareTx(ctx context.Context, tx store.Tx, o Opening) (Openin
 	if err != nil {
 		return o, fmt.Errorf("list the subscriptions of region %s: %w", o.Region, err)
 	}
-	if err := s.stay(ctx, tx, subs); err != nil {
+	interrupted, err := s.interruptMoves(ctx, tx, subs)
+	if err != nil {
 		return o, err
 	}
 	rows, err := s.services(ctx, tx, o, subs)
@@ -194,6 +195,11 @@ func (s *Service) PrepareTx(ctx context.Context, tx store.Tx, o Opening) (Openin
 	}
 	if err := s.Changes.Append(ctx, tx, rows...); err != nil {
 		return o, err
+	}
+	for _, account := range interrupted {
+		if err := s.Orders.MoveAgain(ctx, tx, account); err != nil {
+			return o, err
+		}
 	}
 	if err := s.Stores(tx).SaveOpening(ctx, o); err != nil {
 		return o, fmt.Errorf("save the opening of region %s: %w", o.Region, err)
@@ -249,13 +255,17 @@ func (s *Service) services(ctx context.Context, tx store.Tx, o Opening, subs []a
 	if err != nil {
 		return nil, err
 	}
+	sessions, err := s.recordedSessions(ctx, tx, subs, known)
+	if err != nil {
+		return nil, err
+	}
 	out := make([]feed.Change, len(subs))
 	for i := range subs {
 		sub := &subs[i]
 		row := &feedrow.Service{
 			Subscription: feedrow.Subscription{ID: sub.ID, Account: sub.Account, Login: sub.Login, Password: sub.Password, NTHash: sub.NTHash, Offering: sub.Offering, Terminated: sub.Terminated, OverdueSince: sub.OverdueSince, Address: sub.Address, Since: sub.Since, Birthday: sub.Birthday, SpeedCap: sub.SpeedCap, CutOver: sub.CutOver, PaidUntil: sub.PaidUntil, Promotion: sub.Promotion},
 			Version:      sub.Version, Epoch: o.Epoch, At: s.Now().Unix(), Known: known, Offering: sub.Offering, Barred: sub.Barred, BarredSince: barred[sub.ID] / 1_000_000, Terminated: sub.Terminated, Charged: ContractFees(sub, fees[sub.ID]), Given: given[sub.ID], Counted: counted[sub.ID],
-			Pauses: paused[sub.ID], History: feedrow.HistoryOf(fees[sub.ID]),
+			Pauses: paused[sub.ID], History: feedrow.HistoryOf(fees[sub.ID]), Sessions: sessions[sub.ID],
 		}
 		row.Subscription.FirstDay, row.Subscription.Entered = sub.FirstDay, accounts.FeedRow(*sub).Entered
 		if row.Left, err = s.leftAllowances(ctx, tx, o.Region, allocations[sub.ID]); err != nil {

@@ -40,6 +40,8 @@ type Orders interface {
 	Deliver(ctx context.Context, tx store.Tx, answers []orders.Answer) error
 	// Carry gives subscriptions' open orders to a region's next epoch.
 	Carry(ctx context.Context, tx store.Tx, region string, epoch uint64, subscriptions []string) ([]centralfeed.Change, error)
+	// MoveAgain repeats an account's move that an ended epoch had not finished.
+	MoveAgain(ctx context.Context, tx store.Tx, account string) error
 	// Follow gives the open orders of subscriptions that were released to their next home.
 	Follow(ctx context.Context, tx store.Tx, subscriptions []string, home string, epoch uint64) ([]centralfeed.Change, error)
 	// Barred tells since when subscriptions are barred that an order has barred, Unix microseconds.

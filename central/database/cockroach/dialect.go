@@ -5,6 +5,7 @@ package cockroach
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/jackc/pgx/v5"
 
@@ -73,5 +74,13 @@ func AnalystLimits(tx store.Tx) []string {
 	if isCockroach(running(tx).Conn()) {
 		return []string{`SET default_transaction_use_follower_reads = 'on'`, `SET default_transaction_quality_of_service = 'background'`}
 	}
-	return []string{`CONNECTION LIMIT 10`}
+	return []string{`CONNECTION LIMIT 20`} // the pool of Metabase has 15, which leaves a few for a person
+}
+
+// RolesNeedAdminOption reports whether CREATEROLE alone cannot change another user's roles, as from PostgreSQL 16 on.
+func RolesNeedAdminOption(tx store.Tx) bool {
+	conn := running(tx).Conn()
+	var major int
+	_, _ = fmt.Sscanf(conn.PgConn().ParameterStatus("server_version"), "%d", &major) // an unknown version counts as 0
+	return !isCockroach(conn) && major >= 16
 }

@@ -95,6 +95,13 @@ func (t ledgerStore) ServiceOf(ctx context.Context, subscriptions []string) ([]j
 		ORDER BY subscription, region, epoch, seq`, subscriptions) // recurring, given, one_time, credit, owed; fee_begun
 }
 
+func (t ledgerStore) LastRecordsOf(ctx context.Context, accounts []string, since int64) ([]ledger.Record, error) {
+	return rows(ctx, t.tx, "last records of sessions", scanRecord, `SELECT DISTINCT ON (account, session)
+		region, epoch, seq, raw, hash FROM ledger_entries
+		WHERE account = ANY($1::TEXT[]) AND account <> '' AND at_us >= $2 AND kind = 2 AND NOT suspense
+		ORDER BY account, session, at_us DESC, seq DESC`, accounts, since)
+}
+
 func (t ledgerStore) SaveCounted(ctx context.Context, in []ledger.Counted) error {
 	_, err := t.exec(ctx, "note what is counted by period", `INSERT INTO usage_counted (subscription, offering, component, account, region, epoch, at_us)
 		SELECT subscription, offering, component, account, region, epoch, at_us
@@ -142,6 +149,11 @@ func (t orderStore) BarsOf(ctx context.Context, subscriptions []string) ([]order
 func (t orderStore) ChangesOf(ctx context.Context, subscriptions []string) ([]orders.Order, error) {
 	return rows(ctx, t.tx, "changes", scanOrder, `SELECT `+orderColumns+` FROM orders
 		WHERE subscription = ANY($1::TEXT[]) AND action IN ('change_offering', 'terminate') AND status = 'executed' ORDER BY done_at, placed_at, id`, subscriptions)
+}
+
+func (t orderStore) LastMove(ctx context.Context, account string) (orders.Order, error) {
+	return row(ctx, t.tx, "last move", scanOrder, `SELECT `+orderColumns+` FROM orders
+		WHERE account = $1 AND action = 'move' AND status = 'executed' ORDER BY placed_at DESC, id DESC LIMIT 1`, account)
 }
 
 func (t orderStore) Carry(ctx context.Context, in []orders.Order) error {

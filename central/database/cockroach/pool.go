@@ -1,7 +1,9 @@
 package cockroach
 
 import (
+	"cmp"
 	"context"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -27,7 +29,11 @@ type pooledConn interface {
 	Release()
 }
 
+// pingTimeout bounds the check of an idle connection. Behind a proxy, one to a dead server can stay open and silent.
+const pingTimeout = 2 * time.Second
+
 func newPool(ctx context.Context, cfg *pgxpool.Config) (connPool, error) {
+	cfg.PingTimeout = cmp.Or(cfg.PingTimeout, pingTimeout) // the URL may have pool_ping_timeout
 	pool, err := pgxpool.NewWithConfig(ctx, cfg)
 	if err != nil {
 		return nil, err

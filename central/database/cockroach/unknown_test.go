@@ -157,6 +157,7 @@ func writes() []struct{ path, body string } {
 		{"/v1/rerate", `{"offering":"prepaid","version":1,"corrected":2,"to":"2030-01-01T00:00:00Z","undercharge":"waive","propose":true}`},
 		{"/v1/rerate", `{"run":"run1"}`}, // of a usage record that costs something: see prepare
 		{"/v1/regions/release", `{"region":"north","reason":"the node was rebuilt"}`},
+		{"/v1/regions/rebuild", `{"region":"north","reason":"no node is left"}`},
 		{"/v1/regions/close", `{"region":"north","reason":"it burnt down"}`},
 		{"/v1/regions/new-epoch", `{"region":"north","heir":"new","reason":"the site was built again"}`},
 		{"/v1/regions/late", `{"region":"late1","epoch":1,"first":1,"previous":"` + strings.Repeat("0", 64) + `","entries":["AA==","AQ=="]}`},

@@ -94,7 +94,8 @@ func (pg *postgres) findBinaries() error {
 	case pg.bin != "":
 		return nil
 	case major != "" && findPostgres(debianPostgres, "") != "":
-		return fmt.Errorf("%w: the data was written by PostgreSQL %s, which is not installed: install postgresql-%s, or use another directory",
+		return fmt.Errorf("%w: the data was written by PostgreSQL %s, which is not installed: install postgresql-%s, "+
+			"or move the data to the installed version with meridian restore: see \"A newer PostgreSQL\" in docs/start/install.md",
 			ErrForeignStore, major, major)
 	}
 	return fmt.Errorf("%w: initdb and postgres are neither in %s/*/bin nor in PATH: %s", ErrNotInstalled, debianPostgres, installRemedy)

@@ -99,6 +99,8 @@ func Run(t *testing.T, open Opener) {
 		"chargeback_refused":    testChargebackRefused,
 		"region_lost":           testRegionLost,
 		"new_epoch":             testNewEpoch,
+		"rebuild":               testRebuild,
+		"rebuild_moves":         testRebuildRepeatsMoves,
 		"new_epoch_refused":     testNewEpochRefused,
 		"new_epoch_arrears":     testBegunFees,
 		"orders_carried_over":   testOrdersCarriedOver,

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -76,6 +77,12 @@ func (d doctorFlags) storeURL() (string, error) {
 }
 
 func (d *doctorFlags) run(cmd *cobra.Command, _ []string) error {
+	var own []doctor.Finding
+	if versions := install.StoreVersions(d.dir); d.dir != "" && versions.Data != 0 {
+		if own = append(own, doctor.Embedded(versions, time.Now())); !versions.Installed {
+			return d.print(cmd, own) // that database cannot be running
+		}
+	}
 	url, err := d.storeURL()
 	if err != nil {
 		return exitcode.Misuse("%w", err)
@@ -95,6 +102,10 @@ func (d *doctorFlags) run(cmd *cobra.Command, _ []string) error {
 	if err != nil {
 		return exitcode.Missing("%w", err)
 	}
+	return d.print(cmd, append(own, findings...))
+}
+
+func (d *doctorFlags) print(cmd *cobra.Command, findings []doctor.Finding) (err error) {
 	var text strings.Builder
 	var problems []string
 	for _, f := range findings {

@@ -45,7 +45,7 @@ func Command() *cobra.Command {
 	cmd.MarkFlagsMutuallyExclusive("output", "json")
 	region := cli.Group("region", "Create and list regions; recover a lost one", c.createRegion(), c.listRegions(), c.invite(), c.regionNodes(), c.revokeCertificate())
 	region.AddCommand(c.show("reviews", "List the ledger entries that need an admin's review", "region reviews --dir .demo", 0, "/v1/reviews"),
-		c.release(), c.closeRegion(), c.releaseSuspense(), c.reseal(), c.newEpoch(), c.takeRelease(), c.late())
+		c.release(), c.rebuild(), c.closeRegion(), c.releaseSuspense(), c.reseal(), c.newEpoch(), c.takeRelease(), c.late())
 	region.AddCommand(c.regionActions()...)
 	region.AddCommand(c.versions(), c.sites(), c.raiseLevel())
 	node := cli.Group("edge", "Inspect and manage the edge nodes of a region",

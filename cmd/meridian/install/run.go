@@ -114,6 +114,9 @@ func (s *supervisor) start(ctx context.Context) error {
 		return nil
 	}
 	err := s.checkNodeData()
+	if err != nil && s.Kind == Single {
+		err = s.foundRebuiltRegion(ctx, err)
+	}
 	if err != nil && s.Kind == Single { // the centre is needed to invite a replacement
 		s.log.Error("the centre runs without its node", "error", err)
 		return nil

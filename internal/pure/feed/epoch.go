@@ -28,6 +28,17 @@ type Service struct {
 
 	History contract.History `json:"history,omitzero"` // read from feature level 8 on
 	Left    []Left           `json:"left,omitempty"`   // read from feature level 10 on
+
+	Sessions []Recorded `json:"sessions,omitempty"` // read from feature level 10 on
+}
+
+// Recorded is how far the ended epochs' usage records have counted a session.
+type Recorded struct {
+	NAS     string `json:"nas"`
+	ID      string `json:"id"`
+	In      uint64 `json:"in,omitempty"`
+	Out     uint64 `json:"out,omitempty"`
+	Seconds int64  `json:"seconds,omitempty"`
 }
 
 // Left is what the ended epochs have left of an allowance. Times are Unix seconds.

@@ -58,10 +58,14 @@ func (w *world) loseRegion() (disk string) {
 	for _, command := range []string{"close", "new-epoch --heir new", "new-epoch --heir new"} {
 		w.run(strings.Fields("ctl region " + command + " --region main --reason fire")...)
 	}
+	return w.replaceDisk()
+}
+
+// replaceDisk starts the main region's node on an empty disk, and returns the old one.
+func (w *world) replaceDisk() (disk string) {
 	w.stop()
 	disk = filepath.Join(w.t.TempDir(), "found")
 	w.must(os.Rename(filepath.Join(w.dir, "data"), disk))
-	w.edit("installation.json", `"member": true`, `"member": false`) // as after meridian join
 	w.link.block(false)
 	w.up()
 	w.setCut(false)

@@ -29,6 +29,7 @@ const (
 	ReleaseSuspense = "release_suspense" // Body is the request in JSON
 	NewEpoch        = "new_epoch"        // Body is the request in JSON
 	ReconcileLate   = "reconcile_late"   // Body is the request in JSON
+	RebuildRegion   = "rebuild_region"   // Body is the request in JSON
 	TakeRelease     = "take_release"     // Body is the request in JSON
 )
 

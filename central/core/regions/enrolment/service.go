@@ -12,6 +12,7 @@ import (
 	"net/netip"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"meridian/central/base/fault"
@@ -94,6 +95,9 @@ func (s *Service) InviteTx(ctx context.Context, tx store.Tx, operator, region, r
 	}
 	if replaces != "" && replaces != ReplaceAll && find(nodes, replaces) == nil {
 		return Invited{}, fault.Missing("replaces", replaces, "the node", "see the names in: meridian ctl region nodes "+region)
+	}
+	if replaces == ReplaceAll {
+		replaces = replaceFirst + strconv.Itoa(len(nodes))
 	}
 	return out, s.Stores(tx).PutInvitation(ctx, Invitation{Hash: hash, Region: region, Replaces: replaces, InvitedBy: operator, ExpiresAt: out.ExpiresAt})
 }
@@ -183,7 +187,7 @@ func (s *Service) Join(ctx context.Context, from string, in JoinRequest) (Joined
 func (s *Service) enrol(ctx context.Context, tx store.Tx, from string, invitation Invitation, nodes []Node, in JoinRequest) (*Node, error) {
 	rows, now := s.Stores(tx), s.Now().UTC()
 	for i, old := range nodes {
-		if old.ReplacedAt != nil || (invitation.Replaces != old.Name && invitation.Replaces != ReplaceAll) {
+		if old.ReplacedAt != nil || !invitation.replaces(old) {
 			continue
 		}
 		nodes[i].ReplacedAt = &now
@@ -205,6 +209,12 @@ func (s *Service) enrol(ctx context.Context, tx store.Tx, from string, invitatio
 	}
 	node := &Node{Region: invitation.Region, Name: invitation.Region + "-" + strconv.Itoa(len(nodes)+1), Addresses: in.Addresses, PublicKey: in.PublicKey,
 		Founder: len(peers) == 0, Replaces: invitation.Replaces, EnrolledAt: now, CertificateEnds: now.Add(s.Validity)}
+	if strings.HasPrefix(node.Replaces, replaceFirst) {
+		node.Replaces = ""
+		if node.Founder {
+			node.Replaces = ReplaceAll
+		}
+	}
 	invitation.UsedBy = node.Name
 	after, err := json.Marshal(node)
 	if err != nil {

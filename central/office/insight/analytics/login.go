@@ -108,6 +108,24 @@ type userState struct {
 	Limits  []string // clauses of ALTER ROLE
 }
 
+// checkAdminOption refuses a login that the connected user may not change, before a statement has changed half of it.
+func checkAdminOption(ctx context.Context, tx store.Tx, login string) error {
+	if !cockroach.RolesNeedAdminOption(tx) {
+		return nil
+	}
+	type rights struct {
+		Admin bool
+		Me    string
+	}
+	has, err := db.Row[rights](ctx, tx, "read the rights on a database user",
+		`SELECT pg_has_role($1::NAME, 'USAGE WITH ADMIN OPTION') AS admin, quote_ident(current_user::TEXT) AS me`, login)
+	if err != nil || has.Admin {
+		return err
+	}
+	return fault.New(fault.Forbidden, "name", login, "the database user "+has.Me+" lacks the ADMIN OPTION on this login",
+		"connect as the user who made it, or have that user run: GRANT "+login+" TO "+has.Me+" WITH ADMIN OPTION")
+}
+
 // findUser also checks that the name is safe in a statement's text, since statements on roles take no parameters.
 func findUser(ctx context.Context, database store.Runner, name string) (userState, error) {
 	if !loginName.MatchString(name) {
@@ -116,6 +134,9 @@ func findUser(ctx context.Context, database store.Runner, name string) (userStat
 	return store.Read(ctx, database, "analytics.login", func(ctx context.Context, tx store.Tx) (userState, error) {
 		present, err := db.Value[bool](ctx, tx, "find a database user",
 			`SELECT EXISTS (SELECT 1 FROM pg_catalog.pg_roles WHERE rolname = $1)`, loginPrefix+name)
+		if err == nil && present {
+			err = checkAdminOption(ctx, tx, loginPrefix+name)
+		}
 		return userState{present, cockroach.AnalystLimits(tx)}, err
 	})
 }

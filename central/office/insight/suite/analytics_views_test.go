@@ -120,6 +120,10 @@ func TestAnalytics(t *testing.T) {
 		if got := query(t, conn, `SHOW statement_timeout`); !strings.HasPrefix(got, "90") {
 			t.Errorf("the timeout is %s", got)
 		}
+		enough := `SELECT (rolconnlimit NOT BETWEEN 0 AND 15)::TEXT FROM pg_catalog.pg_roles WHERE rolname = current_user`
+		if query(t, conn, enough) != "true" {
+			t.Error("the login has no connection to spare beside the 15 of Metabase")
+		}
 		query(t, conn, `SET default_transaction_read_only = off`)
 		for _, sql := range []string{`SELECT name FROM public.customers`, `DELETE FROM invoices`, `CREATE TABLE analytics.mine (n INT8)`,
 			`CREATE TABLE public.mine (n INT8)`} {

@@ -118,6 +118,7 @@ func titles() map[string]string {
 		approvals.CloseRegion:     web.Mark("Close a region permanently"),
 		approvals.ReleaseSuspense: web.Mark("Return the balances of a lost region"),
 		approvals.NewEpoch:        web.Mark("Restart a region's ledger"),
+		approvals.RebuildRegion:   web.Mark("Rebuild a lost region"),
 		approvals.ReconcileLate:   web.Mark("Settle charges recovered from a lost region"),
 		approvals.TakeRelease:     web.Mark("Complete the move of an account"),
 	}

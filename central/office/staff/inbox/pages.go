@@ -165,5 +165,9 @@ func (a Approval) nextCommand() string {
 
 // continues reports whether the approval only permits work that the proposer's command then does.
 func (a Approval) continues() bool {
-	return a.Kind == approvals.Rerate || a.Kind == approvals.ReleaseSuspense || a.Kind == approvals.NewEpoch || a.Kind == approvals.ReconcileLate
+	switch a.Kind {
+	case approvals.Rerate, approvals.ReleaseSuspense, approvals.NewEpoch, approvals.ReconcileLate, approvals.RebuildRegion:
+		return true
+	}
+	return false
 }
