@@ -89,9 +89,10 @@ func (s service) getContact(ctx context.Context, c *api.Call, in nasRequest) (ou
 			out.OtherNodes = append(out.OtherNodes, n.Node)
 		}
 	}
-	// A leader of 0.5.0 states its address only here.
-	if at := slices.IndexFunc(out.Servers, func(r RADIUSServer) bool { return r.Node == got.Node && r.AuthPort == 0 }); at >= 0 {
-		out.Servers[at].Address, out.Servers[at].AuthPort, out.Servers[at].AcctPort = out.Server, out.AuthPort, out.AcctPort
+	// The leader's response is newer than the report, which also lacks the addresses of 0.5.0's nodes.
+	if at := slices.IndexFunc(out.Servers, func(r RADIUSServer) bool { return r.Node == got.Node }); at >= 0 {
+		leader := &out.Servers[at]
+		leader.Address, leader.AuthPort, leader.AcctPort = out.Server, out.AuthPort, out.AcctPort
 	}
 	return out, nil
 }
