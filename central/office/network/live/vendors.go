@@ -27,7 +27,7 @@ var vendorSettings = map[string]string{
 	"accel-ppp": `[radius]
 nas-identifier=accel-ppp
 gw-ip-address=10.255.255.254
-server={server},{secret},auth-port={auth},acct-port={acct},fail-timeout=15,max-fail=10
+server={server},{secret},auth-port={auth},acct-port={acct},fail-timeout=15,max-fail=3
 acct-timeout=0
 acct-delay-time=1
 dae-server=0.0.0.0:{coa},{secret}

@@ -56,7 +56,7 @@ func TestSettingsOfEachVendor(t *testing.T) {
 func TestAccelPPPOutlivesANode(t *testing.T) {
 	c := NASContact{NAS: NAS{Vendor: "accel-ppp", Address: "192.0.2.1"}, Server: "192.0.2.10"}
 	got := c.settings("a-plain-secret")
-	for _, want := range []string{"\nacct-timeout=0\n", ",fail-timeout=15,max-fail=10\n", "\ngw-ip-address="} {
+	for _, want := range []string{"\nacct-timeout=0\n", ",fail-timeout=15,max-fail=3\n", "\ngw-ip-address="} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%q is not in\n%s", want, got)
 		}
