@@ -10,7 +10,6 @@ import (
 func (c *ctl) addressPools() *cobra.Command {
 	var in pools.AddressPool
 	var removed pools.PoolName
-	const named = " --dir .demo --region north --name homes"
 	list := &cobra.Command{
 		Use: "list", Short: "List the pools and how full they are", Args: cobra.NoArgs,
 		Example: cli.Examples("ctl address-pool list --dir .demo"),
@@ -20,11 +19,11 @@ func (c *ctl) addressPools() *cobra.Command {
 	set := &cobra.Command{
 		Use: "set", Short: "Create or replace a pool", Args: cobra.NoArgs,
 		Long:    "Replaces the whole pool of that name, so repeat the ranges that it should keep.",
-		Example: cli.Examples("ctl address-pool set" + named + " --ipv4 100.64.0.0/16 --delegated 2001:db8:100::/40"),
+		Example: cli.Examples("ctl address-pool set --dir .demo --name guests --serves guests --ipv4 100.96.0.0/22"),
 	}
 	remove := &cobra.Command{
 		Use: "remove", Short: "Remove a pool; running sessions keep their addresses", Args: cobra.NoArgs,
-		Example: cli.Examples("ctl address-pool remove" + named),
+		Example: cli.Examples("ctl address-pool remove --dir .demo --name NAME"),
 	}
 	c.write(set, pools.Path, requestFlags(set, &in))
 	f := set.Flags()
