@@ -53,13 +53,13 @@ var (
 // 4.93012E+11, whose digits are lost, and error values such as #N/A.
 func (r *Row) Code(column string) (string, error) {
 	text := r.Text(column)
-	if scientific.MatchString(text) {
+	if strings.Contains(text, "+") && scientific.MatchString(text) {
 		return "", r.Problem(column, "is a number that a spreadsheet has shortened", "format the column as text and export it again")
 	}
 	if r.reader.book != nil && len(text) > 16 && allDigits(text) && strings.Trim(text[15:], "0") == "" {
 		r.reader.warn("digits", r.Problem(column, "may have lost digits, since Excel keeps 15 of a number", "check it, and format the column as text"))
 	}
-	if spreadsheetError.MatchString(text) {
+	if strings.HasPrefix(text, "#") && spreadsheetError.MatchString(text) {
 		return "", r.Problem(column, "is a spreadsheet's error value", "correct the cell")
 	}
 	return text, nil

@@ -194,7 +194,7 @@ func (r *Reader) fileOrder() string {
 
 func (r *Row) stamp(column string) (stamp, *Error) {
 	text := r.Text(column)
-	if r.reader.settings.order == "" && shortDashed.MatchString(text) {
+	if r.reader.settings.order == "" && strings.IndexByte(text, '-') == 2 && shortDashed.MatchString(text) {
 		return stamp{}, &Error{What: "does not show which number is the year", Remedy: "pass --date-order dmy, mdy or ymd"}
 	}
 	return parseStamp(text, func(dotted bool) string {

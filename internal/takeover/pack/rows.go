@@ -268,10 +268,13 @@ func (s *scan) fill(row *tabular.Row) (bad *RowError) {
 		return s.fillMapped(row)
 	}
 	for i, c := range s.table.columns {
-		if err := s.parseEdited(s.fields[i], row, c, c.name); err != nil && bad == nil {
-			bad = rowError(err)
+		empty := row.Text(c.name) == ""
+		if !empty || c.secret { // a password may be spaces
+			if err := s.parseEdited(s.fields[i], row, c, c.name); err != nil && bad == nil {
+				bad = rowError(err)
+			}
 		}
-		if c.required && bad == nil && row.Text(c.name) == "" {
+		if c.required && empty && bad == nil {
 			bad = emptyCell(c.name)
 		}
 	}
