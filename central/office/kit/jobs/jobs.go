@@ -123,6 +123,8 @@ type Queue struct {
 	// unsettled has the attempts of this server whose end is not stored, by job id. If such a lease ends, the job was slow
 	// or the database was away, and nothing crashed.
 	unsettled sync.Map
+	// active has this server's newest *attempt of each job that it is running, by job id.
+	active sync.Map
 
 	completed, errors atomic.Uint64
 }

@@ -100,7 +100,7 @@ func (q *Queue) Serve(ctx context.Context) {
 			slots := lanes[laneOf(r.Kind)]
 			slots <- struct{}{}
 			wg.Go(func() {
-				q.work(ctx, r)
+				q.workAlone(ctx, r)
 				q.Agenda.End()
 				<-slots
 				q.poke()
@@ -175,6 +175,27 @@ func (q *Queue) take(ctx context.Context, tx store.Tx, due *Job, now time.Time) 
 		WHERE id = $1 RETURNING `+columns, job.ID, parkedReason, now)
 }
 
+type attempt struct {
+	cancel context.CancelFunc
+	ended  chan struct{}
+}
+
+// workAlone first stops this server's earlier attempt at the job, and waits for its end. Attempts that outlast their
+// leases would otherwise pile up, each with its memory.
+func (q *Queue) workAlone(ctx context.Context, r *Run) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	own := &attempt{cancel, make(chan struct{})}
+	defer close(own.ended)
+	defer q.active.CompareAndDelete(r.ID, own)
+	replaced, _ := q.active.Swap(r.ID, own)
+	if earlier, ok := replaced.(*attempt); ok {
+		earlier.cancel()
+		<-earlier.ended
+	}
+	q.work(ctx, r)
+}
+
 // work runs a claimed job and records how the attempt ended.
 func (q *Queue) work(ctx context.Context, r *Run) {
 	err := errors.New("in each attempt a step took longer than the lease, or the database was away")
@@ -195,7 +216,7 @@ func (q *Queue) work(ctx context.Context, r *Run) {
 		q.unsettled.CompareAndDelete(r.ID, r.Attempt)
 		return
 	case ctx.Err() != nil:
-		err = nil // the server is stopping, which is not the job's failure
+		err = nil // the server is stopping, or a later attempt has taken over
 	case errors.Is(err, hold.ErrHeld): // it has its own alarm
 	default:
 		q.errors.Add(1)

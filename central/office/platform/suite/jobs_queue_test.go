@@ -154,15 +154,50 @@ func pausing() (kind jobs.Kind, paused, resume chan struct{}, ended chan error) 
 func TestAStalledAttemptIsFencedAfterItsLease(t *testing.T) {
 	w := newJobWorld(t)
 	kind, paused, resume, ended := pausing()
-	first := w.queue(kind)
+	stalled := &jobWorld{t: t, db: w.db} // its clock stands still, so it does not take the job over itself
+	stalled.clock.Store(w.clock.Load())
+	first := stalled.queue(kind)
 	w.enqueue(first, "j")
 	w.serve(first)
 	<-paused
 	w.pass(time.Minute)
+	w.serve(w.queue(kind))
 	w.await(first, "j", jobs.Done, 0)
 	close(resume)
 	if err := <-ended; !errors.Is(err, jobs.ErrLost) || w.number(effects) != 111 {
 		t.Errorf("the old attempt ended with %v, and the effects sum to %d", err, w.number(effects))
+	}
+}
+
+func TestAServerStopsItsSlowAttemptBeforeTheNext(t *testing.T) {
+	w := newJobWorld(t)
+	began, stopped, finish := make(chan struct{}), make(chan struct{}), make(chan struct{})
+	var running atomic.Bool
+	q := w.queue(jobs.Kind{Name: "count", Run: func(ctx context.Context, r *jobs.Run) error {
+		switch {
+		case r.ID != "slow":
+			return nil
+		case running.Swap(true):
+			t.Error("two attempts run at once")
+		case r.Attempt == 1:
+			close(began)
+			<-ctx.Done()
+			close(stopped)
+			<-finish // it is slow to notice
+		}
+		defer running.Store(false)
+		return jobs.Steps(count)(ctx, r)
+	}})
+	w.enqueue(q, "slow")
+	w.serve(q)
+	<-began
+	w.pass(time.Minute)
+	<-stopped
+	w.enqueue(q, "other")
+	w.await(q, "other", jobs.Done, 0)
+	close(finish)
+	if job := w.await(q, "slow", jobs.Done, 0); job.Attempt != 2 || w.number(effects) != 111 {
+		t.Errorf("the job is %+v, and the effects sum to %d", job, w.number(effects))
 	}
 }
 
