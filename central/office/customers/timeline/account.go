@@ -9,21 +9,22 @@ import (
 
 // AccountAt returns the services that the account will have at an instant, with their plans.
 func (s *Schedule) AccountAt(at int64) (services []addon.Service) {
-	for _, m := range s.moments() {
-		if m.at <= max(at, s.now+1) { // an order that is due is expected in the next second
-			services = m.services
+	for from, then := range s.account.with(s).moments() {
+		if from > max(at, s.now+1) { // an order that is due is expected in the next second
+			break
 		}
+		services = then
 	}
 	return services
 }
 
 // Unmoved returns the schedule as if the operator had scheduled no plan change for any service of the account.
 func (s *Schedule) Unmoved() (out *Schedule) {
-	account := make([]*Schedule, len(s.account))
-	for i, other := range s.account {
+	account := newGroup(make([]*Schedule, len(s.account.members)), s.now)
+	for i, other := range s.account.members {
 		x := *other
 		x.orders = slices.DeleteFunc(slices.Clone(x.orders), func(o Order) bool { return o.Imposed })
-		x.account, account[i] = account, &x
+		x.account, account.members[i] = account, &x
 		if x.ID == s.ID {
 			out = &x
 		}
@@ -43,7 +44,7 @@ func (s *Schedule) waitsForFee() bool {
 		return slices.ContainsFunc(x.pauses, func(p contract.Pause) bool { return p.Covers(s.now) })
 	}
 	unpaid := func(x *Schedule) bool { return x.ID != s.ID && x.lapsed && !x.Barred && !paused(x) }
-	return !paused(s) && slices.ContainsFunc(s.account, unpaid)
+	return !paused(s) && slices.ContainsFunc(s.account.members, unpaid)
 }
 
 // WaitsForPlan reports whether an add-on is suspended with its plan at an instant, or is scheduled to be later.

@@ -18,10 +18,11 @@ type Arrival struct {
 // have read their plans.
 func (c *Catalog) Arriving(services []Arrival, now, until int64) ([][]contract.Step, error) {
 	account := make([]*Schedule, len(services))
+	all := newGroup(account, now)
 	for i, a := range services {
 		account[i] = &Schedule{
 			Subscription: a.Subscription, Catalog: c, Discounts: a.Discounts, pauses: a.Pauses, now: now,
-			bought: tariff.OnSale(c.versions[a.Offering], now).Version, account: account,
+			bought: tariff.OnSale(c.versions[a.Offering], now).Version, account: all,
 		}
 		for _, o := range a.Orders {
 			account[i].order(o)

@@ -8,7 +8,6 @@ import (
 
 	"meridian/central/core/regions"
 	"meridian/internal/pure/contract"
-	"meridian/internal/pure/contract/addon"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
@@ -88,8 +87,8 @@ func crossSells(o *tariff.Offering) bool {
 	return slices.ContainsFunc(o.Promotions, func(p tariff.Promotion) bool { return p.Kind == tariff.CrossSell })
 }
 
-// facts returns what promotions ask about the service, if its account has some services. nil means the present ones.
-func (l *Line) facts(services []addon.Service) func(*contract.Plan) *contract.Facts {
+// facts returns what promotions ask about the service, if its account holds some plans. nil means the present ones.
+func (l *Line) facts(held *holding) func(*contract.Plan) *contract.Facts {
 	month, day, _ := tariff.MonthDay(l.Birthday)
 	return func(p *contract.Plan) *contract.Facts {
 		f := &contract.Facts{BirthMonth: month, BirthDay: day, Discounts: l.Discounts, Holds: []string{p.ID, p.PriceOf}}
@@ -97,18 +96,18 @@ func (l *Line) facts(services []addon.Service) func(*contract.Plan) *contract.Fa
 		if l.CutOver != 0 && p.ID == l.Offering {
 			f.Imported = tariff.Held(l.Catalog.versions[p.ID], l.bought, l.CutOver)
 		}
-		f.Others = usedBy(l.account, p.Offering, l.ID)
-		if services == nil && crossSells(p.Offering) {
-			services = l.moments()[0].services
+		f.Others = usedBy(l.account.members, p.Offering, l.ID)
+		if held == nil && crossSells(p.Offering) {
+			held = &l.holdings()[0]
 		}
-		for _, other := range services {
-			if other.ID != l.ID {
-				f.Holds = append(f.Holds, other.Offering.ID, other.Offering.PriceOf)
-			}
+		if held != nil {
+			f.Holds = append(f.Holds, held.beside(l.ID)...)
 		}
 		return f
 	}
 }
+
+func (l *Line) holdings() []holding { return l.account.with(&l.Schedule).holdings() }
 
 // Position returns the contract as it is now, with everything that is scheduled for it.
 func (l *Line) Position() (x contract.Position, err error) {
@@ -118,8 +117,8 @@ func (l *Line) Position() (x contract.Position, err error) {
 	x = l.present
 	x.Pauses, x.Facts = pauses, l.facts(nil)
 	if l.anyVersion(crossSells) {
-		for _, m := range l.moments()[1:] {
-			x.Events = append(x.Events, contract.Event{At: m.at, Kind: contract.Learns, Facts: l.facts(m.services)})
+		for _, held := range l.holdings()[1:] {
+			x.Events = append(x.Events, contract.Event{At: held.at, Kind: contract.Learns, Facts: l.facts(&held)})
 		}
 	}
 	for _, o := range orders {
@@ -161,10 +160,7 @@ func (l *Line) With(o Order) *Line {
 // Beside returns the line with another service of its account as a preview has changed it.
 func (l *Line) Beside(other *Line) *Line {
 	out := *l
-	out.account = slices.Clone(l.account)
-	if i := slices.IndexFunc(out.account, func(s *Schedule) bool { return s.ID == other.ID }); i >= 0 {
-		out.account[i] = &other.Schedule
-	}
+	out.account = l.account.with(&other.Schedule)
 	return &out
 }
 

@@ -113,8 +113,11 @@ func (l *loader) readAccounts(ctx context.Context) error {
 		s := l.all[id]
 		byAccount[s.Account] = append(byAccount[s.Account], s)
 	}
-	for _, s := range l.all {
-		s.account = byAccount[s.Account]
+	for _, members := range byAccount {
+		account := newGroup(members, l.now)
+		for _, s := range members {
+			s.account = account
+		}
 	}
 	return nil
 }

@@ -23,7 +23,7 @@ func lineWith(t *testing.T, now time.Time, fees string) *Line {
 	o := &list[0]
 	o.Version = 1
 	l := &Line{Schedule: Schedule{now: now.Unix(), Catalog: &Catalog{versions: map[string][]*tariff.Offering{o.ID: {o}}}}}
-	l.Offering, l.bought, l.account = o.ID, 1, []*Schedule{&l.Schedule}
+	l.Offering, l.bought, l.account = o.ID, 1, newGroup([]*Schedule{&l.Schedule}, l.now)
 	plan, err := l.Catalog.Compile(o)
 	if err != nil {
 		t.Fatal(err)

@@ -45,7 +45,7 @@ func Rewind(
 	})
 	s.learnVersion(l.entries[s.ID])
 	account := s.account
-	s.account = []*Schedule{s} // an add-on does not follow what its plan has done since
+	s.account = newGroup([]*Schedule{s}, l.now) // an add-on does not follow what its plan has done since
 	lines, err := l.readLines(ctx)
 	if err != nil {
 		return x, err

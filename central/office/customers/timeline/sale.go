@@ -26,17 +26,18 @@ func (c *Catalog) ChargesOfSale(
 ) (lines []change.Line, waits bool, _ error) {
 	s := &Schedule{Catalog: c, bought: x.Plan.Version}
 	s.ID, s.Offering = sold, x.Plan.ID
+	var others []*Schedule
 	if account != "" && x.Plan.IsAddOn() {
 		subs, err := env.DB.Accounts(tx).SubscriptionsOf(ctx, account)
 		if err != nil {
 			return nil, false, fmt.Errorf("list the services of account %s: %w", account, err)
 		}
-		if s.account, err = Schedules(ctx, tx, env, subs); err != nil {
+		if others, err = Schedules(ctx, tx, env, subs); err != nil {
 			return nil, false, err
 		}
 	}
 	s.now = max(x.Now, env.Now().Unix()) // not before that of the other schedules, which begin then
-	s.account = append(s.account, s)
+	s.account = newGroup(append(others, s), s.now)
 	orders, pauses := s.Ahead()
 	waits = slices.ContainsFunc(pauses, func(p contract.Pause) bool { return p.Covers(s.now) })
 	var err error

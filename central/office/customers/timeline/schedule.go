@@ -48,7 +48,7 @@ type Schedule struct {
 	stopped int64            // since when it is barred or lapsed, in Unix seconds; 0 = it is not
 	orders  []Order          // by time
 	pauses  []contract.Pause // running or scheduled
-	account []*Schedule      // all running services of its account
+	account *group           // all running services of its account
 	used    *contract.State  // see promotionsUsed; nil unless its plan limits the account
 }
 
@@ -134,45 +134,6 @@ func (s *Schedule) stoppedSince() int64 {
 	return min(since, s.now)
 }
 
-// moment is an account's services from an instant on.
-type moment struct {
-	at       int64
-	services []addon.Service
-}
-
-// moments returns the service's account now, and after each of its orders and pauses. Add-ons leave with their plans.
-func (s *Schedule) moments() (list []moment) {
-	account, instants := slices.Clone(s.account), []int64{s.now}
-	for i := range account {
-		if account[i].ID == s.ID {
-			account[i] = s // it may be a preview's copy
-		}
-		for _, o := range account[i].orders {
-			instants = append(instants, o.At)
-		}
-		for _, p := range account[i].pauses {
-			instants = append(instants, max(p.From, s.now), max(p.Until, s.now))
-		}
-	}
-	slices.Sort(instants)
-	var before []addon.Service
-	ended := map[string]bool{}
-	for _, at := range slices.Compact(instants) {
-		var services []addon.Service
-		for _, other := range account {
-			if x, ok := other.at(at); ok && !ended[x.ID] {
-				services = append(services, x)
-			}
-		}
-		for _, d := range addon.Ending(before, services) {
-			ended[d.ID] = true
-		}
-		before = slices.DeleteFunc(services, func(x addon.Service) bool { return ended[x.ID] })
-		list = append(list, moment{at, before})
-	}
-	return list
-}
-
 // anyVersion reports whether a test holds for any version of the service's present or ordered plans.
 func (s *Schedule) anyVersion(test func(*tariff.Offering) bool) bool {
 	return slices.ContainsFunc(s.tenures(s.orders), func(t Tenure) bool {
@@ -186,40 +147,12 @@ func (s *Schedule) Ahead() (orders []Order, pauses []contract.Pause) {
 	if !s.anyVersion(func(o *tariff.Offering) bool { return o.IsAddOn() }) {
 		return s.orders, s.pauses
 	}
-	orders, pauses = s.orders, slices.Clone(s.pauses)
-	waits := false
-	for _, m := range s.moments() {
-		if !slices.ContainsFunc(m.services, func(x addon.Service) bool { return x.ID == s.ID }) {
-			if _, wouldRun := s.at(m.at); wouldRun {
-				orders = withOrder(orders, Order{At: m.at, Action: feed.ActionTerminate, AddOn: true})
-			}
-			break
-		}
-		since, suspended := s.suspension(m)
-		switch {
-		case suspended && !waits:
-			pauses = append(pauses, contract.Pause{From: since})
-		case !suspended && waits:
-			pauses[len(pauses)-1].Until = m.at
-		}
-		waits = suspended
+	f := s.account.with(s).fates()[s.ID]
+	orders = s.orders
+	if _, wouldRun := s.at(f.leaves); f.leaves != 0 && wouldRun {
+		orders = withOrder(orders, Order{At: f.leaves, Action: feed.ActionTerminate, AddOn: true})
 	}
-	return orders, pauses
-}
-
-// suspension reports whether an add-on waits for its plan at a moment, and since when.
-func (s *Schedule) suspension(m moment) (since int64, suspended bool) {
-	plan := s.ID
-	for _, d := range slices.Backward(addon.Suspended(m.services)) { // an add-on comes after what it depends on
-		if d.ID == plan {
-			plan, suspended = d.Plan, true
-		}
-	}
-	if m.at > s.now {
-		return m.at, suspended
-	}
-	i := slices.IndexFunc(s.account, func(other *Schedule) bool { return other.ID == plan })
-	return s.account[i].stoppedSince(), suspended
+	return orders, slices.Concat(s.pauses, f.pauses)
 }
 
 // withOrder returns a copy of a list with one more order, after the others of its instant.

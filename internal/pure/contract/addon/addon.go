@@ -59,10 +59,14 @@ func cascade(all providers, services []Service, out func(*Service) bool) (list [
 	for n := -1; n < len(list); {
 		n = len(list)
 		served := providersOf(services, func(s *Service) bool { return !listed[s.ID] && !out(s) })
+		var owing providers
 		for i := range services {
 			s, left := &services[i], served
 			if s.Offering.IntoDebt == tariff.DebtAlways {
-				left = providersOf(services, func(s *Service) bool { return !listed[s.ID] && (s.Unpaid || !out(s)) })
+				if owing == nil {
+					owing = providersOf(services, func(s *Service) bool { return !listed[s.ID] && (s.Unpaid || !out(s)) })
+				}
+				left = owing
 			}
 			for _, requirement := range s.Offering.Requirements() {
 				if plan := all.other(requirement, s.ID); plan != "" && !listed[s.ID] && left.other(requirement, s.ID) == "" {
