@@ -52,14 +52,24 @@ type region struct {
 // account is a stored or new account with everything that a row is checked against.
 type account struct {
 	accounts.Account
-	cash          buckets.State           // of a stored account: set by loadJoined
-	subscriptions []accounts.Subscription // likewise
-	opening       money.Amount
-	source        string     // the row that a migrated opening balance comes from
-	due           []DebtPart // of a new opening debt
-	stored        bool       // it existed before this batch
-	changed       bool
-	book          bool // opening is new and must be booked
+	cash     buckets.State // of a stored account: set by loadJoined
+	services int           // likewise, and so are the next two: see add
+	plans    []string      // of its running services, each once
+	moving   bool
+	opening  money.Amount
+	source   string     // the row that a migrated opening balance comes from
+	due      []DebtPart // of a new opening debt
+	stored   bool       // it existed before this batch
+	changed  bool
+	book     bool // opening is new and must be booked
+}
+
+func (a *account) add(sub *accounts.Subscription) {
+	a.services++
+	a.moving = a.moving || sub.MovingTo != ""
+	if !sub.Terminated && !slices.Contains(a.plans, sub.Offering) {
+		a.plans = append(a.plans, sub.Offering)
+	}
 }
 
 func (s *Service) newBatch(tx store.Tx) *batch {
@@ -216,7 +226,7 @@ func (b *batch) loadJoined(ctx context.Context, rows []Row) error {
 	}
 	for _, sub := range subs {
 		a := b.accounts[sub.Account]
-		a.subscriptions = append(a.subscriptions, sub)
+		a.add(&sub)
 	}
 	return nil
 }

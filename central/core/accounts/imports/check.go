@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/subtle"
 	"fmt"
-	"slices"
 	"time"
 
 	"meridian/central/base/fault"
@@ -142,7 +141,7 @@ func (b *batch) compare(c *fault.Collector, r *Row, balance money.Amount, sub *a
 		differs("status", "a service that is not barred")
 	}
 	// The balance of a shared account may stand on just one of its rows.
-	if balance != a.opening && (balance != 0 || len(a.subscriptions) < 2) {
+	if balance != a.opening && (balance != 0 || a.services < 2) {
 		c.Add(refusal("balance", "the login already exists with an opening balance of "+a.opening.String(),
 			"an import changes no balance: restore the row, and correct account "+a.ID+" with a deposit or a debit order"))
 	}
@@ -204,7 +203,7 @@ func (a *account) checkJoin(c *fault.Collector, r *Row, balance money.Amount) {
 		c.Add(refusal("currency", "the account is kept in "+string(a.Currency), "use that currency, or another account id"))
 	}
 	switch {
-	case slices.ContainsFunc(a.subscriptions, func(s accounts.Subscription) bool { return s.MovingTo != "" }):
+	case a.moving:
 		c.Add(refusal("account_id", "the account is moving to another region", "import the row when the move is complete"))
 	case a.cash.Home == "" && len(a.cash.Leases) > 0:
 		c.Add(refusal("account_id", "all subscriptions of the account are closed", "use another account id, or meridian ctl subscription create"))
@@ -241,12 +240,12 @@ func (b *batch) checkOffering(ctx context.Context, c *fault.Collector, r *Row, a
 	buyer := accounts.Buyer{Account: r.AccountID, Kind: customer.Kind, Segment: customer.Segment, Home: r.Region, Channel: r.Channel, TakenOver: true}
 	if a != nil {
 		currency = a.Currency
-		for i := range a.subscriptions {
-			held, err := b.offering(ctx, a.subscriptions[i].Offering)
+		for _, id := range a.plans {
+			held, err := b.offering(ctx, id)
 			if err != nil {
 				return err
 			}
-			if held != nil && !a.subscriptions[i].Terminated {
+			if held != nil {
 				buyer.Holds = append(buyer.Holds, *held)
 			}
 		}

@@ -118,7 +118,7 @@ func (b *batch) checkMigrated(ctx context.Context, m *Migration, i int) (out []R
 		if err := b.checkOffering(ctx, &c, new(m.row(in, sub)), held, &customer); err != nil {
 			return nil, err
 		}
-		held.subscriptions = append(held.subscriptions, accounts.Subscription{Offering: sub.Offering})
+		held.add(&accounts.Subscription{Offering: sub.Offering})
 		for _, f := range fault.List(c.Err()) {
 			out = append(out, Refusal{i, k, f.Field, f.Message, f.Remedy})
 		}

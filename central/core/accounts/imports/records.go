@@ -93,7 +93,7 @@ func (b *batch) subscribe(a *account, sub accounts.Subscription) error {
 	if sub.Address != "" {
 		b.addresses[regionAddress{sub.Home, sub.Address}] = true
 	}
-	a.subscriptions = append(a.subscriptions, sub)
+	a.add(&sub)
 	a.cash.Home, a.cash.Allowance = sub.Home, max(a.cash.Allowance, int64(b.offerings[sub.Offering].OfflineAllowance))
 	return nil
 }
