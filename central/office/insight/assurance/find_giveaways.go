@@ -39,18 +39,21 @@ func (s *scan) adjustmentCluster(ctx context.Context) ([]finding, error) {
 func (s *scan) unexplained(ctx context.Context) ([]finding, error) {
 	year, month, _ := s.now.In(tz.Of(s.Installation)).Date()
 	first := time.Date(year, month-1, 1, 0, 0, 0, 0, time.UTC)
-	rows, err := listprice.Read(ctx, s.Env, listprice.Query{First: first, Last: first.AddDate(0, 2, -1)})
 	found := map[string]finding{}
-	for _, r := range rows {
-		if r.Bar != listprice.Unexplained {
-			continue
+	query := listprice.Query{First: first, Last: first.AddDate(0, 2, -1)}
+	err := listprice.Read(ctx, s.Env, query, func(rows []listprice.Row) error {
+		for _, r := range rows {
+			if r.Bar != listprice.Unexplained {
+				continue
+			}
+			due, _ := time.Parse(time.DateOnly, r.Day) // listprice has written it
+			key := r.Subscription + " " + r.Day
+			found[key] = finding{
+				CaseEvidence: CaseEvidence{Subject: r.Subscription, Region: r.Region, Customer: r.Customer, Since: &due},
+				Key:          r.Day, Currency: r.Currency, Amount: found[key].Amount + money.Amount(r.Amount),
+			}
 		}
-		due, _ := time.Parse(time.DateOnly, r.Day) // listprice has written it
-		key := r.Subscription + " " + r.Day
-		found[key] = finding{
-			CaseEvidence: CaseEvidence{Subject: r.Subscription, Region: r.Region, Customer: r.Customer, Since: &due},
-			Key:          r.Day, Currency: r.Currency, Amount: found[key].Amount + money.Amount(r.Amount),
-		}
-	}
+		return nil
+	})
 	return slices.Collect(maps.Values(found)), err
 }

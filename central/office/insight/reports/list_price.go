@@ -1,10 +1,8 @@
 package reports
 
 import (
-	"context"
 	"slices"
 
-	"meridian/central/base/store"
 	"meridian/central/database/db"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/billing/runs/monthend"
@@ -150,14 +148,12 @@ func belowListFacts() []fact {
 	basis := chargeTaxBasis()
 	basis.home, basis.invoiced, basis.scheduled = `x.region`, nil, nil
 	net := withoutTax(`x.amount`)
-	fees := fact{from: listprice.Rows(`@below_list`) + ` AS x` + withTaxRate(basis), where: `TRUE`, columns: columns{
+	fees := fact{from: listprice.Rows(`@`+differencesName) + ` AS x` + withTaxRate(basis), where: `TRUE`, columns: columns{
 		"region": `x.region`, "currency": `x.currency`, "subscription": `x.subscription`,
 		"employee": `coalesce(x.author, '')`, "approver": `coalesce(x.approver, '')`, "reason": `coalesce(x.reason, '')`,
 		"kind": `CASE x.bar WHEN 'own_prices' THEN 'own_price' ELSE 'discount' END`,
 	}}
-	for _, bar := range []listprice.Bar{
-		listprice.OldVersions, listprice.Promotions, listprice.OwnPrices, listprice.Discounts, listprice.Unexplained,
-	} {
+	for _, bar := range listprice.Bars() {
 		fees.columns[string(bar)] = only(`x.bar = '`+string(bar)+`'`, net)
 	}
 	usage := chargeFacts()
@@ -201,25 +197,4 @@ func cashSteps() []fact {
 		moved(`'write_off', 'write_off_reversed'`, columns{"write_offs": `x.amount`}).givenBy(movementSource),
 		positions(periodEnd(), `1`),
 		positions(invoices.DayEnd{Day: `(@from - 1)`, Instant: `@start`, Micros: `@start_us`}, `-1`))
-}
-
-// addBelowList adds the parameter of belowListFacts, if the plan has those.
-func (s *Service) addBelowList(ctx context.Context, tx store.Tx, p *plan, known parameters) error {
-	if p.name != listPriceName {
-		return nil
-	}
-	const wait = `SET LOCAL idle_in_transaction_session_timeout = '2h'`
-	if _, err := db.Exec(ctx, tx, "let the report wait for the timelines", wait); err != nil {
-		return err
-	}
-	latest := monthOf(s.today()).AddDate(0, 1, -1) // as in addTurns
-	rows, err := listprice.Read(ctx, s.env, listprice.Query{
-		First: p.period.first, Last: earlier(p.period.last(), latest),
-		Regions: p.filters["region"], Customers: p.filters["customer"],
-	})
-	if p.period.first.After(latest) {
-		rows = rows[:0]
-	}
-	known["below_list"] = parameter{"JSONB", jsonOf(rows)}
-	return err
 }

@@ -25,6 +25,9 @@ const (
 	Unexplained Bar = "unexplained"
 )
 
+// Bars lists them all.
+func Bars() []Bar { return []Bar{OldVersions, Promotions, OwnPrices, Discounts, Unexplained} }
+
 // Names say who has given a discount or a price, and why.
 type Names struct {
 	Author   string `json:"author,omitempty"`
@@ -62,26 +65,38 @@ type Query struct {
 	Regions, Customers []string
 }
 
-// Read loads the services in batches. Each batch has its own snapshot of the timelines and the books.
-func Read(ctx context.Context, env *feature.Env, q Query) ([]Row, error) {
-	out := []Row{}
-	for after := ""; ; {
+// partSize is about how many rows Read holds.
+const partSize = 5000
+
+// Read loads the services in batches, and passes their rows to use in parts. Each batch has its own snapshot of the
+// timelines and the books.
+func Read(ctx context.Context, env *feature.Env, q Query, use func([]Row) error) error {
+	var part []Row
+	for after, more := "", !q.First.After(q.Last); more; {
 		b, err := store.Read(ctx, env.DB, "reports.list_price", func(ctx context.Context, tx store.Tx) (*batch, error) {
 			return readBatch(ctx, tx, env, &q, after)
 		})
 		if err != nil {
-			return nil, err
+			return err
 		}
 		for i := range b.services {
 			rows, err := b.differences(&b.services[i], &q)
 			if err != nil {
-				return nil, err
+				return err
 			}
-			out = append(out, rows...)
+			after, part = b.services[i].ID, append(part, rows...)
+			if len(part) < partSize {
+				continue
+			}
+			if err := use(part); err != nil {
+				return err
+			}
+			part = nil
 		}
-		if len(b.services) < batchSize {
-			return out, nil
-		}
-		after = b.services[batchSize-1].ID
+		more = len(b.services) == batchSize
 	}
+	if len(part) == 0 {
+		return nil
+	}
+	return use(part)
 }
