@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"meridian/central/base/fault"
+	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/internal/process/requests"
 )
@@ -50,6 +51,9 @@ func (a *API) respond(route *Route, w http.ResponseWriter, r *http.Request) (sta
 			return 0, nil, err
 		}
 		defer done()
+	}
+	if route.Snapshot {
+		r = r.WithContext(store.WithSnapshot(r.Context()))
 	}
 	if route.write != nil {
 		record := access.NewAnswer(a.AuditKey, user.ID, token, req.key, r.Method+" "+r.URL.RequestURI(), req.body)

@@ -65,6 +65,9 @@ type Op struct {
 	// Unpacks says that the handler reads a file or a YAML text, which takes many times its size. Such requests take turns.
 	Unpacks bool
 
+	// Snapshot runs a write under store.WithSnapshot. It is for a long one that locks all that it depends on.
+	Snapshot bool
+
 	refine func(fields, *demand) // adds what depends on the values of a request
 }
 

@@ -16,5 +16,10 @@ func WithSnapshot(ctx context.Context) context.Context {
 	return context.WithValue(ctx, snapshotKey{}, true)
 }
 
+// WithoutSnapshot removes the mark.
+func WithoutSnapshot(ctx context.Context) context.Context {
+	return context.WithValue(ctx, snapshotKey{}, nil)
+}
+
 // IsSnapshot reports whether the context has the mark.
 func IsSnapshot(ctx context.Context) bool { return ctx.Value(snapshotKey{}) != nil }

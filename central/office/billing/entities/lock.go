@@ -35,9 +35,22 @@ func CheckDate(ctx context.Context, tx store.Tx, date time.Time) error {
 		"the books are closed for this date", "use "+open.Format(time.DateOnly)+" or a later date, or have the period reopened"))
 }
 
-// LockSeries orders the closing of a period among the transactions that take numbers: one that passed CheckDate before
-// the close commits before it too, or starts again.
-func LockSeries(ctx context.Context, tx store.Tx) error {
-	_, err := db.Exec(ctx, tx, "lock the number series", `UPDATE number_series SET active = true WHERE active`)
+// closeMargin is longer than any transaction that issues documents.
+const closeMargin = time.Hour
+
+// GuardDate orders a transaction that issues an entity's documents before or after a close of their month. One of the
+// two then starts again. A month that is still running cannot be closed, so its documents never hinder a close.
+// now must be in the installation's time zone.
+func GuardDate(ctx context.Context, tx store.Tx, entity string, date, now time.Time) error {
+	if date.Format("2006-01") >= now.Add(closeMargin).Format("2006-01") {
+		return nil
+	}
+	_, err := db.Exec(ctx, tx, "lock an entity's past months", `UPDATE legal_entities SET details = details WHERE id = $1`, entity)
+	return err
+}
+
+// LockPastMonths is the close's side of GuardDate.
+func LockPastMonths(ctx context.Context, tx store.Tx) error {
+	_, err := db.Exec(ctx, tx, "lock the past months", `UPDATE legal_entities SET details = details WHERE id > ''`)
 	return err
 }

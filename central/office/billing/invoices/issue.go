@@ -82,7 +82,7 @@ func (s *Service) Issue(ctx context.Context, tx store.Tx, docs []*Invoice) error
 	if err := p.readCorrected(ctx, tx, docs); err != nil {
 		return err
 	}
-	if err := number(ctx, tx, docs); err != nil {
+	if err := s.number(ctx, tx, docs); err != nil {
 		return err
 	}
 	for _, v := range docs {
@@ -169,7 +169,7 @@ func (s *Service) prepare(ctx context.Context, tx store.Tx, docs []*Invoice) err
 }
 
 // number gives documents their numbers. A date in a closed period moves to the first open day, and the due date with it.
-func number(ctx context.Context, tx store.Tx, docs []*Invoice) error {
+func (s *Service) number(ctx context.Context, tx store.Tx, docs []*Invoice) error {
 	order := func(a, b *Invoice) int {
 		return cmp.Or(cmp.Compare(a.Entity, b.Entity), cmp.Compare(a.Kind, b.Kind), a.Date.Compare(b.Date))
 	}
@@ -180,6 +180,9 @@ func number(ctx context.Context, tx store.Tx, docs []*Invoice) error {
 		}
 		date, err := entities.OpenDate(ctx, tx, first.Date)
 		if err != nil {
+			return err
+		}
+		if err := entities.GuardDate(ctx, tx, first.Entity, date, s.env.Now().In(s.zone)); err != nil {
 			return err
 		}
 		numbers, err := entities.TakeNumbers(ctx, tx, first.Entity, string(first.Kind), date, n)

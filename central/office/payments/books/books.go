@@ -71,7 +71,9 @@ func Register(env *feature.Env, unbilled monthend.Unbilled, figures monthend.Sou
 	api.Get(env.API, op("periods/{month}/checks", "check-period", "Check a month's books", access.BooksRead), s.checks)
 	api.GetFile(env.API, op("periods/{month}/workbook", "get-period-workbook", "Get a closed month as a workbook",
 		access.BooksRead), workbookType, s.workbook)
-	api.Post(env.API, op("periods/{month}/close", "close-period", "Close a month", access.BooksClose), s.closePeriod)
+	closing := op("periods/{month}/close", "close-period", "Close a month", access.BooksClose)
+	closing.Snapshot = true
+	api.Post(env.API, closing, s.closePeriod)
 	reopen := op("periods/{month}/reopen", "reopen-period", "Reopen the last closed month", access.BooksClose)
 	reopen.DualApproval = true
 	api.Post(env.API, reopen, s.reopenPeriod)

@@ -169,7 +169,10 @@ func (in CloseRequest) checkReason(checks map[string][]periodCheck) error {
 	return nil
 }
 
+// closePeriod runs under snapshot isolation, so that the desks' work does not restart its long checks. It locks the books,
+// and the months in which documents can still be dated.
 func (s *service) closePeriod(ctx context.Context, tx store.Tx, c *api.Call, in CloseRequest) (out AccountingPeriod, err error) {
+	ctx = store.WithoutSnapshot(ctx) // for the transactions that it starts
 	if err := s.mayClose(ctx, in); err != nil {
 		return out, err
 	}
@@ -184,7 +187,7 @@ func (s *service) closePeriod(ctx context.Context, tx store.Tx, c *api.Call, in 
 	if err := lockForClosing(ctx, tx); err != nil {
 		return out, err
 	}
-	if err := entities.LockSeries(ctx, tx); err != nil {
+	if err := entities.LockPastMonths(ctx, tx); err != nil {
 		return out, err
 	}
 	last, err := lastClosed(ctx, tx)
@@ -296,6 +299,9 @@ func (s *service) reopenPeriod(ctx context.Context, tx store.Tx, c *api.Call, in
 	}
 	if strings.TrimSpace(in.Reason) == "" {
 		return out, fault.Bad("reason", "", "this field is required", "fill it in")
+	}
+	if err := lockForClosing(ctx, tx); err != nil {
+		return out, err
 	}
 	last, err := lastClosed(ctx, tx)
 	switch {

@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -26,6 +27,7 @@ import (
 	"meridian/central/office/payments/books"
 	"meridian/central/office/testkit"
 	"meridian/internal/pure/journal"
+	"meridian/internal/pure/money"
 )
 
 // importStatement imports one with a bank's fee of 1.00 on its last day. The days are YYMMDD.
@@ -140,6 +142,50 @@ func TestAJobChecksALargeInstallation(t *testing.T) {
 	_, clicked, _ := strings.Cut(w.Page(finance, path+"?again=1").Header.Get("Location"), "since=")
 	w.Lacks(fmt.Sprint(finished(clicked).Items), "statement_gap")
 	w.Want("303", w.SubmitPage(finance, path).Status)
+}
+
+// whileIssuing calls fn while a transaction that has numbered an invoice of 11.90 is still open.
+func (w *booksWorld) whileIssuing(day time.Time, fn func()) {
+	w.Tx(func(ctx context.Context, tx store.Tx) error {
+		amount := money.Amount(testkit.Micro("11.90"))
+		v := &invoices.Invoice{Kind: invoices.KindInvoice, Account: "a-north", Currency: "EUR", Date: day, Due: day}
+		v.Lines = []invoices.Line{{Kind: invoices.LineManual, Description: "Service", Exact: amount, Amount: amount}}
+		err := w.Server.Office().Invoices.Issue(ctx, tx, []*invoices.Invoice{v})
+		if run := fn; err == nil && run != nil {
+			fn = nil // the transaction may be repeated
+			run()
+		}
+		return err
+	})
+}
+
+func TestAMonthIsClosedWhileLaterInvoicesAreIssued(t *testing.T) {
+	t.Parallel()
+	w := startWithAQuarter(t)
+	w.whileIssuing(invoices.Day(w.Now().In(dubai)), func() { w.closeMonth("2025-01") })
+	w.Want("2025-01", w.Text(`SELECT max(month) FROM accounting_periods`))
+}
+
+func TestACloseWaitsForAnInvoiceOfItsMonth(t *testing.T) {
+	t.Parallel()
+	w := startWithAQuarter(t)
+	var closing sync.WaitGroup
+	w.whileIssuing(invoices.Day(at("2025-01-20 12:00")), func() {
+		closing.Go(func() { w.Do(http.MethodPost, "/v1/books/periods/2025-01/close", "key", `{"without_waiting":true}`) })
+		w.Await("the close waits", func() bool {
+			return testdb.Cockroach(t) || w.Number(`SELECT count(*) FROM pg_stat_activity
+				WHERE datname = current_database() AND wait_event_type = 'Lock' AND query LIKE '%legal_entities%'`) > 0
+		})
+	})
+	closing.Wait()
+	w.Want("2025-01", w.Text(`SELECT max(month) FROM accounting_periods`))
+	var closed struct {
+		Items []struct {
+			Figures []struct{ Name, Amount string }
+		}
+	}
+	w.Get("/v1/books/periods/2025-01/checks", &closed)
+	w.Contains(fmt.Sprint(closed), "{owed 101.90}") // with the fee of 90.00
 }
 
 func TestAPageOfTheJournalWithoutMonthEndEntriesWaitsForNone(t *testing.T) {
