@@ -12,6 +12,7 @@ import (
 	"meridian/internal/pure/region/local"
 	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/pure/region/pool"
+	"meridian/internal/pure/region/routermove"
 	"meridian/internal/pure/region/uptime"
 	"meridian/internal/setting/alerting"
 	"meridian/internal/setting/fleet"
@@ -97,6 +98,8 @@ func (n *Node) answerCentre(q link.Query) []byte {
 		return n.answerStatus(q.Subject)
 	case fleet.Query:
 		return n.answerFleet()
+	case routermove.Query:
+		return n.answerRouterLines(q.Subject)
 	case pool.Query:
 		return n.answerPools()
 	case loginrule.Query:

@@ -44,6 +44,7 @@ import (
 	"meridian/central/office/network/pools"
 	"meridian/central/office/network/realms"
 	"meridian/central/office/network/replies"
+	"meridian/central/office/network/routermoves"
 	"meridian/central/office/payments/bank"
 	bankpages "meridian/central/office/payments/bank/pages"
 	"meridian/central/office/payments/books"
@@ -235,6 +236,7 @@ func (o *wiring) network(env *feature.Env) {
 	alerts.Register(env)
 	cdrsources.Register(env)
 	pools.Register(env)
+	routermoves.Register(env)
 	cgnat.Register(env)
 	iplookup.Register(env)
 	exporters.Register(env)

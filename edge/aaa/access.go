@@ -114,7 +114,9 @@ func (h *Handler) unidentified(req *radius.Request, w *radius.Responder, why Rej
 			return
 		}
 	}
-	h.refuse(req, w, why, h.stale(req.Received))
+	if !h.leavesToOtherRegion(req, w, why) {
+		h.refuse(req, w, why, h.stale(req.Received))
+	}
 }
 
 // admit answers a candidate who has proven who it is: from the replica or, where the answer must be exact, from the log.
@@ -127,6 +129,7 @@ func (h *Handler) admit(req *radius.Request, w *radius.Responder, v *candidate) 
 	switch {
 	case h.refusesStaff(req, v):
 		h.refuse(req, w, rejectStaff, stale)
+	case v.found.Reason == command.ReasonMoving && h.leavesToOtherRegion(req, w, RejectMoving):
 	case v.found.Reason != command.ReasonNone:
 		h.deny(req, w, v, rejectOf(v.found.Reason), stale)
 	case stale && v.needsCurrent():

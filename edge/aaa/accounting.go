@@ -71,6 +71,9 @@ func (h *Handler) recorded(w *radius.Responder, kind AcctKind, res command.Resul
 		h.counters.acctRepeated.Add(1)
 	case command.Quarantined:
 		h.counters.acctQuarantined.Add(1)
+	case command.Refused:
+		h.dropAcct(w, DropMoving)
+		return
 	case command.Overloaded:
 		h.dropAcct(w, DropOverload)
 		return

@@ -95,7 +95,7 @@ func (r Reject) Message() string {
 	case RejectTerminated:
 		return "This service has ended."
 	case RejectMoving:
-		return "This service is moving to another region. Please try again later."
+		return "This service is moving to another region, or has just moved. Please try again."
 	case RejectService:
 		return "Your offering does not include this service."
 	case RejectBarred:
@@ -198,13 +198,14 @@ const (
 	DropStatus                      // an Acct-Status-Type that no RFC names
 	DropReply                       // the reply could not be built
 	DropMemory                      // a login, while the node's memory is full
+	DropMoving                      // the NAS is moving, and its other region has the account
 	NumDrops          = iota        // how many there are
 )
 
 // String names the reason as a metric's label spells it.
 func (d Drop) String() string {
 	names := [NumDrops]string{
-		"stale", "sealed", "log", "overload", "not_configured", "malformed", "no_session_id", "status", "reply", "memory",
+		"stale", "sealed", "log", "overload", "not_configured", "malformed", "no_session_id", "status", "reply", "memory", "moving",
 	}
 	return names[min(int(d), NumDrops-1)]
 }
@@ -212,7 +213,7 @@ func (d Drop) String() string {
 // radius is the server's counter for the drop.
 func (d Drop) radius() radius.DropReason {
 	switch d {
-	case DropStale:
+	case DropStale, DropMoving:
 		return radius.DropPolicy
 	case DropOverload, DropMemory:
 		return radius.DropOverload

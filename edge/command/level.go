@@ -91,6 +91,7 @@ const (
 	LevelCovered   = 10 // a plan change that lacks money is refused while a paid period runs
 	LevelCashback  = 10 // an order gives an account its own bonus for a payment
 	LevelContinued = 10 // a subscription with a first day can continue the contract of a corrected one
+	LevelMoves     = 10 // a move waits only for live sessions, and an account can move with its NAS, sessions and addresses
 	LevelIntoDebt  = 10 // a region knows each account's debt, and a plan can charge its fees into debt
 )
 

@@ -36,6 +36,10 @@ func (s *State) applyAccounting(c *command.Accounting) command.Result {
 		return s.applyBoot(nas, c)
 	}
 	c = s.oriented(c)
+	c, res := s.afterRouterMove(c)
+	if c == nil {
+		return res
+	}
 	report := session.Report{Event: c.Event, Seconds: c.Seconds, In: c.In, Out: c.Out, Giga: c.Giga}
 	if c.Status == command.Start {
 		report.Seconds = 0
@@ -121,12 +125,12 @@ func (s *State) enforceLimit(sess *Session) {
 func (s *State) enforceStanding(sess *Session) {
 	sub := s.subscriptionOf(sess)
 	if sub == nil {
-		if s.gone(sess) {
+		if s.gone(sess) || s.isMoving(sess.Login) {
 			s.disconnect(sess)
 		}
 		return
 	}
-	if sub.Terminated || (sub.stopped() || sub.Lapsed) && !sess.walled() && !s.lifted(sub) || sub.seldom().move != nil || s.lacks(sub, sess) || s.trespasses(sub, sess) {
+	if sub.Terminated || (sub.stopped() || sub.Lapsed) && !sess.walled() && !s.lifted(sub) || s.endsByMove(sub, sess) || s.lacks(sub, sess) || s.trespasses(sub, sess) {
 		s.disconnect(sess)
 	}
 }
@@ -387,6 +391,7 @@ func (s *State) close(sess *Session, cause uint32, final bool) {
 	s.cut(sess)
 	s.releaseHold(&sess.Hold, sess.Account)
 	s.wakeSession(sess, s.nextSessionDue(sess))
+	s.wakeLeaving(s.subscriptionOf(sess))
 	if sub := s.subscriptionOf(sess); sub != nil && !final {
 		s.beforeSubscription(sub)
 		x := sub.keeps()

@@ -47,7 +47,7 @@ func (s *State) windUp(sub *Subscription) {
 		sub.keeps().over = s.Seq
 	}
 	if s.Acked < sub.seldom().over {
-		s.wakeRenewal(sub, now+closingPoll)
+		s.wakeRenewal(sub, now+s.centrePoll(sub))
 		return
 	}
 	if sub.Terminated {
@@ -63,11 +63,11 @@ func (s *State) unsettled(sub *Subscription, now int64) int64 {
 	if s.awaitsFiles(sub) {
 		return now + filesPoll
 	}
-	if until := sub.busy(now); until > now || sub.Terminated && !s.alone(sub) {
+	if until := s.busy(sub, now); until > now || sub.Terminated && !s.alone(sub) {
 		return until
 	}
 	for _, x := range s.subscriptionsOf(sub.Account) {
-		if until := x.busy(now); until > now {
+		if until := s.busy(x, now); until > now {
 			return until
 		}
 		if x != sub && x.Terminated { // it is closed first
@@ -180,6 +180,9 @@ func (s *State) closePool(b *balance.Bucket) {
 // applyGone leaves out what the feed once told of a subscription that this region does
 // not serve any more: a new epoch takes the feed from its first row.
 func (s *State) applyGone(row *feed.Subscription) {
+	if row.Moving == s.Region { // it is not served here yet
+		s.noteMoving(row.Login)
+	}
 	if sub := s.subscriptions.get(row.ID); sub != nil && s.Gathering {
 		s.forgetSubscription(sub)
 	}

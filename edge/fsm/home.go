@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/invariant"
 	"meridian/internal/pure/journal"
+	"meridian/internal/pure/region/routermove"
 )
 
 // move is an account's way to another home.
@@ -69,7 +71,7 @@ func (s *State) startMove(sub *Subscription, o *feed.Order) (refused, rest strin
 		if x != sub { // whose version the order raises
 			x.Version++
 		}
-		if at := x.seldom().address; at != "" {
+		if at := x.seldom().address; at != "" && !routermove.IsOrder(o.ID) {
 			addresses = append(addresses, at+" of "+x.ID)
 		}
 	}
@@ -89,7 +91,11 @@ const maxNamed = 20
 func (s *State) goAlong(sub *Subscription, way *move) {
 	s.beforeSubscription(sub)
 	sub.keeps().move, sub.keeps().over = way, 0
-	s.disconnectAll(sub)
+	for _, sess := range sub.open() {
+		if s.endsByMove(sub, sess) {
+			s.disconnect(sess)
+		}
+	}
 	s.wakeRenewal(sub, s.seconds()+1)
 }
 
@@ -113,7 +119,7 @@ func (s *State) release(sub *Subscription) {
 			s.unawait(id)
 		}
 	}
-	now := s.seconds()
+	now, brings := s.seconds(), s.pack(sub.Account, way)
 	all, ahead := s.allOf(sub.Account), map[string]int64{}
 	for _, b := range all {
 		if b.Debt() > 0 && s.comesAgain(b) {
@@ -125,7 +131,7 @@ func (s *State) release(sub *Subscription) {
 			s.lapse(b, cmp.Or(b.Made.Subscription, sub.ID), b.Available())
 		}
 	}
-	state := s.serviceState(sub.Account, ahead)
+	state := withLuggage(s.serviceState(sub.Account, ahead), brings)
 	for _, b := range all {
 		s.beforeBucket(b)
 		b.ReclaimTo = returnAll
@@ -157,6 +163,20 @@ func (s *State) disown(b *balance.Bucket) {
 // does not name; up to format 2 buckets do not say what was used ahead of them, and up to format 3
 // only the last offering before is told.
 const stateFormat = 4
+
+// luggageFormat is stateFormat with an account's luggage at its end, in JSON.
+const luggageFormat = 5
+
+func withLuggage(state []byte, x *luggage) []byte {
+	if x == nil {
+		return state
+	}
+	text, _ := json.Marshal(x) // texts and numbers always encode
+	w := &canon.Writer{B: state}
+	w.B[0] = luggageFormat
+	w.Bytes(text)
+	return w.B
+}
 
 // serviceState is what the next home has to know of an account's subscriptions, in
 // canonical form. ahead is what its next periods have to make up for, by bucket.
@@ -213,12 +233,12 @@ type brought struct {
 // readServiceState reads what serviceState wrote: the subscriptions in the order of their
 // rows, nil for one that it does not tell of, and the buckets that were made for the account.
 // One that has no row has ended.
-func readServiceState(h *feed.Home, t *texts) ([]*Subscription, []brought, error) {
+func readServiceState(h *feed.Home, t *texts) ([]*Subscription, []brought, *luggage, error) {
 	r, rows := canon.NewReader(h.State), h.All()
 	format, n := r.Byte(), 1
 	switch {
 	case format == 1:
-	case format > 1 && format <= stateFormat:
+	case format > 1 && format <= luggageFormat:
 		n = r.Count(20)
 	default:
 		r.Fail("service state of format %d is not known: upgrade this node", format)
@@ -254,10 +274,16 @@ func readServiceState(h *feed.Home, t *texts) ([]*Subscription, []brought, error
 		}
 		made = append(made, b)
 	}
-	if err := r.Close(); err != nil {
-		return nil, nil, fmt.Errorf("service state: %w", err)
+	var brings *luggage
+	if format == luggageFormat {
+		if err := json.Unmarshal(r.Bytes(), &brings); err != nil {
+			r.Fail("its sessions and addresses: %v", err)
+		}
 	}
-	return subs, made, nil
+	if err := r.Close(); err != nil {
+		return nil, nil, nil, fmt.Errorf("service state: %w", err)
+	}
+	return subs, made, brings, nil
 }
 
 func readService(r *canon.Reader, t *texts, format byte) *Subscription {
@@ -281,7 +307,7 @@ func readService(r *canon.Reader, t *texts, format byte) *Subscription {
 
 // CheckHome reports what keeps this version from serving what a row of Home says.
 func CheckHome(h *feed.Home) error {
-	_, _, err := readServiceState(h, &texts{})
+	_, _, _, err := readServiceState(h, &texts{})
 	return err
 }
 
@@ -314,7 +340,7 @@ func (s *State) applyHome(e *feed.Home, ver uint64) {
 			return
 		}
 	}
-	subs, made, err := readServiceState(e, &s.words)
+	subs, made, brings, err := readServiceState(e, &s.words)
 	invariant.Check(err == nil, "home row in the log: %v", err)
 	for i, from := range e.All() {
 		sub := subs[i]
@@ -325,6 +351,7 @@ func (s *State) applyHome(e *feed.Home, ver uint64) {
 		s.beforeSubscription(&Subscription{row: row{ID: from.ID}})
 		s.beforeSubscription(s.logins.get(from.Login))
 		s.passLogin(from)
+		s.noteArrived(from.Login)
 		s.setRow(sub, from, ver)
 		if sub.Contract.Activated == 0 {
 			s.noteFirstDay(from)
@@ -335,6 +362,7 @@ func (s *State) applyHome(e *feed.Home, ver uint64) {
 		s.logins.put(sub)
 		s.spellings.addLogin(sub)
 	}
+	s.unpack(brings)
 	for _, b := range s.allOf(e.Subscription.Account) {
 		s.disown(b)
 	}

@@ -49,7 +49,7 @@ func (sess *Session) allLegs() []*leg {
 	}
 	start := sess.Key.Start + sess.skew()
 	return []*leg{{
-		key: sess.Key, start: start, began: start, meter: sess.Meter, ended: sess.Final, ppp: sess.details.ppp,
+		key: sess.Key, start: start, began: start, meter: sess.Meter, ended: sess.Final, ppp: sess.details != nil && sess.details.ppp,
 		sent: sess.Sent(), line: line{sess.CallingStation, sess.NASPort}, address: sess.FramedIP,
 	}}
 }

@@ -12,6 +12,7 @@ import (
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/local"
 	"meridian/internal/pure/region/pool"
+	"meridian/internal/pure/region/routermove"
 )
 
 // Seconds for which an address is kept from other subscribers.
@@ -130,6 +131,8 @@ func (s *State) settingChanged(row *feed.Operator) {
 	case pool.Kind:
 		s.indexPools()
 		s.noteAllAddresses()
+	case routermove.Kind:
+		s.routerMoveChanged(ref.Key)
 	case kindSubscription:
 		s.indexPrefixes(ref.Key)
 	case kindNAS:
@@ -191,7 +194,9 @@ func (s *State) withAddresses(c *command.Reserve, res command.Result) command.Re
 			continue
 		}
 		reason := command.ReasonSessionLimit
-		if !s.tiesUpTooMany(sub, o, space, c) {
+		if s.awaitsPool(c.NAS) {
+			reason = command.ReasonMoving
+		} else if !s.tiesUpTooMany(sub, o, space, c) {
 			given[f], reason = s.freeAddress(p, pool.Family(f)), command.ReasonPoolFull
 		}
 		if !given[f].IsValid() {
@@ -278,6 +283,9 @@ func (s *State) addressTaken(p *addressPool, h *holder) bool {
 // holderNeeds reports whether the holder uses an address now, or keeps it for good.
 func (s *State) holderNeeds(p *addressPool, h *holder) bool {
 	sub := s.subscriptions.get(h.subscription)
+	if sub == nil && h.key == movedKey {
+		return s.poolLeavesFor(p) != ""
+	}
 	return sub != nil && (p.Static && !sub.Terminated || s.usedBy(sub, h, "", nil))
 }
 

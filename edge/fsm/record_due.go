@@ -38,7 +38,9 @@ func (s *State) recordDue(t *timer) bool {
 		s.flowsDue(t.id)
 	case "repair":
 		s.repairDue(t.id)
-	case "tenure", "remains", "dropped", "shared", "recorded":
+	case "carried":
+		s.baselineDue(t.id)
+	case "moving", "tenure", "remains", "dropped", "shared", "recorded":
 		s.dropRecord(t.id)
 	default:
 		s.moneyDue(t.id)

@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/routermove"
 )
 
 // settingsOfKind indexes the settings among the operator rows. It is not part of the dump.
@@ -33,6 +34,9 @@ func (s *State) keepOperator(row *feed.Operator) {
 	}
 	if values[ref.Key] = value; value == "" {
 		delete(values, ref.Key)
+	}
+	if ref.Kind == routermove.Kind {
+		s.indexRouterMove(ref.Key, value)
 	}
 	s.indexSpellings(ref)
 	s.noteSetting(ref)

@@ -19,6 +19,7 @@ import (
 	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/rating"
+	"meridian/internal/pure/region/routermove"
 	"meridian/internal/pure/verify"
 )
 
@@ -188,6 +189,7 @@ type State struct {
 	recent        *recentChanges         // nil until the region has an address list; not part of the dump
 	sources       map[string]*flowSource // by NAS, decoded from records; not part of the dump
 	closed        closedSessions
+	routerMoves   map[string]*routermove.Move // by NAS
 	outer         outerLogins
 	ignoring      map[*Session]struct{} // whose Disconnect was ignored; not part of the dump
 	paced         bool                  // some NAS has, or has had, a pace; not part of the dump

@@ -35,6 +35,9 @@ type Login struct {
 // that it is to call, "" = none. It changes nothing.
 func (s *State) FindLogin(login, nas, called string) Login {
 	sub, o, reason := s.admitAt(login, s.nas[nas].gives(called), nas, called)
+	if reason == command.ReasonUnknown && s.isMoving(login) {
+		reason = command.ReasonMoving
+	}
 	if sub == nil {
 		return Login{Reason: reason}
 	}

@@ -75,6 +75,7 @@ type Service struct {
 	others   *otherSealed
 	onNAS    *nasWatcher
 	onNewNAS *nasWatcher
+	onMove   *nasMoveWatcher
 }
 
 // New builds the service.

@@ -31,7 +31,7 @@ func (s *Service) prepare(ctx context.Context, tx store.Tx, in *feed.Order, term
 	if (in.Action == feed.ActionDebit || in.Action == feed.ActionTransfer) && in.Bucket == "" {
 		in.Bucket = buckets.CashID(sub.Account)
 	}
-	if err := check(*in, sub); err != nil {
+	if err := check(*in, sub, terms.Cause); err != nil {
 		return sub, err
 	}
 	switch in.Action {

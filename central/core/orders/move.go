@@ -10,6 +10,7 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
 	"meridian/central/core/buckets"
+	centralfeed "meridian/central/core/feed"
 	"meridian/internal/pure/feed"
 )
 
@@ -40,6 +41,13 @@ func (s *Service) checkMove(ctx context.Context, tx store.Tx, to string, sub *ac
 		}
 	}
 	return accounts.Sealable(all, to, s.Reseal) // as is done when the home has released them
+}
+
+// expected is the row by which a subscription's next home knows that its login is about to come. It is marked as gone,
+// because that region must not serve it yet.
+func expected(sub *accounts.Subscription) (centralfeed.Change, error) {
+	row := feed.Subscription{ID: sub.ID, Account: sub.Account, Login: sub.Login, Offering: sub.Offering, Moving: sub.MovingTo, Gone: true}
+	return centralfeed.NewChange(sub.MovingTo, feed.KindSubscription, sub.ID, sub.Version, &row)
 }
 
 // repay has the account owe the centre what its home has lent it.

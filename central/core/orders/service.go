@@ -23,6 +23,7 @@ import (
 	"meridian/central/core/buckets"
 	"meridian/central/core/feed"
 	feedrow "meridian/internal/pure/feed"
+	"meridian/internal/pure/region/routermove"
 	"meridian/internal/pure/tariff"
 )
 
@@ -229,7 +230,7 @@ func (s *Service) promote(ctx context.Context, tx store.Tx, in *feedrow.Order, s
 
 // check is what an order must satisfy, given the subscription as the centre
 // knows it; the home decides again when it executes.
-func check(in feedrow.Order, sub accounts.Subscription) error {
+func check(in feedrow.Order, sub accounts.Subscription, cause Cause) error {
 	var c fault.Collector
 	switch in.Action {
 	case feedrow.ActionBar, feedrow.ActionUnbar, feedrow.ActionTerminate, feedrow.ActionPause, feedrow.ActionResume,
@@ -259,7 +260,9 @@ func check(in feedrow.Order, sub accounts.Subscription) error {
 	}
 	c.Need(in.To == "" || in.Action == feedrow.ActionMove || in.Action == feedrow.ActionTransfer || in.Action == feedrow.ActionBuy || pauses(in.Action), "to", in.To, "this action does not take a destination", "omit the field")
 	c.Need(len(in.ID) <= maxID, "id", in.ID, "the id is too long", fmt.Sprintf("use at most %d characters", maxID))
-	c.Need(in.Action.OfBonus() || in.Action == feedrow.ActionResume && in.ID == feedrow.PauseEnd(in.To) || !strings.Contains(in.ID, "/"), "id", in.ID, "ids with a slash are reserved for the centre's own orders", "leave '/' out")
+	own := in.Action.OfBonus() || in.Action == feedrow.ActionResume && in.ID == feedrow.PauseEnd(in.To) ||
+		in.Action == feedrow.ActionMove && routermove.IsOrder(in.ID) && cause == ByOperator
+	c.Need(own || !strings.Contains(in.ID, "/"), "id", in.ID, "ids with a slash are reserved for the centre's own orders", "leave '/' out")
 	c.Need(in.NotBefore >= 0 && in.NotBefore <= maxInstant, "not_before", fmt.Sprint(in.NotBefore), "not a valid time", "write Unix seconds, up to the year 9999")
 	c.Need(in.Expires <= maxInstant, "expires", fmt.Sprint(in.Expires), "not a valid time", "write Unix seconds, up to the year 9999, or 0 for never")
 	c.Need(in.Expires == 0 || in.Expires > in.NotBefore, "expires", fmt.Sprint(in.Expires), "the order would expire before not_before", "use a later time, or 0 for never")
@@ -379,6 +382,12 @@ func (s *Service) project(ctx context.Context, tx store.Tx, executed []*Order) e
 				return err
 			}
 			rows = append(rows, row)
+			if o.Action == feedrow.ActionMove {
+				if row, err = expected(&subs[i]); err != nil {
+					return err
+				}
+				rows = append(rows, row)
+			}
 		}
 	}
 	if err := s.Accounts(tx).SaveState(ctx, subs); err != nil {

@@ -15,13 +15,14 @@ import (
 	"meridian/central/core/ledger"
 	feedrow "meridian/internal/pure/feed"
 	"meridian/internal/pure/journal"
+	"meridian/internal/pure/region/routermove"
 )
 
 // released makes the region that an account moves to its home, now that the one before
 // says that it does not own it any more, and returns why that cannot be. All in the
 // transaction that takes the entry in: the account's buckets, what is unleased of them,
 // and its subscriptions with their service state. If the new home was closed meanwhile the
-// old one is its home again. Fixed addresses are of the old home's network, and stay there.
+// old one is its home again. Fixed addresses stay with their network: see dropAddresses.
 func (s *Service) released(ctx context.Context, tx store.Tx, r Region, e *journal.Entry, sub accounts.Subscription, out *settled) (string, error) {
 	if sub.Home != r.Name || sub.Account != e.Account || sub.MovingTo == "" || sub.ClosedAt != 0 {
 		return fmt.Sprintf("the region released subscription %s, but the centre's record differs: home region %s, moving to %q, closed at %d", sub.ID, sub.Home, sub.MovingTo, sub.ClosedAt), nil
@@ -78,6 +79,9 @@ type keyless struct {
 
 // give makes a region the home of an account's subscriptions and buckets.
 func (s *Service) give(ctx context.Context, tx store.Tx, r Region, e *journal.Entry, subs []accounts.Subscription, to string, epoch uint64, out *settled) error {
+	if err := s.dropAddresses(ctx, tx, subs, to, e.Ref); err != nil {
+		return err
+	}
 	rows, ids, err := s.rehome(subs, to)
 	if err != nil {
 		return err
@@ -112,6 +116,25 @@ func (s *Service) give(ctx context.Context, tx store.Tx, r Region, e *journal.En
 	return s.moveBuckets(ctx, tx, r, e.Account, to, epoch, out)
 }
 
+// dropAddresses takes the fixed addresses from subscriptions that leave their network. Those that move with their NAS
+// keep them, unless the next home has sold one since the move was ordered.
+func (s *Service) dropAddresses(ctx context.Context, tx store.Tx, subs []accounts.Subscription, to, order string) error {
+	for i := range subs {
+		sub := &subs[i]
+		if sub.Address == "" || sub.Home == to {
+			continue
+		}
+		taken, err := s.Accounts(tx).AddressesTaken(ctx, to, []string{sub.Address})
+		if err != nil {
+			return fmt.Errorf("read the fixed addresses of region %s: %w", to, err)
+		}
+		if len(taken) > 0 || !routermove.IsOrder(order) {
+			sub.Address = ""
+		}
+	}
+	return nil
+}
+
 // rehome gives subscriptions that moved together their new home, and one version, and seals
 // their credentials for it. It returns what the old one is told, and their ids.
 func (s *Service) rehome(subs []accounts.Subscription, to string) (rows []feed.Change, ids []string, err error) {
@@ -129,9 +152,6 @@ func (s *Service) rehome(subs []accounts.Subscription, to string) (rows []feed.C
 		rows, ids = append(rows, row), append(ids, sub.ID)
 		if err := sub.SealFor(to, s.Reseal); err != nil {
 			return nil, nil, err
-		}
-		if to != sub.Home {
-			sub.Address = ""
 		}
 		sub.Home, sub.MovingTo, sub.Version = to, "", version+1
 	}

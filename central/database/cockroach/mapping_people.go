@@ -188,8 +188,9 @@ func (t accountStore) GivenServices(ctx context.Context) ([]accounts.Given, erro
 }
 
 func (t accountStore) SaveNAS(ctx context.Context, n accounts.NAS) error {
-	_, err := t.exec(ctx, "save a NAS", `UPDATE nas SET address = $2, vendor = $3, secret = $4, coa = $5, service = $6, calls = $7, version = $8 WHERE id = $1`,
-		n.ID, n.Address, n.Vendor, n.Secret, n.CoA, n.Service, n.Calls, int64(n.Version))
+	_, err := t.exec(ctx, "save a NAS", `UPDATE nas SET address = $2, vendor = $3, secret = $4, coa = $5, service = $6, calls = $7, version = $8,
+		region = $9 WHERE id = $1`,
+		n.ID, n.Address, n.Vendor, n.Secret, n.CoA, n.Service, n.Calls, int64(n.Version), n.Region)
 	return err
 }
 

@@ -27,7 +27,7 @@ func (c *ctl) massChange() *cobra.Command {
 	c.list(rows, massPath+"/%s/rows", func() url.Values { return given(url.Values{"state": {*state}}) })
 
 	cmd := cli.Group("mass-change", "Change many customers at once", c.previewMassChange(), c.forecastRetirement(),
-		c.previewWave(), withColumns(rows, "state line name account_number login amount currency at note"))
+		c.previewWave(), withColumns(rows, "state line nas pool name account_number login amount currency at note"))
 	cmd.Long = "A change is previewed first, and then started. Its number, as in the list, serves as CHANGE_ID."
 	cmd.PersistentPreRunE = func(sub *cobra.Command, args []string) (err error) {
 		if strings.HasSuffix(sub.Use, " CHANGE_ID") {
@@ -71,7 +71,8 @@ func (c *ctl) previewMassChange() *cobra.Command {
 	cmd := &cobra.Command{Use: "preview ACTION", Short: "Select customers, and preview an action", Args: cobra.ExactArgs(1),
 		Long: "It changes nothing, and prints the id to start.\n\nThe actions are change_plan, discount, end_discount, " +
 			"credit, charge, credit_limit, pause, resume, bar, unbar, tag, untag, message and terminate.\n" +
-			"With --branch, catch_up applies what \"ctl branch changes\" lists, and convert_bars what \"ctl branch bars\" lists.",
+			"With --branch, catch_up applies what \"ctl branch changes\" lists, and convert_bars what \"ctl branch bars\" lists.\n" +
+			"With --nas and --to, move_router moves routers to another region, with their pools and accounts.",
 		Example: cli.Examples(`ctl mass-change preview credit --dir .demo --list accounts --all --amount 5 --reason "Outage"`)}
 	var in mass.MassRequest
 	requestFlags(cmd, &in)

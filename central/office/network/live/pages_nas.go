@@ -46,6 +46,8 @@ func nasActions(r *console.Request, n NAS) []web.Action {
 		{Label: web.T(r, "Security"), Href: path + "/security", Hide: readOnly},
 		{Label: web.T(r, "Flows"), Href: path + "/flows"},
 		{Label: web.T(r, "Address list"), Href: path + "/address-list", Hide: readOnly},
+		{Label: web.T(r, "Move to another region"), Href: web.URL("/console/mass-changes/new", "action", "move_router", "nas", n.ID),
+			Hide: readOnly || !r.Can(access.ServicesWrite) || !r.Can(access.RadiusConfigure)},
 		{Label: web.T(r, "Remove"), Href: path + "/remove", Hide: readOnly},
 	}
 }

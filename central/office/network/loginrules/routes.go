@@ -28,6 +28,7 @@ func Register(env *feature.Env) {
 		return []regionsettings.Secret{{Sealed: &v.OldSecret, AAD: loginrule.SecretAAD(nas)}}
 	})
 	env.Core.Accounts.WatchNAS(s.secretReplaced)
+	env.Core.Accounts.WatchNASMoves(s.nasMoved)
 	env.Core.Accounts.Aliases = aliasesInUse
 	env.Core.Orders.CheckAliases = env.Core.Accounts.CheckAliasesTx
 	if env.Core.Imports != nil {

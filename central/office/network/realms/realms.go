@@ -55,6 +55,7 @@ type service struct{ env *feature.Env }
 // Register adds the routes and pages.
 func Register(env *feature.Env) {
 	s := &service{env}
+	regionsettings.MovesWithNAS(env, realm.KindClient, nil)
 	regionsettings.HasSecrets(env, realm.KindCertificate, func(_ string, c *realm.Certificate) []regionsettings.Secret {
 		return []regionsettings.Secret{{Sealed: &c.Key, AAD: realm.KeyAAD}}
 	})

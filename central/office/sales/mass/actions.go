@@ -69,7 +69,7 @@ func Actions() []Action {
 
 // ActionNamed returns an action, or nil.
 func ActionNamed(name string) *Action {
-	for _, a := range append(Actions(), *waveAction(), *outageAction(), branchAction(CatchUp), branchAction(ConvertBars)) {
+	for _, a := range append(Actions(), *waveAction(), *outageAction(), *routerAction(), branchAction(CatchUp), branchAction(ConvertBars)) {
 		if a.Name == name {
 			return &a
 		}
@@ -84,6 +84,10 @@ func (a *Action) missing(user access.Principal) access.Permission {
 		return a.Permission
 	case a.Name == RetirePlan && !user.Can(access.ServicesWrite):
 		return access.ServicesWrite
+	case a.Name == MoveRouter && !user.Can(access.NASWrite):
+		return access.NASWrite
+	case a.Name == MoveRouter && !user.Can(access.RadiusConfigure):
+		return access.RadiusConfigure
 	case a.Requires("branch") && !user.Can(access.BranchesMigrate):
 		return access.BranchesMigrate
 	}

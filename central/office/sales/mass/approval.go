@@ -21,7 +21,7 @@ const previewLife = 7 * 24 * time.Hour
 func (s *service) admit(ctx context.Context, tx store.Tx, call *api.Call, c *change) error {
 	day := c.Terms.day(tz.Of(s.Installation))
 	switch {
-	case c.Customers == 0:
+	case c.Customers == 0 && c.Terms.Action != MoveRouter:
 		return fault.New(fault.Conflict, "id", c.ID, "every row is skipped", "preview another change")
 	case s.Now().Sub(c.CreatedAt) > previewLife || !day.IsZero() && !day.After(s.Now()):
 		return fault.New(fault.Conflict, "id", c.ID, "the preview is out of date", "preview the change again")

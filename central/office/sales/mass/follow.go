@@ -7,11 +7,14 @@ import (
 	"time"
 
 	"meridian/central/base/store"
+	"meridian/central/core/accounts"
 	"meridian/central/core/orders"
 	"meridian/central/database/db"
 	"meridian/central/office/customers/care"
 	"meridian/central/office/network/live"
 	"meridian/central/office/sales/changes"
+	"meridian/internal/pure/feed"
+	"meridian/internal/web"
 )
 
 // awaited selects the rows that wait for a region or an order, and are to be looked at by $1.
@@ -32,8 +35,11 @@ func (s *service) follow(ctx context.Context) error {
 			}
 			return rows, s.followRows(ctx, tx, rows)
 		})
-		if len(read) < batch || err != nil {
+		if err != nil {
 			return err
+		}
+		if len(read) < batch {
+			return s.followRouters(ctx)
 		}
 		last = read[batch-1]
 	}
@@ -43,6 +49,7 @@ func (s *service) follow(ctx context.Context) error {
 type results struct {
 	commands map[string]orders.Order
 	orders   map[string]changes.Order
+	moved    map[string]accounts.Subscription
 	silent   []string
 }
 
@@ -54,6 +61,9 @@ func (s *service) readResults(ctx context.Context, tx store.Tx, rows []row) (res
 	}
 	for i := range commands {
 		x.commands[commands[i].ID] = commands[i]
+	}
+	if x.moved, err = s.readMoved(ctx, tx, commands); err != nil {
+		return x, err
 	}
 	scheduled, err := s.Flows.Orders(ctx, tx, db.Column(rows, func(r row) string { return r.SalesOrder }))
 	if err != nil {
@@ -69,7 +79,13 @@ func (s *service) readResults(ctx context.Context, tx store.Tx, rows []row) (res
 // update gives a row its result, if it has one.
 func (x results) update(r *row) {
 	command, order := x.commands[r.Command], x.orders[r.SalesOrder]
+	moved, moves := x.moved[command.Subscription]
+	moves = moves && command.Action == feed.ActionMove && moved.ClosedAt == 0
 	switch {
+	case moves && moved.MovingTo != "":
+		r.State = Sent
+	case moves && moved.Home != command.To:
+		r.State, r.Note = Failed, web.Mark("the account has stayed in its region")
 	case r.State == Held:
 		if !slices.Contains(x.silent, r.Region) {
 			r.State = Ready
@@ -116,6 +132,9 @@ func (s *service) followRows(ctx context.Context, tx store.Tx, rows []row) error
 	var changed []row
 	released := map[string]bool{}
 	for _, before := range rows {
+		if before.ofNetwork() { // see followRouters
+			continue
+		}
 		r := before
 		if x.update(&r); r.State == Ready {
 			released[r.MassChange] = true

@@ -73,6 +73,9 @@ func (w *worker) nextSelected(ctx context.Context) (rows []row, keys []key, next
 		return nil, nil, "", err
 	}
 	rows, err = w.expand(ctx, keys)
+	if err == nil && w.Terms.Action == MoveRouter {
+		rows, err = w.withRouters(ctx, rows)
+	}
 	return rows, keys, next, err
 }
 
@@ -142,7 +145,7 @@ func (w *worker) tryNext(ctx context.Context) error {
 		}
 		w.State, p.Finished = Ready, true
 		w.change.Customers, err = db.Value[int64](ctx, tx, "count customers",
-			`SELECT count(DISTINCT customer) FROM mass_rows WHERE mass_change = $1 AND state = 'ready'`, w.ID)
+			`SELECT count(DISTINCT customer) FROM mass_rows WHERE mass_change = $1 AND state = 'ready' AND customer <> ''`, w.ID)
 		if err != nil {
 			return err
 		}

@@ -136,6 +136,11 @@ func (s *service) move(to string, from ...string) api.Writer[byID, MassChange] {
 			if err := s.admit(ctx, tx, call, &c); err != nil {
 				return out, err
 			}
+			if c.Terms.Action == MoveRouter {
+				if err := s.startRouters(ctx, tx, call, &c); err != nil {
+					return out, err
+				}
+			}
 			c.List, c.Filter = "", "" // the filter may be personal data, and only the approver needed it
 			c.Author, c.Approver = call.User.Login, access.AuthorsOf(ctx).Approver
 		}

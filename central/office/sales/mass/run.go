@@ -42,9 +42,19 @@ func (w *worker) runNext(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	asked, room := w.Terms.Action == MoveRouter && w.State == Running, true
+	if asked {
+		if room, err = w.hasRoom(ctx); err != nil {
+			return err
+		}
+	}
 	return w.commit(ctx, func(ctx context.Context, tx store.Tx, p *jobs.Progress) error {
 		if w.State == Cancelling {
 			return w.cancelNext(ctx, tx, p)
+		}
+		if w.Terms.Action == MoveRouter && (!asked || !room) { // the first step only reads the change
+			p.Finished = asked
+			return nil
 		}
 		if w.user.Revoked || w.action.missing(w.user) != "" {
 			w.State, w.Problem, p.Finished = Paused, "the user who started it may no longer do this", true

@@ -63,6 +63,11 @@ func (s *service) storeSelection(ctx context.Context, tx store.Tx, user access.P
 	if c.Terms.Branch != "" {
 		return s.selectBranch(ctx, tx, user, &c.Terms, in)
 	}
+	if c.Terms.Action == MoveRouter { // a selection adds to the accounts that were seen at the routers
+		if _, err := s.checkMove(ctx, tx, user, &c.Terms); err != nil || reflect.ValueOf(*in).IsZero() {
+			return err
+		}
+	}
 	ways := slices.DeleteFunc([]bool{len(in.IDs) > 0, in.All, in.File != "", in.RowsOf != ""},
 		func(on bool) bool { return !on })
 	if listed := len(in.IDs) > 0 || in.All; len(ways) != 1 || listed != (in.List != "") || !listed && in.Filter != "" {

@@ -22,7 +22,7 @@ import (
 
 // MassTerms is what a mass change does, and when. Each action takes only its own fields.
 type MassTerms struct {
-	Action string `enum:"change_plan,discount,end_discount,credit,charge,pause,resume,bar,unbar,tag,untag,message,terminate,retire_plan,compensate,credit_limit,catch_up,convert_bars" json:"action"`
+	Action string `enum:"change_plan,discount,end_discount,credit,charge,pause,resume,bar,unbar,tag,untag,message,terminate,retire_plan,compensate,credit_limit,catch_up,convert_bars,move_router" json:"action"`
 	When   string `doc:"now, which is the default, period_end, or a day as 2027-07-01." help:"{time}: now, period_end, or a day such as 2027-07-01" json:"when,omitempty" maxLength:"20"`
 	Reason string `doc:"Invoices show that of a credit or a charge. Leave personal data out." help:"{text} that says why; invoices show that of a credit or a charge" json:"reason" maxLength:"100"`
 
@@ -40,7 +40,7 @@ type MassTerms struct {
 	CausedBy orders.Cause `doc:"Of a termination. Default: customer. operator waives exit fees, and refunds unused days." enum:"customer,operator,collections" help:"{who} ends the services: customer (the default), collections, or operator, which waives exit fees" json:"caused_by,omitempty"`
 
 	TaxCode *string `doc:"Of a credit or a charge; none for no tax. The default is the default tax." help:"{code} of a credit or a charge, or none; the default is the default tax" json:"tax_code,omitempty" maxLength:"32"`
-	Force   bool    `doc:"Do not skip rows for a warning, such as a minimum term." help:"do not skip rows for a warning, such as a minimum term" json:"force,omitempty"`
+	Force   bool    `doc:"Do not skip rows for a warning, such as a minimum term. With move_router: go on although some accounts stay." help:"do not skip rows for a warning, such as a minimum term; with move_router, go on although some accounts stay" json:"force,omitempty"`
 
 	Kind string `doc:"Of a credit limit. Without it or the amount, each account keeps its own." enum:"fixed,usage" help:"a credit limit's {kind}: fixed or usage" json:"kind,omitempty"`
 
@@ -48,6 +48,9 @@ type MassTerms struct {
 	Only   string `doc:"With branch: kinds, or ids of accounts or services, separated by commas." help:"only a branch's rows in this {list} of kinds, accounts or services, separated by commas" json:"only,omitempty" maxLength:"20000"`
 
 	FromToday bool `doc:"Of catch_up: apply undated changes from today, and leave earlier fees alone." help:"for catch_up: apply undated changes from today, and leave earlier fees alone" json:"from_today,omitempty"`
+
+	NAS string `doc:"Of move_router: the NAS that move together, separated by commas." help:"for move_router: the {ids} of the NAS, separated by commas" json:"nas,omitempty" maxLength:"20000"`
+	To  string `doc:"Of move_router: their new region." help:"for move_router: the new {region}" json:"to,omitempty" maxLength:"200"`
 
 	Forecast string `doc:"Of retire_plan: the forecast whose wave it is." form:"-" json:"forecast,omitempty"`
 	Undoes   string `doc:"In responses: the plan change that this one reverses." form:"-" json:"undoes,omitempty"`
@@ -67,7 +70,7 @@ func (t *MassTerms) checkFields(faults *fault.Collector) {
 		"text": t.Text != "", "cause": t.Cause != "", "tax_code": t.TaxCode != nil, "force": t.Force,
 		"outage": t.Outage != "", "rule": t.Rule != nil, "caused_by": t.CausedBy != "", "undoes": t.Undoes != "",
 		"kind": t.Kind != "", "branch": t.Branch != "", "only": t.Only != "", "from_today": t.FromToday,
-		"declared_time": t.DeclaredTime,
+		"declared_time": t.DeclaredTime, "nas": t.NAS != "", "to": t.To != "",
 	}
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		require(faults, name, given[name] || !a.Requires(name))

@@ -116,6 +116,8 @@ type MassRow struct {
 	Subscription  string `json:"subscription,omitempty"`
 	Login         string `json:"login,omitempty" needs:"personal:read"`
 	Region        string `json:"region,omitempty"`
+	NAS           string `doc:"Of move_router: the row is this NAS." json:"nas,omitempty"`
+	Pool          string `doc:"Of move_router: the row is this address pool." json:"pool,omitempty"`
 	Offering      string `doc:"The plan at the time of the preview." json:"offering,omitempty"`
 	Target        string `doc:"The new plan." json:"target,omitempty"`
 
@@ -150,6 +152,7 @@ func (s *service) listRows(ctx context.Context, tx store.Tx, call *api.Call, in 
 			Customer: r.Customer, Name: names.People[r.Customer], Account: r.Account, AccountNumber: names.Numbers[r.Account],
 			Subscription: r.Subscription, Login: names.Logins[r.Subscription], Offering: r.Offering, Target: r.Target,
 			At: r.EffectiveAt.UTC(), SalesOrder: r.SalesOrder}
+		out.Items[i].NAS, out.Items[i].Pool = r.network()
 		if r.Amount != 0 {
 			out.Items[i].Amount = r.Amount.String()
 		}

@@ -52,6 +52,8 @@ func changePage(r *console.Request) (err error) {
 
 func (v *view) is(states ...string) bool { return slices.Contains(states, v.State) }
 
+func (v *view) hasWork() bool { return v.Customers > 0 || v.Terms.Action == mass.MoveRouter }
+
 func (v *view) count(states ...string) (n int64) {
 	for _, state := range states {
 		n += v.Rows[state]
@@ -83,7 +85,7 @@ func (v *view) head() web.Head {
 			post(web.T(r, "Withdraw the rest"), "cancel", v.is(mass.Running, mass.Paused) || queued),
 			post(web.T(r, "Put on hold"), "pause", v.is(mass.Running) && v.count(mass.Ready, mass.Held) > 0),
 			post(web.T(r, "Continue"), "resume", v.is(mass.Paused)),
-			post(web.T(r, "Start the change"), "start", v.is(mass.Ready) && v.Customers > 0 && v.Proposal == ""),
+			post(web.T(r, "Start the change"), "start", v.is(mass.Ready) && v.hasWork() && v.Proposal == ""),
 			{Label: web.T(r, "Make the opposite change"), Href: web.URL(newPath, "rows_of", v.ID, "action", action.Opposite),
 				Hide: !may || action.Opposite == "" || v.Rows[mass.Done] == 0 || !v.is(mass.Done, mass.Cancelled)},
 		},
@@ -167,7 +169,7 @@ func (v *view) facts() (facts []web.Fact) {
 		}
 		facts = append(facts, web.Fact{Label: field.Label, Value: web.Text(text + field.Unit)})
 	}
-	return append(facts, web.Fact{Label: web.T(r, "When"), Value: web.Text(whenText(r, t.When)), Hide: t.Branch != ""})
+	return append(facts, web.Fact{Label: web.T(r, "When"), Value: web.Text(whenText(r, t.When)), Hide: t.Branch+t.NAS != ""})
 }
 
 // filterFacts shows whom the author has selected. A user without personal:read gets no filter from the API.
@@ -215,12 +217,17 @@ func (v *view) columns(file bool) []web.Column[mass.MassRow] {
 	}
 	return []web.Column[row]{
 		{Title: web.T(r, "Customer"), Cell: func(x row) web.Cell {
-			if x.Customer == "" {
+			switch {
+			case x.NAS != "":
+				return web.Text(web.T(r, "Router {name}", web.LTR(r, x.NAS)))
+			case x.Pool != "":
+				return web.Text(web.T(r, "Pool {name}", web.LTR(r, x.Pool)))
+			case x.Customer == "":
 				return web.Text(web.T(r, "Row {number} of the file", x.Line))
 			}
 			return web.Link(cmp.Or(x.Name, x.Customer), frame.Link(x.Customer, ""))
 		}},
-		text(web.T(r, "Account"), services || action.Takes("amount"), func(x row) string { return x.AccountNumber }),
+		text(web.T(r, "Account"), services || action.Takes("amount") || action.Takes("nas"), func(x row) string { return x.AccountNumber }),
 		text(web.T(r, "Login"), services && r.Can(access.PersonalRead), func(x row) string { return x.Login }),
 		text(web.T(r, "Plan"), services, func(x row) string { return planName(v.plans, x.Offering) }),
 		text(web.T(r, "New plan"), action.Takes("offering") || action.Name == mass.CatchUp || v.Terms.Forecast != "",

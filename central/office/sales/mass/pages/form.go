@@ -7,6 +7,7 @@ import (
 
 	"github.com/a-h/templ"
 
+	"meridian/central/api"
 	"meridian/central/core/statements/revenue"
 	"meridian/central/office/billing/invoices"
 	"meridian/central/office/customers/records/idfile"
@@ -24,8 +25,8 @@ func newPage(r *console.Request) error {
 	title, actions := web.T(r, "New mass change"), allowed(r)
 	head := web.Head{Title: title, Back: web.Action{Label: web.T(r, "Mass changes"), Href: listPath}}
 	in := mass.MassRequest{MassSelection: web.Bind(r, &web.Form{Values: r.HTTP.URL.Query()}, mass.MassSelection{})}
-	ofBranch := r.Query("action") == mass.CatchUp || r.Query("action") == mass.ConvertBars
-	if ofBranch {
+	selectsItself := slices.Contains([]string{mass.CatchUp, mass.ConvertBars, mass.MoveRouter}, r.Query("action"))
+	if selectsItself {
 		actions = []mass.Action{*mass.ActionNamed(r.Query("action"))}
 	}
 	switch {
@@ -41,7 +42,7 @@ func newPage(r *console.Request) error {
 		head.Details = []string{web.T(r, "The rows that the earlier mass change has changed")}
 	}
 	action := actions[max(slices.IndexFunc(actions, func(a mass.Action) bool { return a.Name == r.Query("action") }), 0)]
-	fromFile := in.List == "" && in.RowsOf == "" && !ofBranch
+	fromFile := in.List == "" && in.RowsOf == "" && !selectsItself
 	if r.Submitted() {
 		if in.MassTerms = readTerms(r, action.Name); fromFile {
 			in.File, in.Encoding = idfile.Uploaded(r)
@@ -97,11 +98,17 @@ func termInputs(r *console.Request, a *mass.Action, earlier string) (inputs []te
 			t.TaxCode = new(revenue.NoTax)
 		}
 		f.Fill(mass.MassTerms{When: mass.Now, Cause: "other", Amount: t.Amount, Currency: t.Currency, Tag: t.Tag,
-			TaxCode: cmp.Or(t.TaxCode, &taxes.Default), Branch: r.Query("branch"), Only: r.Query("only")})
+			TaxCode: cmp.Or(t.TaxCode, &taxes.Default), Branch: r.Query("branch"), Only: r.Query("only"),
+			NAS: r.Query("nas")})
 	}
 	for _, field := range termFields(r, a.Name, plans) {
 		switch field.Required = a.Requires(field.Name) || field.Name == "caused_by"; {
 		case !a.Takes(field.Name):
+		case field.Name == "to":
+			if field.Options, err = regionOptions(r); err != nil {
+				return nil, err
+			}
+			inputs = append(inputs, f.Select(field))
 		case field.Name == "tax_code":
 			if f.Get("tax_code") != "" || taxes.Default != "" { // otherwise the API applies the default tax
 				inputs = append(inputs, taxes.Field(f, field))
@@ -117,6 +124,16 @@ func termInputs(r *console.Request, a *mass.Action, earlier string) (inputs []te
 		}
 	}
 	return inputs, nil
+}
+
+func regionOptions(r *console.Request) ([]web.Option, error) {
+	var regions api.List[struct{ Name string }]
+	err := r.Get("/v1/network/regions", &regions)
+	options := []web.Option{{Label: web.None}}
+	for _, region := range regions.Items {
+		options = append(options, web.Option{Value: region.Name, Label: region.Name})
+	}
+	return options, err
 }
 
 func planOptions(r *console.Request, canGoBack bool) ([]web.Option, error) {
@@ -141,7 +158,16 @@ func termFields(ctx context.Context, action string, plans []web.Option) []web.Fi
 	if action == "discount" {
 		amount = web.T(ctx, "Or an amount off each period")
 	}
+	force := web.Field{Name: "force", Label: web.T(ctx, "Include rows with a warning"), Type: "checkbox",
+		Hint: web.T(ctx, "Such as a minimum term, too little money for the new plan, or a customer who has left.")}
+	if action == mass.MoveRouter {
+		force.Label = web.T(ctx, "Go on although some accounts stay")
+		force.Hint = web.T(ctx, "They cannot log in at the router until they have moved too.")
+	}
 	return []web.Field{
+		{Name: "nas", Label: web.T(ctx, "Routers"), Code: true,
+			Hint: web.T(ctx, "Separated by commas. Each must list the RADIUS servers of both regions before you start.")},
+		{Name: "to", Label: web.T(ctx, "New region")},
 		{Name: "offering", Label: web.T(ctx, "New plan"), Options: plans},
 		{Name: "percent", Label: web.T(ctx, "Percentage off"), Type: "decimal", Unit: "%"},
 		{Name: "amount", Label: amount, Type: "decimal"},
@@ -165,8 +191,7 @@ func termFields(ctx context.Context, action string, plans []web.Option) []web.Fi
 		{Name: "cause", Label: web.T(ctx, "Why they leave"), Options: termination.ReasonOptions(ctx)},
 		{Name: "from_today", Label: web.T(ctx, "Apply undated changes from today"), Type: "checkbox",
 			Hint: web.T(ctx, "For a change of plan, status or discount. Earlier fees stay as they are.")},
-		{Name: "force", Label: web.T(ctx, "Include rows with a warning"), Type: "checkbox",
-			Hint: web.T(ctx, "Such as a minimum term, too little money for the new plan, or a customer who has left.")},
+		force,
 	}
 }
 

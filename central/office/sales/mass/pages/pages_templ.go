@@ -238,7 +238,7 @@ func termsForm(f *web.Form, a *mass.Action, fromFile bool, inputs []templ.Compon
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
-				if !a.Requires("branch") {
+				if !a.Requires("branch") && !a.Requires("nas") {
 					templ_7745c5c3_Err = f.Radios(web.Field{Name: "when", Label: web.T(ctx, "When"), Options: whenOptions(ctx, a)}).Render(ctx, templ_7745c5c3_Buffer)
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err

@@ -18,6 +18,7 @@ var actionNames = map[string]string{
 	mass.CreditLimit: web.Mark("Credit limit"),
 	mass.CatchUp:     web.Mark("Changes in the old system"), mass.ConvertBars: web.Mark("Bars to convert"),
 	mass.RetirePlan: web.Mark("Retire plans"), mass.Compensate: web.Mark("Compensate an outage"),
+	mass.MoveRouter: web.Mark("Move to another region"),
 }
 
 func actionName(ctx context.Context, name string) string { return web.T(ctx, actionNames[name]) }
@@ -56,7 +57,11 @@ func noteText(ctx context.Context, note string) string {
 	if days, late := strings.CutPrefix(note, mass.NotBackdated+": "); late {
 		return web.Sentence(web.T(ctx, mass.NotBackdated) + ": " + web.LTR(ctx, days))
 	}
-	return web.Sentence(web.T(ctx, note))
+	text := web.T(ctx, note)
+	if reason, detail, found := strings.Cut(note, " ("); found && text == note { // see routermoves.Note
+		text = web.T(ctx, reason) + " " + web.LTR(ctx, "("+detail)
+	}
+	return web.Sentence(text)
 }
 
 func channelOptions(ctx context.Context) []web.Option {
