@@ -1,0 +1,300 @@
+package moneytest
+
+import (
+	"context"
+	"crypto/hmac"
+	"crypto/md5" //nolint:gosec // RADIUS uses it
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"layeh.com/radius"
+
+	"meridian/internal/testkit/loopback"
+)
+
+var routerLines = flag.Int("router-lines", 8, "how many `lines` move with their router")
+
+const byVolume = `{id: volume, name: Volume, currency: EUR, profile: {session_limit: 1, interim: 60s},
+usage: [{name: data, unit: bytes, rates: [{price: 0.01 per MB}]}]}`
+
+// twoRegionRouter asks the servers of both regions in turn, as docs/network/moving-a-router.md sets it up.
+type twoRegionRouter struct {
+	site    *sandbox
+	address string
+}
+
+func (r twoRegionRouter) ask(code radius.Code, port int, attributes map[radius.Type]any) (*radius.Packet, error) {
+	client := radius.Client{Dialer: net.Dialer{LocalAddr: &net.UDPAddr{IP: net.ParseIP(r.address)}}}
+	for try := range 400 {
+		request := radius.New(code, []byte(forecastSecret))
+		for kind, value := range attributes {
+			request.Add(kind, wire(value))
+		}
+		if code == radius.CodeAccessRequest {
+			password, err := radius.NewUserPassword([]byte("secret"), request.Secret, request.Authenticator[:])
+			request.Add(2, password)
+			request.Add(80, make([]byte, 16)) // Message-Authenticator
+			packet, unencoded := request.Encode()
+			if err := errors.Join(err, unencoded); err != nil {
+				return nil, err
+			}
+			mac := hmac.New(md5.New, request.Secret)
+			mac.Write(packet)
+			request.Set(80, mac.Sum(nil))
+		}
+		ctx, cancel := context.WithTimeout(r.site.t.Context(), 300*time.Millisecond)
+		reply, err := client.Exchange(ctx, request, fmt.Sprint(r.site.host, ":", port+100*(try%2)))
+		if cancel(); err == nil {
+			return reply, nil
+		}
+	}
+	return nil, errors.New("neither region answers")
+}
+
+// movingLine is a subscriber's line. It fails if it gets another address than at first.
+type movingLine struct {
+	router          twoRegionRouter
+	login, account  string
+	number, dials   int
+	address         net.IP
+	since           time.Time
+	megabytes, used uint32 // of the session, and in all
+	longestDial     time.Duration
+}
+
+func (l *movingLine) attributes() map[radius.Type]any {
+	return map[radius.Type]any{1: []byte(l.login), 31: fmt.Appendf(nil, "02:00:00:00:%02x:%02x", l.number>>8, l.number&0xff),
+		44: fmt.Append(nil, l.login, "-", l.dials), 87: fmt.Append(nil, "eth0.", l.number)}
+}
+
+func (l *movingLine) dial() error {
+	l.dials++
+	began := time.Now()
+	reply, err := l.router.ask(radius.CodeAccessRequest, 1812, l.attributes())
+	if err != nil {
+		return fmt.Errorf("%s: %w", l.login, err)
+	}
+	if reply.Code != radius.CodeAccessAccept {
+		return fmt.Errorf("%s is refused: %s", l.login, reply.Get(18))
+	}
+	given := net.IP(reply.Get(8))
+	if l.address != nil && !l.address.Equal(given) {
+		return fmt.Errorf("%s had %s, and gets %s", l.login, l.address, given)
+	}
+	l.address, l.since, l.megabytes, l.longestDial = given, time.Now(), 0, max(l.longestDial, time.Since(began))
+	return l.report(acctStart, 0)
+}
+
+func (l *movingLine) report(status, megabytes uint32) error {
+	l.megabytes, l.used = l.megabytes+megabytes, l.used+megabytes
+	a, now := l.attributes(), time.Now().Unix()
+	a[40], a[43], a[46] = status, l.megabytes*1_000_000, uint32(now-l.since.Unix())
+	if len(l.address) > 0 {
+		a[8] = []byte(l.address.To4())
+	}
+	_, err := l.router.ask(radius.CodeAccountingRequest, 1813, a)
+	return err
+}
+
+// surf uses a megabyte a second until stop is closed. Every third line also hangs up and dials again each time.
+func (l *movingLine) surf(stop <-chan struct{}) (err error) {
+	for err == nil {
+		select {
+		case <-stop:
+			return l.report(acctInterim, 1)
+		case <-time.After(time.Second):
+		}
+		if l.number%3 != 0 {
+			err = l.report(acctInterim, 1)
+		} else if err = l.report(acctStop, 1); err == nil {
+			err = l.dial()
+		}
+	}
+	return err
+}
+
+// routerWorld has two regions, whose clock is never advanced. The router bng is to leave the main one, and the router far stays.
+type routerWorld struct {
+	*customer
+	bng, far twoRegionRouter
+	count    int
+}
+
+func newRouterWorld(t *testing.T) *routerWorld {
+	w, site := &routerWorld{}, newSandbox(t, april(10, 6, 0))
+	site.post("/v1/regions", object{"name": otherRegion})
+	site.stop()
+	site.up()
+	(&world{sandbox: site}).awaitLinks(2)
+	far, _, _ := net.SplitHostPort(loopback.Free(t))
+	w.customer = &customer{client: site.client(), site: site, t: t}
+	w.bng, w.far = twoRegionRouter{site, site.host}, twoRegionRouter{site, far}
+	site.post("/v1/offerings", byVolume)
+	for _, n := range [][3]string{{"bng", mainRegion, site.host}, {"far", mainRegion, far}, {"own", otherRegion, "127.0.0.2"}} {
+		site.post("/v1/nas", object{"id": n[0], "region": n[1], "address": n[2], "vendor": "generic", "secret": forecastSecret})
+	}
+	return w
+}
+
+// sell makes a subscription, and its account if that has the login as its id.
+func (w *routerWorld) sell(login, account, home, address string) *movingLine {
+	if login == account {
+		w.site.post("/v1/customers", object{"id": account, "kind": "individual", "name": account})
+		w.site.post("/v1/accounts", object{"id": account, "customer": account, "currency": "EUR"})
+		w.site.post("/v1/deposits", object{"account": account, "amount": "50.00", "method": "cash"})
+	}
+	w.site.post("/v1/subscriptions", object{"id": login, "account": account, "home": home, "login": login,
+		"password": "secret", "offering": "volume", "address": address})
+	w.count++
+	return &movingLine{router: w.bng, login: login, account: account, number: w.count, address: net.ParseIP(address)}
+}
+
+// connects waits until the feed has brought a new subscription and its money.
+func (w *routerWorld) connects(l *movingLine) {
+	w.site.await("the first login of "+l.login, func() bool {
+		err := l.dial()
+		if err != nil && !strings.Contains(err.Error(), "is refused") {
+			w.site.must(err)
+		}
+		return err == nil
+	})
+}
+
+func (w *routerWorld) setPool(region string, nas []string, addresses string) {
+	w.site.post("/v1/address-pools", object{"region": region, "name": "lines", "nas": nas, "ipv4": []string{addresses}})
+}
+
+// wantRefused previews the move with ctl, and wants its start refused.
+func (w *routerWorld) wantRefused(refusal string, notes ...string) {
+	var m massChange
+	out := w.site.run("ctl", "mass-change", "preview", "move_router", "--nas", "bng", "--to", otherRegion, "--reason", "merger")
+	w.site.must(json.Unmarshal(out, &m))
+	var got []string
+	for _, n := range m.Notes {
+		got = append(got, n.Note)
+	}
+	if slices.Sort(got); !slices.Equal(got, notes) {
+		w.site.t.Errorf("the preview says %q, want %q", got, notes)
+	}
+	c := w.site.client()
+	if c.post("/v1/mass-changes/"+m.ID+"/start", object{}, nil); c.err == nil || !strings.Contains(c.err.Error(), refusal) {
+		w.site.t.Fatalf("the start: %v, want %q", c.err, refusal)
+	}
+}
+
+// moveInTheConsole returns when the change is done.
+func (w *routerWorld) moveInTheConsole() (m massChange) {
+	w.site.post("/v1/mass-changes/settings", object{"approval_above": 100_000})
+	b := w.site.signIn("owner")
+	b.Open("/console/nas/bng")
+	b.Click("Move to another region")
+	b.Check("router-move-form")
+	b.Fill("New region", otherRegion)
+	b.Tick("Go on although some accounts stay", true)
+	b.Fill("Reason", "merger")
+	b.Click("Preview")
+	m.ID = b.Path()[strings.LastIndex(b.Path(), "/")+1:]
+	w.awaitMass(&m, func() bool { return m.State != "previewing" })
+	b.Open(b.Path())
+	b.See("Router", "Pool", "The account also uses a router that stays")
+	b.Check("router-move")
+	b.Click("Start the change")
+	b.Close()
+	began := time.Now()
+	w.awaitMass(&m, func() bool { return m.State == "done" })
+	w.site.t.Logf("the change took %v", time.Since(began))
+	return m
+}
+
+func TestARouterMovesWithItsSubscribers(t *testing.T) {
+	t.Parallel()
+	w := newRouterWorld(t)
+	size := *routerLines + 5 // the fixed address, two lines that stay behind, an idle line and one free address
+	addresses := fmt.Sprintf("100.64.0.1-100.64.%d.%d", size>>8, size&0xff)
+	w.setPool(mainRegion, nil, addresses)
+	w.setPool(otherRegion, []string{"own"}, "100.65.0.0/24")
+	fixed := w.sell("fixed", "fixed", mainRegion, "100.64.0.2")
+	lines := []*movingLine{fixed}
+	for i := range *routerLines {
+		id := fmt.Sprint("line", i)
+		lines = append(lines, w.sell(id, id, mainRegion, ""))
+	}
+	shared, abroad := w.sell("shared", "shared", mainRegion, ""), w.sell("abroad", "shared", mainRegion, "192.0.2.9")
+	twin, idle := w.sell("twin", "twin", mainRegion, ""), w.sell("idle", "idle", mainRegion, "")
+	w.sell("anna", "anna", otherRegion, "")
+	for id, alias := range map[string]string{"twin": "anna", "line0": "bob"} {
+		w.site.post("/v1/subscriptions/"+id+"/identifiers", object{"type": "alias", "value": alias})
+	}
+	abroad.router, lines[1].login = w.far, "bob"
+	for _, l := range slices.Concat(lines, []*movingLine{shared, abroad, twin, idle}) {
+		w.connects(l)
+	}
+	w.site.must(idle.report(acctStop, 3))
+	w.site.await("the idle line's session in the projection", func() bool {
+		var sessions struct{ Items []object }
+		w.get("/v1/customers/idle/sessions", &sessions)
+		return w.err != nil || len(sessions.Items) > 0
+	})
+
+	const alias, stays = "an alias of the account is another service's login in the new region", "the account also uses a router that stays (far)"
+	w.wantRefused("a router or a pool cannot move", alias, stays,
+		"the pool also serves a router that stays, so move that too, or divide the pool (far)")
+	w.setPool(mainRegion, []string{"bng"}, addresses)
+	w.wantRefused("some accounts cannot move", alias, stays, "the pool gets a new name (main-lines)")
+
+	stop, failures := make(chan struct{}), make([]error, len(lines))
+	var traffic sync.WaitGroup
+	for i, l := range lines {
+		traffic.Go(func() { failures[i] = l.surf(stop) })
+	}
+	m := w.moveInTheConsole()
+	close(stop)
+	traffic.Wait()
+	w.site.must(errors.Join(append(failures, w.err)...))
+	if done := len(lines) + 3; m.Rows["done"] != done || m.Rows["skipped"] != 2 { // with the idle line, the router and the pool
+		t.Fatalf("the change has %v, want %d rows done and 2 skipped: %v", m.Rows, done, m.Notes)
+	}
+
+	newcomer := w.sell("newcomer", "newcomer", otherRegion, "")
+	w.connects(newcomer)
+	w.site.must(idle.dial())
+	lines = append(lines, newcomer, idle)
+	holders := map[string]string{}
+	for _, l := range append(lines, shared, twin) {
+		if other := holders[l.address.String()]; other != "" {
+			t.Errorf("%s and %s both have %s", l.login, other, l.address)
+		}
+		holders[l.address.String()] = l.login
+	}
+	w.wantChargedOnce(lines)
+	w.site.verify()
+}
+
+// wantChargedOnce ends the lines' sessions. Each megabyte must then have cost a cent.
+func (w *routerWorld) wantChargedOnce(lines []*movingLine) {
+	var longest time.Duration
+	for _, l := range lines {
+		w.site.must(l.report(acctStop, 1))
+		longest = max(longest, l.longestDial)
+	}
+	w.site.t.Logf("the longest login took %v", longest)
+	deadline := time.Now().Add(patience / 20)
+	for _, l := range lines {
+		want := 50*whole - amount(l.used)*whole/100
+		for w.balance(l.account) != want && w.err == nil && time.Now().Before(deadline) {
+			time.Sleep(50 * time.Millisecond)
+		}
+		w.want("the balance of "+l.account, w.balance(l.account), want.String())
+		var sub struct{ Home string }
+		w.get("/v1/subscriptions/"+l.account, &sub)
+		w.want("the home of "+l.account, sub.Home, otherRegion)
+	}
+}
