@@ -40,6 +40,7 @@ type baseline struct {
 	Start        int64  `json:"start"` // by the NAS's clock
 	Seen         int64  `json:"seen"`  // region time of the last report that was charged
 	Ended        bool   `json:"ended,omitempty"`
+	Reversed     bool   `json:"reversed,omitempty"` // see oriented
 
 	Charged session.Meter `json:"charged"`
 
@@ -128,7 +129,7 @@ func (s *State) baselineOfLeg(sess *Session, l *leg) baseline {
 	b, carried := s.baselineOf(sess.Subscription, l.key.NAS, l.key.ID) // it has moved before
 	if !carried {
 		b = baseline{Subscription: sess.Subscription, NAS: l.key.NAS, ID: l.key.ID, Start: l.start, Meter: l.meter,
-			Resets: sess.counterState(l.counter).Resets, Gigawords: sess.gigawords}
+			Resets: sess.counterState(l.counter).Resets, Gigawords: sess.gigawords, Reversed: sess.reversed()}
 		b.Meter.Seconds = max(b.Meter.Seconds-l.offset, 0)
 	}
 	b.Charged, b.Seen, b.Ended = b.Meter, sess.Seen, sess.Final || l.ended
@@ -174,7 +175,8 @@ func (s *State) afterRouterMove(c *command.Accounting) (*command.Accounting, com
 		return c, command.Result{}
 	}
 	b = baseline{Subscription: sub.ID, NAS: c.NAS, ID: c.SessionID, Start: r.Start(), Seen: s.seconds(), Gigawords: c.Giga,
-		Ended: c.Status == command.Stop, Meter: session.Meter{In: c.In, Out: c.Out, Seconds: r.Seconds}}
+		Reversed: c.Details.Quirks.Reversed, Ended: c.Status == command.Stop,
+		Meter: session.Meter{In: c.In, Out: c.Out, Seconds: r.Seconds}}
 	b.Charged = b.Meter
 	s.saveBaseline(&b)
 	if c.Details.Parent == "" { // a service repeats the bytes of its session
@@ -193,9 +195,11 @@ func (s *State) matchesBaseline(b *baseline, c *command.Accounting, r session.Re
 }
 
 func (s *State) beyondBaseline(sub *Subscription, b *baseline, c *command.Accounting, r session.Report) (*command.Accounting, command.Result) {
-	speed := s.lineOf(sub, s.nas[c.NAS].gives(c.Called))
+	speed, rest := s.lineOf(sub, s.nas[c.NAS].gives(c.Called)), *c
+	if rest.Details.Quirks.Reversed = b.Reversed; b.Reversed != c.Details.Quirks.Reversed {
+		r.In, r.Out = r.Out, r.In
+	}
 	r, _ = b.Resets.Read(counter.Session{Start: b.Start, Meter: b.Meter, Speed: speed, Gigawords: b.Gigawords}, r)
-	rest := *c
 	rest.In, rest.Out, rest.Giga = r.In-min(r.In, b.Charged.In), r.Out-min(r.Out, b.Charged.Out), true
 	seconds := r.Seconds
 	if seconds < 0 {

@@ -6,6 +6,7 @@ import (
 
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
+	"meridian/internal/pure/region/routermove"
 )
 
 // MoveAgain repeats a move that an ended epoch had accepted but not finished. The next epoch knows nothing of it, so it
@@ -17,6 +18,9 @@ func (s *Service) MoveAgain(ctx context.Context, tx store.Tx, account string) er
 	}
 	again := first.Order
 	again.ID, again.NotBefore, again.Expires = s.NewID(), 0, 0
+	if routermove.IsOrder(first.ID) {
+		again.ID = routermove.OrderID(again.ID)
+	}
 	again.Reason = "repeated: region " + first.Region + " began a new epoch before the account had left"
 	terms := Terms{Cause: first.Cause}
 	_, err = s.CheckTx(ctx, tx, again, terms)
