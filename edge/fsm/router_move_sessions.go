@@ -110,7 +110,7 @@ func (s *State) packSessions(sub *Subscription, way *move) (list []baseline) {
 	closed := slices.Clone(s.closed[sub.ID])
 	slices.SortFunc(closed, func(a, b *Session) int { return cmp.Or(cmp.Compare(b.Seen, a.Seen), compareSession(a.Key, b.Key)) })
 	for _, sess := range slices.Concat(sub.open(), closed) {
-		if !s.carries(way, sess) || !sess.Open && len(list) >= mostCarried {
+		if !s.carries(way, sess) && !s.lostItsNAS(sess) || !sess.Open && len(list) >= mostCarried {
 			continue
 		}
 		for _, l := range sess.allLegs() {
@@ -123,6 +123,12 @@ func (s *State) packSessions(sub *Subscription, way *move) (list []baseline) {
 		s.dropRecord(baselineKey(sub.ID, b.NAS, b.ID))
 	}
 	return list
+}
+
+// lostItsNAS reports whether a session's NAS has left the region, perhaps before an account that follows it now.
+func (s *State) lostItsNAS(sess *Session) bool {
+	n := s.nas[sess.nas()]
+	return n != nil && n.Address == "" && s.forgotten(sess) && s.isLine(sess)
 }
 
 func (s *State) baselineOfLeg(sess *Session, l *leg) baseline {

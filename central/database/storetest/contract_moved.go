@@ -267,6 +267,8 @@ func (w *World) arrived() {
 				}
 			case *feed.Subscription:
 				switch {
+				case x.Moving == region && x.Gone:
+					told["expected in "+region] += x.Login
 				case x.Moving != "" || x.Gone:
 					told[region] += "moving " + x.Moving + " "
 				case region == "south":
@@ -280,6 +282,9 @@ func (w *World) arrived() {
 				}
 			}
 		}
+	}
+	if login := told["expected in south"]; login != "u1" {
+		w.T.Errorf("south expects the login %q", login)
 	}
 	if told["north"] != "moving south moving  " {
 		w.T.Errorf("north was told %q", told["north"])

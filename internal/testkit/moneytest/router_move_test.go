@@ -237,7 +237,7 @@ func TestARouterMovesWithItsSubscribers(t *testing.T) {
 	for _, l := range slices.Concat(lines, []*movingLine{shared, abroad, twin, idle}) {
 		w.connects(l)
 	}
-	w.site.must(idle.report(acctStop, 3))
+	w.site.must(errors.Join(idle.report(acctStop, 3), twin.report(acctInterim, 7)))
 	w.site.await("the idle line's session in the projection", func() bool {
 		var sessions struct{ Items []object }
 		w.get("/v1/customers/idle/sessions", &sessions)
@@ -274,7 +274,19 @@ func TestARouterMovesWithItsSubscribers(t *testing.T) {
 		}
 		holders[l.address.String()] = l.login
 	}
-	w.wantChargedOnce(lines)
+
+	w.site.post("/v1/subscriptions/twin/identifiers/remove", object{"type": "alias", "value": "anna"})
+	m = w.mass(object{"action": "move_router", "nas": "bng", "to": otherRegion}, "")
+	w.awaitMass(&m, func() bool { return m.State == "done" })
+	if m.Rows["done"] != 2 || m.Rows["skipped"] != 1 {
+		t.Fatalf("the second change has %v, want the router and twin done, and shared skipped: %v", m.Rows, m.Notes)
+	}
+	w.site.await("twin's arrival", func() bool {
+		node := (&world{sandbox: w.site}).node(otherRegion)
+		node.get("/v1/subscriptions/twin", nil)
+		return node.err == nil
+	})
+	w.wantChargedOnce(append(lines, twin))
 	w.site.verify()
 }
 

@@ -53,7 +53,7 @@ func mayRefuse(p *subscriber, s *fsm.State, reason command.Reason) bool {
 	case command.ReasonTerminated:
 		return sub.Terminated
 	case command.ReasonMoving:
-		return sub.MovingTo != ""
+		return sub.MovingTo != "" || !known // it is about to arrive, or has left
 	case command.ReasonBarred:
 		return sub.Barred
 	case command.ReasonPaused, command.ReasonSuspended:
