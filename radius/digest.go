@@ -3,6 +3,7 @@ package radius
 import (
 	"crypto/md5"
 	"crypto/subtle"
+	"encoding/binary"
 )
 
 // digestSpace is the stack space in which a digest's input is put together; a longer packet spills to the heap. Typical packets have 100 to
@@ -46,10 +47,10 @@ func messageAuthenticator(p []byte, at int, authenticator [16]byte, secret []byt
 
 // mix sets pad to key XOR the octet, the padded key of HMAC.
 func mix(pad, key *[md5.BlockSize]byte, octet byte) {
-	for i := range pad {
-		pad[i] = octet
+	eight := uint64(octet) * 0x0101010101010101
+	for i := 0; i < len(pad); i += 8 {
+		binary.LittleEndian.PutUint64(pad[i:], binary.LittleEndian.Uint64(key[i:])^eight)
 	}
-	subtle.XORBytes(pad[:], pad[:], key[:])
 }
 
 // equal compares a digest in constant time.

@@ -23,7 +23,7 @@ const (
 	writeBatch = 64
 )
 
-// batchConn is what ipv4.PacketConn and ipv6.PacketConn have in common; their Message types are one.
+// batchConn is what rawBatch and ipv6.PacketConn have in common; their Message types are one.
 type batchConn interface {
 	ReadBatch(ms []ipv4.Message, flags int) (int, error)
 	WriteBatch(ms []ipv4.Message, flags int) (int, error)
@@ -98,10 +98,9 @@ func (p *port) prepare(readBuffer int) error {
 		}
 	}
 	if !p.v6 {
-		pc := ipv4.NewPacketConn(p.conn)
-		p.batch = pc
+		p.batch = newRawBatch(raw)
 		if p.wildcard {
-			return pc.SetControlMessage(ipv4.FlagDst, true)
+			return ipv4.NewPacketConn(p.conn).SetControlMessage(ipv4.FlagDst, true)
 		}
 		return nil
 	}

@@ -48,7 +48,7 @@ func (k *loginKey) entry(source netip.AddrPort, at time.Time) packets.Entry {
 	return packets.Entry{
 		At: at.UnixNano(), Source: source, Accounting: k.accounting, NAS: k.nas, Login: k.login, Station: k.station,
 		Result: k.cause.result, Reason: k.cause.reason, Message: k.cause.message,
-		Vouched: k.cause.result == LoginAccepted || k.cause == &causeAcknowledged,
+		Vouched: k.cause.result == LoginAccepted,
 	}
 }
 
@@ -78,10 +78,18 @@ func (h *Handler) Replied(req *radius.Request, reply radius.Packet, again bool) 
 		key.cause = &causeChallenged
 	}
 	e := key.entry(req.Source, h.logins.date(req.Received))
+	e.Vouched = e.Vouched || key.cause == &causeAcknowledged && wasOnline(req.Attributes)
 	e.Subscription, e.Tag = note.Subscription, note.Tag
 	e.Code, e.Identifier, e.Request = req.Code, req.Identifier, req.Attributes
 	e.ReplyCode, e.Reply = reply.Code(), reply.Attributes()
 	h.cfg.Record.Add(key.cause.stream(), &e)
+}
+
+// wasOnline reports whether an accounting request is of a session that came up. Some NAS send a Stop for a refused login.
+func wasOnline(l attr.List) bool {
+	status, _ := l.Uint32(attr.AcctStatusType)
+	seconds, _ := l.Uint32(attr.AcctSessionTime)
+	return attr.AcctStatus(status) == attr.AcctStart || attr.AcctStatus(status) == attr.AcctInterim || seconds > 0
 }
 
 func (h *Handler) recordDrop(d *radius.Dropped, key *loginKey, now time.Time) {

@@ -7,6 +7,7 @@ package packets
 import (
 	"encoding/binary"
 	"net/netip"
+	"unsafe"
 
 	"meridian/radius"
 	"meridian/radius/attr"
@@ -17,7 +18,7 @@ type Entry struct {
 	At         int64 // Unix nanoseconds
 	Source     netip.AddrPort
 	Accounting bool // it came to the accounting port
-	// Vouched says that the login was accepted or its accounting was taken, so its name is no mistyped password.
+	// Vouched says that the login was accepted or its session came up, so its name is no mistyped password.
 	Vouched bool
 
 	NAS, Login, Station, Subscription string
@@ -70,14 +71,16 @@ func (e *Entry) appendTo(dst []byte) []byte {
 	return dst
 }
 
-// cursor reads entries from a block. Their texts share one copy of the block, and their packets the block itself.
+// cursor reads entries from a block. Their texts and packets lie in it, so it must not change while they are used.
 type cursor struct {
 	block   []byte
 	text    string
 	at, end int
 }
 
-func newCursor(block []byte) *cursor { return &cursor{block: block, text: string(block)} }
+func newCursor(block []byte) *cursor {
+	return &cursor{block: block, text: unsafe.String(unsafe.SliceData(block), len(block))} //nolint:gosec // see cursor
+}
 
 // next returns false at the end of the block, or where it is malformed.
 func (c *cursor) next(e *Entry) bool {

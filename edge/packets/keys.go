@@ -1,8 +1,8 @@
 package packets
 
 import (
-	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"meridian/radius/attr"
 )
@@ -19,11 +19,16 @@ const (
 // LoginKey ignores letter case, spaces and the realm.
 func LoginKey(login string) Key {
 	k := keyBasis
-	user, _, _ := strings.Cut(login, "@")
-	for _, r := range user {
-		if r != ' ' {
-			k = (k ^ Key(unicode.ToLower(r))) * keyPrime
+	for _, r := range login {
+		switch {
+		case r == '@':
+			return k
+		case r == ' ':
+			continue
+		case r >= utf8.RuneSelf || 'A' <= r && r <= 'Z':
+			r = unicode.ToLower(r)
 		}
+		k = (k ^ Key(r)) * keyPrime
 	}
 	return k
 }
