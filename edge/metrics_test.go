@@ -41,6 +41,7 @@ func TestMetricsAreDocumented(t *testing.T) {
 	}
 	giveLease(t, n)
 	givePool(t, n)
+	giveCopy(t, n)
 	const prefix = "meridian_edge_"
 	rows, err := metrics.List(cfg.Registry, prefix)
 	if err != nil {

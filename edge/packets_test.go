@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"meridian/edge/command"
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
@@ -151,6 +152,21 @@ func TestPacketsAreShownBesideTheirCharges(t *testing.T) {
 	r.until("the centre still gets them", func() bool {
 		return strings.Contains(string(r.leader().answerCentre(link.Query{Kind: packetlog.QueryKind, Subject: `{"text":"cat","limit":9}`})), "EUR")
 	})
+}
+
+// giveCopy follows givePool.
+func giveCopy(t *testing.T, n *Node) {
+	t.Helper()
+	ref := feed.SettingRef{Kind: realm.KindCopy, Key: "dpi"}
+	body, err := feed.Encode(ref.Row(`{"address": "127.0.0.1:1813"}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	row := feed.Row{Number: 3, Kind: feed.KindOperator, ID: ref.ID(), Version: 1, Body: body}
+	if res, err := n.store.Do(t.Context(), &command.Feed{Meta: n.meta(), Rows: []feed.Row{row}}); err != nil || res.Code != command.OK {
+		t.Fatalf("code %d, %v", res.Code, err)
+	}
+	n.aaa.Refresh()
 }
 
 func TestAccountingIsCopiedAndLossesRaiseAnAlarm(t *testing.T) {

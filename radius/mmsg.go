@@ -13,7 +13,7 @@ import (
 )
 
 // rawBatch is a batchConn for an IPv4 socket. The socket never blocks, so its system calls need not be announced to the
-// scheduler. That spares waking the runtime's monitor thread for each packet, a tenth of what a login costs.
+// scheduler. That spares waking the runtime's monitor thread for each packet.
 type rawBatch struct {
 	conn        syscall.RawConn
 	read, write mmsgCall

@@ -115,8 +115,13 @@ func (c *contest) outsideRun(ctx context.Context, servers []*outsideServer, file
 	const round = outsideSockets * outsideInFlight
 	rounds := c.cfg.RunSeconds * outsideLoginsPerS / outsideTurns / round
 	used := make([]time.Duration, len(servers))
-	for range outsideTurns {
-		for i, s := range servers {
+	for turn := range outsideTurns {
+		for k := range servers {
+			i := k
+			if turn%2 == 1 && k < 2 { // whoever follows FreeRADIUS finds the caches cold
+				i = 1 - k
+			}
+			s := servers[i]
 			before, err := s.used()
 			if err == nil {
 				err = sendLogins(ctx, s.auth, files, rounds)
