@@ -95,11 +95,12 @@ func foreignTable() []foreignRule {
 // world may name what the interface's implementations need, and no more.
 func portImports() map[string][]string {
 	return map[string][]string{
-		"internal/pure/verify":          {"context"},       // readers of a live system can be cancelled
-		"internal/pure/zones":           {"embed", "sync"}, // what is in the binary is no input, and is read once
-		"internal/pure/region/pool":     {"net/netip"},
-		"internal/pure/region/addrlist": {"net/netip"},
-		"edge/fsm":                      {"net/netip"}, // parses address text; it never touches the network
+		"internal/pure/verify":            {"context"},       // readers of a live system can be cancelled
+		"internal/pure/zones":             {"embed", "sync"}, // what is in the binary is no input, and is read once
+		"internal/pure/region/pool":       {"net/netip"},
+		"internal/pure/region/addrlist":   {"net/netip"},
+		"internal/pure/region/routermove": {"net/netip"},
+		"edge/fsm":                        {"net/netip"}, // parses address text; it never touches the network
 	}
 }
 

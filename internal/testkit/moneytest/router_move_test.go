@@ -121,11 +121,11 @@ func (l *movingLine) surf(stop <-chan struct{}) (err error) {
 	return err
 }
 
-// routerWorld has two regions, whose clock is never advanced. The router bng is to leave the main one, and the router far stays.
+// routerWorld has two regions, whose clock is never advanced. The routers bng and far begin in the main one.
 type routerWorld struct {
 	*customer
-	bng, far twoRegionRouter
-	count    int
+	bng, far, own twoRegionRouter
+	count         int
 }
 
 func newRouterWorld(t *testing.T) *routerWorld {
@@ -135,10 +135,11 @@ func newRouterWorld(t *testing.T) *routerWorld {
 	site.up()
 	(&world{sandbox: site}).awaitLinks(2)
 	far, _, _ := net.SplitHostPort(loopback.Free(t))
+	own, _, _ := net.SplitHostPort(loopback.Free(t))
 	w.customer = &customer{client: site.client(), site: site, t: t}
-	w.bng, w.far = twoRegionRouter{site, site.host}, twoRegionRouter{site, far}
+	w.bng, w.far, w.own = twoRegionRouter{site, site.host}, twoRegionRouter{site, far}, twoRegionRouter{site, own}
 	site.post("/v1/offerings", byVolume)
-	for _, n := range [][3]string{{"bng", mainRegion, site.host}, {"far", mainRegion, far}, {"own", otherRegion, "127.0.0.2"}} {
+	for _, n := range [][3]string{{"bng", mainRegion, site.host}, {"far", mainRegion, far}, {"own", otherRegion, own}} {
 		site.post("/v1/nas", object{"id": n[0], "region": n[1], "address": n[2], "vendor": "generic", "secret": forecastSecret})
 	}
 	return w
@@ -165,6 +166,15 @@ func (w *routerWorld) connects(l *movingLine) {
 			w.site.must(err)
 		}
 		return err == nil
+	})
+}
+
+// awaitRecord waits until the centre lists a session of a customer.
+func (w *routerWorld) awaitRecord(customer string) {
+	w.site.await("a session of "+customer, func() bool {
+		var sessions struct{ Items []object }
+		w.get("/v1/customers/"+customer+"/sessions", &sessions)
+		return w.err != nil || len(sessions.Items) > 0
 	})
 }
 
@@ -237,12 +247,8 @@ func TestARouterMovesWithItsSubscribers(t *testing.T) {
 	for _, l := range slices.Concat(lines, []*movingLine{shared, abroad, twin, idle}) {
 		w.connects(l)
 	}
-	w.site.must(errors.Join(idle.report(acctStop, 3), twin.report(acctInterim, 7)))
-	w.site.await("the idle line's session in the projection", func() bool {
-		var sessions struct{ Items []object }
-		w.get("/v1/customers/idle/sessions", &sessions)
-		return w.err != nil || len(sessions.Items) > 0
-	})
+	w.site.must(errors.Join(idle.report(acctStop, 3), twin.report(acctInterim, 7), shared.report(acctInterim, 1)))
+	w.awaitRecord("idle")
 
 	const alias, stays = "an alias of the account is another service's login in the new region", "the account also uses a router that stays (far)"
 	w.wantRefused("a router or a pool cannot move", alias, stays,
@@ -275,6 +281,8 @@ func TestARouterMovesWithItsSubscribers(t *testing.T) {
 		holders[l.address.String()] = l.login
 	}
 
+	w.awaitRecord("twin")
+	w.awaitRecord("shared")
 	w.site.post("/v1/subscriptions/twin/identifiers/remove", object{"type": "alias", "value": "anna"})
 	m = w.mass(object{"action": "move_router", "nas": "bng", "to": otherRegion}, "")
 	w.awaitMass(&m, func() bool { return m.State == "done" })
@@ -287,7 +295,37 @@ func TestARouterMovesWithItsSubscribers(t *testing.T) {
 		return node.err == nil
 	})
 	w.wantChargedOnce(append(lines, twin))
+	w.wantAnInterruptedMoveFinished()
 	w.site.verify()
+}
+
+// wantAnInterruptedMoveFinished moves the router own the other way. Between the preview and the start, a line comes to it,
+// and the fixed address of a selected account is sold in the new region.
+func (w *routerWorld) wantAnInterruptedMoveFinished() {
+	visitor, late := w.sell("visitor", "visitor", otherRegion, "192.0.2.77"), w.sell("late", "late", otherRegion, "")
+	visitor.router, late.router = w.own, w.own
+	request := object{"action": "move_router", "nas": "own", "to": mainRegion, "reason": "back", "list": "accounts", "ids": []string{"visitor"}}
+	var m massChange
+	w.post("/v1/mass-changes", request, &m)
+	w.awaitMass(&m, func() bool { return m.State == "ready" })
+	w.connects(late)
+	w.sell("rival", "rival", mainRegion, "192.0.2.77")
+	w.post("/v1/mass-changes/"+m.ID+"/start", object{}, nil)
+	w.awaitMass(&m, func() bool { return m.State == "done" })
+	w.want("the late account is done; the visitor, the router and its pool have failed", m.Rows, "map[done:1 failed:3]")
+	w.connects(visitor)
+	w.want("the router can be removed", w.try("/v1/nas/remove", object{"nas": "own"}, nil), "false")
+	w.want("anybody can order a move with a router",
+		w.try("/v1/orders", object{"id": "router/x", "subscription": "visitor", "action": "move", "to": mainRegion}, nil), "false")
+
+	w.site.post("/v1/subscriptions/address", object{"subscription": "rival", "address": ""})
+	m = w.mass(request, "")
+	w.awaitMass(&m, func() bool { return m.State == "done" })
+	w.want("the visitor and the router", m.Rows, "map[done:2]")
+	for _, l := range []*movingLine{visitor, late} {
+		w.site.must(errors.Join(l.report(acctStop, 1), l.dial()))
+	}
+	w.site.post("/v1/nas/remove", object{"nas": "own"})
 }
 
 // wantChargedOnce ends the lines' sessions. Each megabyte must then have cost a cent.
