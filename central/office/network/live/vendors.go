@@ -106,6 +106,9 @@ commit`,
     include-radius-attribute std-acct-attributes`,
 }
 
+// maxListed is how many servers pppd takes on a line. It does not check that itself.
+const maxListed = 8
+
 // plainSecret matches the secrets that no vendor's syntax needs quoted.
 var plainSecret = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]*$`)
 
@@ -129,7 +132,7 @@ func (c NASContact) settings(secret string) string {
 		family = "ipv6"
 	}
 	var auths, accts []string
-	for _, s := range servers {
+	for _, s := range servers[:min(len(servers), maxListed)] {
 		auths, accts = append(auths, s.address()+":"+s.auth()), append(accts, s.address()+":"+s.acct())
 	}
 	first, second := servers[0], servers[min(1, len(servers)-1)]
