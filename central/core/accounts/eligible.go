@@ -118,13 +118,17 @@ func BuyerTx(ctx context.Context, tx store.Tx, st Store, catalog Catalog, accoun
 	if err != nil {
 		return nil, fmt.Errorf("read the subscriptions of account %s: %w", account, err)
 	}
+	plans := map[string]tariff.Offering{}
 	for i := range subs {
 		if subs[i].Terminated {
 			continue
 		}
-		o, err := catalog.Latest(ctx, tx, "offering", subs[i].Offering)
-		if err != nil {
-			return nil, err
+		o, read := plans[subs[i].Offering]
+		if !read {
+			if o, err = catalog.Latest(ctx, tx, "offering", subs[i].Offering); err != nil {
+				return nil, err
+			}
+			plans[subs[i].Offering] = o
 		}
 		if subs[i].ID == but {
 			b.Replaces = &o
