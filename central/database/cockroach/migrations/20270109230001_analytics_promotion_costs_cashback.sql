@@ -10,7 +10,7 @@ FROM (SELECT account, day, subscription, offering, promotion, discount, bonus, '
 			(to_timestamp(m.at_us::FLOAT8 * 0.000001) AT TIME ZONE (SELECT zone FROM analytics.installation))::DATE,
 			'', '', 'account-cashback', 0::INT8, m.amount,
 			coalesce((SELECT min(x.home) FROM published.subscriptions AS x WHERE x.account = m.account), '')
-		FROM centre_movements AS m WHERE m.kind = 'cashback_reversed') AS p
+		FROM published.reversed_cashbacks AS m) AS p
 	JOIN published.accounts AS a ON a.id = p.account
 	LEFT JOIN published.subscriptions AS s ON s.id = p.subscription
 	LEFT JOIN published.branch_accounts AS b ON b.account = p.account
