@@ -79,7 +79,7 @@ const (
 	LevelPlausible = 10 // usage beyond a line's speed is not charged, and rising counters of one id are one session
 	LevelHolders   = 10 // a record belongs to whoever held its name or address at its time, and a NAS has one source of charges
 	LevelGiven     = 10 // records keep every address that an Accept or a report gave, and the error of the NAS's clock
-	LevelQuirks    = 10 // a profile says how its NAS counts and names speeds, and a failed Disconnect is repeated
+	LevelQuirks    = 10 // a profile has quirks, a failed Disconnect is repeated, and a new plan's speeds are sent
 	LevelClosed    = 10 // a region remembers that a NAS signs, a garden takes no IPv6 prefix, and profiles inherit speeds
 	LevelOneTime   = 10 // a new epoch keeps one-time allowances, and a refunded message returns its free units
 	LevelRecorded  = 10 // a session of an ended epoch is quarantined without what the ledger has of it

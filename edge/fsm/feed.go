@@ -323,7 +323,7 @@ func (s *State) tryOrder(o *feed.Order) (refused, rest string) {
 			return uncovered, ""
 		}
 		ending := s.closeAddOns(sub, to.Offering)
-		held := s.includedOf(sub, to)
+		held, allowed := s.includedOf(sub, to), s.allowedNow(sub)
 		if s.changeContract(sub, to); sub.Offering != o.Offering {
 			s.sellWith(sub, o.To)
 		}
@@ -334,6 +334,7 @@ func (s *State) tryOrder(o *feed.Order) (refused, rest string) {
 		s.continueIncluded(sub, held)
 		rest = s.endAddOns(ending)
 		s.renewSoon(sub)
+		s.followPlan(sub, allowed)
 	case feed.ActionDebit, feed.ActionTransfer:
 		b := s.buckets.get(o.Bucket)
 		if b == nil || b.Account != sub.Account || o.Amount < 0 {
