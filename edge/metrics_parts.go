@@ -58,6 +58,8 @@ func (n *Node) radiusSamples(a *adder) {
 	for reason, v := range as.RejectsByReason() {
 		a.count("auth_rejects_total", v, reason.String())
 	}
+	a.count("auth_dropped_total", as.AuthLeft, "moving")
+	a.count("acct_dropped_total", as.AcctLeft, "moving")
 	for reason := range as.AuthDropped {
 		a.count("auth_dropped_total", as.AuthDropped[reason], aaa.Drop(reason).String())
 		a.count("acct_dropped_total", as.AcctDropped[reason], aaa.Drop(reason).String())

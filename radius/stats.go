@@ -36,6 +36,7 @@ const (
 	DropTimeout                         // handler: not done in time
 	DropInvalid                         // handler: the request makes no sense
 	DropPolicy                          // handler: not to be answered by policy
+	DropElsewhere                       // handler: another server of the client is to answer
 	NumDropReasons    int        = iota
 )
 
@@ -44,7 +45,7 @@ func (r DropReason) String() string {
 	names := [NumDropReasons]string{
 		"unknown_client", "client_invalid", "malformed", "attributes", "code", "authenticator", "message_authenticator", "message_authenticator_missing",
 		"message_authenticator_multiple", "proxy_state", "in_progress", "replaced", "shed_interim", "shed_auth", "shed_acct", "stale", "not_ready",
-		"bad_reply", "send_queue", "closing", "overload", "unavailable", "timeout", "invalid", "policy",
+		"bad_reply", "send_queue", "closing", "overload", "unavailable", "timeout", "invalid", "policy", "elsewhere",
 	}
 	if int(r) >= len(names) {
 		return "unknown"

@@ -71,8 +71,9 @@ func (h *Handler) recorded(w *radius.Responder, kind AcctKind, res command.Resul
 		h.counters.acctRepeated.Add(1)
 	case command.Quarantined:
 		h.counters.acctQuarantined.Add(1)
-	case command.Refused:
-		h.dropAcct(w, DropMoving)
+	case command.Refused: // the other region of a moving NAS has the account
+		h.counters.acctLeft.Add(1)
+		w.Drop(radius.DropElsewhere)
 		return
 	case command.Overloaded:
 		h.dropAcct(w, DropOverload)

@@ -99,6 +99,7 @@ var dropCauses = [radius.NumDropReasons]cause{
 	radius.DropCode:       {LoginDropped, "wrong_port", "This port does not serve this packet type: check the two ports on the NAS."},
 	radius.DropBadReply:   {LoginDropped, "bad_reply", "The reply could not be built from the offering's profile: see the node's log."},
 	radius.DropPolicy:     {LoginDropped, "stale", "This node has no leader or is catching up, so it leaves the request to another node."},
+	radius.DropElsewhere:  {LoginDropped, "moving", "The NAS is moving between two regions, and this one leaves the request to the other."},
 	radius.DropUnavailable: {LoginDropped, "unavailable",
 		"The region has no leader or is not set up yet, this node lacks a key, or no home server replied: see its log."},
 	radius.DropOverload:    causeOverload,

@@ -13,7 +13,8 @@ func (h *Handler) leavesToOtherRegion(req *radius.Request, w *radius.Responder, 
 	}
 	h.log.View(func(s *fsm.State) { shared = s.SharesNAS(req.Client.ID) })
 	if shared {
-		h.dropAuth(w, DropMoving)
+		h.counters.authLeft.Add(1)
+		w.Drop(radius.DropElsewhere)
 	}
 	return shared
 }

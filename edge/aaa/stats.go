@@ -198,14 +198,13 @@ const (
 	DropStatus                      // an Acct-Status-Type that no RFC names
 	DropReply                       // the reply could not be built
 	DropMemory                      // a login, while the node's memory is full
-	DropMoving                      // the NAS is moving, and its other region has the account
 	NumDrops          = iota        // how many there are
 )
 
 // String names the reason as a metric's label spells it.
 func (d Drop) String() string {
 	names := [NumDrops]string{
-		"stale", "sealed", "log", "overload", "not_configured", "malformed", "no_session_id", "status", "reply", "memory", "moving",
+		"stale", "sealed", "log", "overload", "not_configured", "malformed", "no_session_id", "status", "reply", "memory",
 	}
 	return names[min(int(d), NumDrops-1)]
 }
@@ -213,7 +212,7 @@ func (d Drop) String() string {
 // radius is the server's counter for the drop.
 func (d Drop) radius() radius.DropReason {
 	switch d {
-	case DropStale, DropMoving:
+	case DropStale:
 		return radius.DropPolicy
 	case DropOverload, DropMemory:
 		return radius.DropOverload
@@ -262,7 +261,11 @@ type Stats struct {
 	AcctClockAhead  uint64 // events that a NAS dates in the future
 	AcctClockUnset  uint64 // events of a NAS whose clock was never set, dated by arrival
 	AcctDropped     [NumDrops]uint64
-	AcctWaiting     int64 // gauge
+
+	// Requests of a moving NAS that were left to its other region.
+	AuthLeft, AcctLeft uint64
+
+	AcctWaiting int64 // gauge
 
 	ReplyFailed uint64 // replies that the server could not send: replaced, closing
 
@@ -315,6 +318,7 @@ type counters struct {
 	acctRepeated, acctQuarantined                          atomic.Uint64
 	acctClockAhead, acctClockUnset                         atomic.Uint64
 	rejects                                                [numReasons]atomic.Uint64
+	authLeft, acctLeft                                     atomic.Uint64
 	authDropped, acctDropped                               [NumDrops]atomic.Uint64
 	acctAcked                                              [NumAcctKinds]atomic.Uint64
 	reservesWaiting, acctWaiting                           atomic.Int64
@@ -343,6 +347,7 @@ func (h *Handler) Stats() Stats {
 		s.NewerRejects[i] = c.rejects[NumRejects+i].Load()
 		s.Rejects[RejectOther] += s.NewerRejects[i]
 	}
+	s.AuthLeft, s.AcctLeft = c.authLeft.Load(), c.acctLeft.Load()
 	for i := range c.authDropped {
 		s.AuthDropped[i], s.AcctDropped[i] = c.authDropped[i].Load(), c.acctDropped[i].Load()
 	}
