@@ -84,6 +84,16 @@ func TestNetworkPagesShowARealRegion(t *testing.T) {
 	b.See("=1+1")
 	b.NotSee("<script>")
 
+	b.Open("/console/logins?q=user000001")
+	b.Click("Follow a login")
+	b.See("Wrong password", "Interim-Update", "1.5 MB")
+	b.Check("packets")
+	b.Click("open-1")
+	b.Click("Interim-Update")
+	b.See("Acct-Output-Octets = 1500000", "Accounting-Response")
+	b.NotSee("Wrong password")
+	b.Check("session-packets")
+
 	b.Open("/console/sessions?q=100.64.0.9")
 	b.See("3 open sessions", "4.5 MB")
 	b.Check("sessions")
