@@ -13,7 +13,9 @@ import (
 	"meridian/internal/pure/region/routermove"
 )
 
-func (r *region) hasReleased() bool { return lastOf(r, journal.KindReleased).Kind == journal.KindReleased }
+func (r *region) hasReleased() bool {
+	return lastOf(r, journal.KindReleased).Kind == journal.KindReleased
+}
 
 // pass lets some seconds pass one by one, while the centre takes the ledger.
 func (r *region) pass(seconds int) {
@@ -131,13 +133,14 @@ func TestASessionThatMovesWithItsRouterIsChargedOnce(t *testing.T) {
 		short        bool  // the counters have 32 bits
 		charged      int64 // megabytes in south
 	}{
-		"it goes on":            {[]report{{interim, 3000, 100}}, []report{{interim, 3060, 130}, {stop, 3120, 150}}, false, 50},
-		"requests are repeated": {[]report{{interim, 3000, 100}}, []report{{start, 0, 0}, {interim, 3000, 100}, {stop, 3060, 110}, {stop, 3060, 110}}, false, 10},
-		"its Stop is repeated":  {[]report{{stop, 3000, 100}}, []report{{stop, 3000, 100}}, false, 0},
-		"a Stop with zeros":     {[]report{{interim, 3000, 100}}, []report{{stop, 3060, 0}}, true, 0},
-		"its counter wraps":     {[]report{{interim, 3000, 4250}}, []report{{interim, 3060, 4290}, {stop, 3120, 4330}}, true, 80},
-		"its counter is reset":  {[]report{{interim, 3000, 100}}, []report{{interim, 3060, 5}, {interim, 3120, 60}, {stop, 3180, 120}}, false, 120},
-		"north had forgotten":   {nil, []report{{interim, 3060, 100}, {stop, 3120, 130}}, false, 30},
+		"it goes on": {[]report{{interim, 3000, 100}}, []report{{interim, 3060, 130}, {stop, 3120, 150}}, false, 50},
+		"requests are repeated": {[]report{{interim, 3000, 100}},
+			[]report{{start, 0, 0}, {interim, 3000, 100}, {stop, 3060, 110}, {stop, 3060, 110}}, false, 10},
+		"its Stop is repeated": {[]report{{stop, 3000, 100}}, []report{{stop, 3000, 100}}, false, 0},
+		"a Stop with zeros":    {[]report{{interim, 3000, 100}}, []report{{stop, 3060, 0}}, true, 0},
+		"its counter wraps":    {[]report{{interim, 3000, 4250}}, []report{{interim, 3060, 4290}, {stop, 3120, 4330}}, true, 80},
+		"its counter is reset": {[]report{{interim, 3000, 100}}, []report{{interim, 3060, 5}, {interim, 3120, 60}, {stop, 3180, 120}}, false, 120},
+		"north had forgotten":  {nil, []report{{interim, 3060, 100}, {stop, 3120, 130}}, false, 30},
 	} {
 		t.Run(name, func(t *testing.T) {
 			play := func(r *region, reports []report) {

@@ -103,10 +103,11 @@ func vendorHint(ctx context.Context, vendor string) string {
 		"accel-ppp":   web.Mark("Add these lines to accel-ppp.conf, and load the modules radius and shaper."),
 		"pppd":        web.Mark("Add these lines to the two files in /etc/radiusclient. The manual’s page on PPPoE has the rest."),
 		"coovachilli": web.Mark("Add these lines to chilli.conf."),
-		"pfsense":     web.Mark("Enter these values as an authentication server. In the captive portal, choose Interim updates, and use the RADIUS attributes for timeout, quota and bandwidth."),
-		"cisco":       web.Mark("These lines are for IOS XE. They replace the default methods for PPP."),
-		"juniper":     web.Mark("These lines replace the router's access profile. Speeds also need the dynamic profile rate-limit."),
-		"huawei":      web.Mark("Then use this server group in the subscribers' domain, with RADIUS authentication and accounting."),
-		"nokia":       web.Mark("These lines are for the classic CLI. Then use both policies for the subscribers' interfaces and profiles."),
+		"pfsense": web.Mark("Enter these values as an authentication server. In the captive portal, " +
+			"choose Interim updates, and use the RADIUS attributes for timeout, quota and bandwidth."),
+		"cisco":   web.Mark("These lines are for IOS XE. They replace the default methods for PPP."),
+		"juniper": web.Mark("These lines replace the router's access profile. Speeds also need the dynamic profile rate-limit."),
+		"huawei":  web.Mark("Then use this server group in the subscribers' domain, with RADIUS authentication and accounting."),
+		"nokia":   web.Mark("These lines are for the classic CLI. Then use both policies for the subscribers' interfaces and profiles."),
 	}[vendor], web.Mark("Enter these values as the RADIUS server of the NAS, and turn on accounting with interim updates.")))
 }

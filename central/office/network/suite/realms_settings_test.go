@@ -121,7 +121,8 @@ func TestRealmSettings(t *testing.T) {
 	submit("/client", "nas", "one")
 	submit("/client-ca", "certificates", "")
 	var got realms.RadiusAccess
-	if c.Get(radiusRoute, &got); len(got.Routes)+len(got.Clients)+len(got.Copies) != 0 || got.Options.PEAP || got.ClientCA != nil || got.Options.MSCHAPv2 != "vpn" {
+	c.Get(radiusRoute, &got)
+	if len(got.Routes)+len(got.Clients)+len(got.Copies) != 0 || got.Options.PEAP || got.ClientCA != nil || got.Options.MSCHAPv2 != "vpn" {
 		t.Errorf("after the removals: %+v", got)
 	}
 }
