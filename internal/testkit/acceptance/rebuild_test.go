@@ -42,16 +42,21 @@ func TestRebuildALostRegion(t *testing.T) {
 		printf 'name,login,password,offering,balance\nAnna,anna,anna-password,starter,10\nBen,ben,ben-password,starter,10\n' |
 			meridian ctl import subscribers -
 		echo my-radius-secret | meridian ctl nas create --id nas1 --address 192.0.2.1 --vendor generic
-		echo the-token-of-the-second-admin-of-this-test > second.token
-		meridian ctl api POST /v1/users '{"login":"second","role":"admin","token":"'$(cat second.token)'"}'`)
+		(umask 077; echo the-token-of-the-second-admin-of-this-test > second.token)
+		meridian ctl api POST /v1/users --data '{"login":"second","role":"admin","token":"'$(cat second.token)'"}'`)
 	const asSecond = " --token-file second.token"
-	benReports := func(status string, seconds, bytes int) {
-		centre.run(fmt.Sprintf("echo 'User-Name=ben, Acct-Session-Id=b1, NAS-Port=2, Acct-Status-Type=%s, Acct-Session-Time=%d, "+
-			"Acct-Output-Octets=%d' | radclient -r 20 -t 2 192.0.2.11:1813 acct my-radius-secret", status, seconds, bytes))
+	send := func(login, attributes, to string) {
+		centre.run(fmt.Sprintf("echo 'User-Name=%s, NAS-Port=2, %s' | radclient -r 20 -t 2 192.0.2.11:%s my-radius-secret",
+			login, attributes, to))
+	}
+	report := func(login, status string, seconds, bytes int) {
+		send(login, fmt.Sprintf("Acct-Session-Id=%s, Acct-Status-Type=%s, Acct-Session-Time=%d, Acct-Output-Octets=%d",
+			login, status, seconds, bytes), "1813 acct")
 	}
 	centre.session("anna", "192.0.2.11", "a1")
-	benReports("Interim-Update", 600, 10_000_000)
-	centre.run("meridian verify --dir centre") // which writes a record of each open session
+	report("ben", "Start", 0, 0)
+	report("ben", "Interim-Update", 10, 10_000_000)
+	centre.run("meridian ctl api POST /v1/cut --url https://192.0.2.11:8090")
 	centre.statementIs("ben", "0.10", "9.90")
 	centre.statementIs("anna", "0.10", "9.90")
 	blocks := regexp.MustCompile("```sh\n +(.*)").FindAllStringSubmatch(readFile(t, "../../..", "docs/admin/lost-region.md"), -1)
@@ -81,11 +86,13 @@ func TestRebuildALostRegion(t *testing.T) {
 	}
 	join(again.Invitations)
 	centre.votersAre("north-4", "north-5", "north-6")
-	centre.session("anna", "192.0.2.13", "a3")
+	send("anna", "User-Password=anna-password", "1812 auth")
+	report("anna", "Start", 0, 0)
+	report("anna", "Stop", 10, 10_000_000)
 	centre.statementIs("anna", "0.20", "9.80")
 
-	benReports("Interim-Update", 900, 25_000_000)
-	benReports("Stop", 901, 30_000_000)
+	report("ben", "Interim-Update", 900, 25_000_000)
+	report("ben", "Stop", 901, 30_000_000)
 	eventually(t, patience, func() error {
 		var list edge.UnchargedList
 		err := centre.decode("meridian ctl edge uncharged --url https://192.0.2.11:8090", &list)
@@ -103,15 +110,15 @@ func TestRebuildALostRegion(t *testing.T) {
 	centre.run("meridian verify --dir centre")
 
 	centre.run(strings.ReplaceAll(step(1), "/mnt/found", hosts[1].dir+"/found"))
-	var report struct {
+	var late struct {
 		Last int
 		Hash string
 	}
 	var proposed struct{ Proposal struct{ ID string } }
-	if err := centre.decode(step(2), &report); err != nil {
+	if err := centre.decode(step(2), &late); err != nil {
 		t.Fatal(err)
 	}
-	if err := centre.decode(strings.NewReplacer("SEQ", fmt.Sprint(report.Last), "HASH", report.Hash).Replace(step(3)), &proposed); err != nil {
+	if err := centre.decode(strings.NewReplacer("SEQ", fmt.Sprint(late.Last), "HASH", late.Hash).Replace(step(3)), &proposed); err != nil {
 		t.Fatal(err)
 	}
 	centre.run("meridian ctl proposal approve " + proposed.Proposal.ID + asSecond)
