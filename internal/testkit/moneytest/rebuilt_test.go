@@ -103,3 +103,41 @@ func TestSubscribersOfARebuiltRegion(t *testing.T) {
 	c.want("balances", []amount{c.balance("flat"), c.balance("meter")}, "[32.00 50.00]")
 	w.verify()
 }
+
+// TestARebuildServesAtOnce loses a region that has charged 4.00 of 10.00 while offline. The provider bears that.
+func TestARebuildServesAtOnce(t *testing.T) {
+	t.Parallel()
+	start := time.Date(2028, time.March, 6, 10, 0, 0, 0, time.UTC)
+	w := &world{sandbox: newSandbox(t, start), regions: 1, now: start}
+	w.connectThroughRelay()
+	w.post("/v1/offerings", "{id: sms, name: sms, currency: EUR, usage: [{name: messages, unit: events, rates: [{price: 1.00}]}]}")
+	c, node := &customer{client: w.client(), site: w.sandbox, t: t, id: "ann"}, w.node(mainRegion)
+	w.open(c.client, &account{id: c.id, currency: currencies()[0], strict: true})
+	c.post("/v1/subscriptions", object{
+		"id": c.id, "account": c.id, "home": mainRegion, "login": c.id, "password": "secret", "offering": "sms",
+	}, nil)
+	c.pay("10.00", "")
+	w.moveTo(start.Add(time.Hour))
+	w.settle()
+	spend := func(id string, messages int) {
+		event := object{"id": id, "subscription": c.id, "usage": "messages", "quantity": messages, "at": w.now}
+		node.post("/v1/events", event, nil)
+		w.must(node.err)
+	}
+	w.setCut(true)
+	w.awaitOutage(node)
+	spend("lost", 4)
+	w.run("ctl", "region", "rebuild", "--region", mainRegion, "--reason", "fire")
+	disk := w.replaceDisk()
+	w.moveTo(start.Add(2 * time.Hour))
+	spend("new", 7)
+	w.settle()
+	c.want("the balance after the rebuild", c.balance(c.id), "3.00")
+	w.settleDisk(disk)
+	c.want("the balance after the late entries", c.balance(c.id), "3.00")
+	w.advance(object{"by": "2days"})
+	c.bill()
+	c.want("the invoice", c.newest("invoice").Total, "7.00")
+	c.want("the balance after the invoice", c.balance(c.id), "3.00")
+	w.verify()
+}
