@@ -121,7 +121,7 @@ func TestAnalytics(t *testing.T) {
 			t.Errorf("the timeout is %s", got)
 		}
 		enough := `SELECT (rolconnlimit NOT BETWEEN 0 AND 15)::TEXT FROM pg_catalog.pg_roles WHERE rolname = current_user`
-		if query(t, conn, enough) != "true" {
+		if query(t, conn, enough) != "true;" {
 			t.Error("the login has no connection to spare beside the 15 of Metabase")
 		}
 		query(t, conn, `SET default_transaction_read_only = off`)
