@@ -122,13 +122,15 @@ func (n *Node) answerCentre(q link.Query) []byte {
 		return n.answerProbe(q.Subject)
 	case shadow.Query:
 		return n.answerProxied(q.Subject)
-	}
-	if q.Kind == grant.QueryConsoles {
+	case grant.QueryConsoles:
 		return n.answerConsoles(q.Subject)
+	case feed.QueryMembers:
+		return n.answerMembers()
 	}
-	if q.Kind != feed.QueryMembers {
-		return n.uplink.Answer(q)
-	}
+	return n.uplink.Answer(q)
+}
+
+func (n *Node) answerMembers() []byte {
 	members, err := n.store.Raft().Servers()
 	if err != nil {
 		return nil

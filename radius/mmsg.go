@@ -48,11 +48,11 @@ type mmsgCall struct {
 func (c *mmsgCall) prepare(ms []ipv4.Message) {
 	c.count = len(ms)
 	for i := range ms {
-		c.buffers[i].Base = unsafe.SliceData(ms[i].Buffers[0])
+		c.buffers[i].Base = unsafe.SliceData(ms[i].Buffers[0]) //nolint:gosec // as the kernel takes it
 		c.buffers[i].SetLen(len(ms[i].Buffers[0]))
 		h := &c.headers[i]
 		h.Name, h.Namelen = (*byte)(unsafe.Pointer(&c.peers[i])), unix.SizeofSockaddrInet4 //nolint:gosec // as the kernel takes it
-		h.Iov, h.Iovlen, h.Control = &c.buffers[i], 1, unsafe.SliceData(ms[i].OOB)
+		h.Iov, h.Iovlen, h.Control = &c.buffers[i], 1, unsafe.SliceData(ms[i].OOB) //nolint:gosec // likewise
 		h.SetControllen(len(ms[i].OOB))
 	}
 }
