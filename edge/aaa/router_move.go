@@ -11,7 +11,7 @@ func (h *Handler) leavesToOtherRegion(req *radius.Request, w *radius.Responder, 
 	if why != RejectUnknown && why != RejectMoving {
 		return false
 	}
-	h.log.View(func(s *fsm.State) { shared = s.SharesNAS(req.Client.ID) })
+	h.log.View(func(s *fsm.State) { shared = s.LeavesUnknownAt(req.Client.ID) })
 	if shared {
 		h.counters.authLeft.Add(1)
 		w.Drop(radius.DropElsewhere)

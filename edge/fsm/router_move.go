@@ -31,15 +31,25 @@ func (s *State) indexRouterMove(nas, value string) {
 	s.routerMoves[nas] = &m
 }
 
-// SharesNAS reports whether another region serves a NAS too.
-func (s *State) SharesNAS(nas string) bool {
+// sharesNAS reports whether another region serves a NAS too.
+func (s *State) sharesNAS(nas string) bool {
 	m := s.routerMove(nas)
 	return m != nil && !m.Done && s.Level >= command.LevelMoves
 }
 
+// LeavesUnknownAt reports whether a NAS's requests for unknown logins are left to another region. That is also so for
+// those that a node had taken just before the NAS left.
+func (s *State) LeavesUnknownAt(nas string) bool {
+	if s.settings[routermove.Kind] == nil || s.Level < command.LevelMoves {
+		return false
+	}
+	n := s.nas[nas]
+	return s.sharesNAS(nas) || n != nil && n.Address == "" && n.BootAt != 0
+}
+
 // goesWith reports whether an account's way is that of a NAS.
 func (s *State) goesWith(way *move, nas string) bool {
-	return routermove.IsOrder(way.order) && s.SharesNAS(nas) && s.routerMove(nas).To == way.to
+	return routermove.IsOrder(way.order) && s.sharesNAS(nas) && s.routerMove(nas).To == way.to
 }
 
 // carries reports whether a session goes on in its account's next home.
@@ -55,7 +65,7 @@ func (s *State) endsByMove(sub *Subscription, sess *Session) bool {
 
 // awaitsPool reports whether the free addresses of a NAS's pools are still another region's.
 func (s *State) awaitsPool(nas string) bool {
-	return s.SharesNAS(nas) && s.routerMove(nas).To == s.Region
+	return s.sharesNAS(nas) && s.routerMove(nas).To == s.Region
 }
 
 // poolLeavesFor returns the region to which a pool is moving, or "".
@@ -189,7 +199,7 @@ func (s *State) routerMoveChanged(nas string) {
 
 // RouterLines answers routermove.Query.
 func (s *State) RouterLines(q routermove.Question) routermove.Answer {
-	out := routermove.Answer{Shared: s.SharesNAS(q.NAS)}
+	out := routermove.Answer{Shared: s.sharesNAS(q.NAS)}
 	add := func(sess *Session) {
 		out.Lines = append(out.Lines, routermove.Line{Session: sess.Key.String(), NAS: sess.nas(), Account: sess.Account,
 			Subscription: sess.Subscription, Addresses: prefixesOf(sess)})

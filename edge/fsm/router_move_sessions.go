@@ -156,11 +156,12 @@ func (s *State) unpack(x *luggage) {
 // afterRouterMove returns a request without what earlier homes have charged. It returns nil and a result for one that
 // adds nothing, or that is the other region's.
 func (s *State) afterRouterMove(c *command.Accounting) (*command.Accounting, command.Result) {
-	if s.routerMove(c.NAS) == nil || s.Level < command.LevelMoves {
+	leaves := s.LeavesUnknownAt(c.NAS)
+	if !leaves && (s.routerMove(c.NAS) == nil || s.Level < command.LevelMoves) {
 		return c, command.Result{}
 	}
 	sub := s.ownerOf(c)
-	if sub == nil && s.SharesNAS(c.NAS) {
+	if sub == nil && leaves {
 		return nil, command.Result{Code: command.Refused, Reason: command.ReasonMoving}
 	}
 	if sub == nil {

@@ -174,6 +174,16 @@ func TestASessionThatMovesWithItsRouterIsChargedOnce(t *testing.T) {
 	}
 }
 
+func TestARequestThatOutlastsItsRouterIsNotAcknowledged(t *testing.T) {
+	north := newRegion(t, 25*eur, perGigabyte())
+	north.moveWithRouter()
+	north.feed(feed.KindNAS, "nas", &feed.NAS{ID: "nas"})
+	ref := feed.SettingRef{Kind: routermove.Kind, Region: "north", Key: "nas"}
+	north.feed(feed.KindOperator, ref.ID(), ref.Row(""))
+	north.reloaded()
+	north.want("a Stop", north.acct(command.Stop, "s", north.now, 1, 1_000_000).Code, command.Refused)
+}
+
 func TestAMovingPoolGivesNoAddressTwice(t *testing.T) {
 	for name, online := range map[string]bool{"a line that is online": true, "a line that never had an address": false} {
 		t.Run(name, func(t *testing.T) {

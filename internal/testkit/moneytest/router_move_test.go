@@ -347,4 +347,11 @@ func (w *routerWorld) wantChargedOnce(lines []*movingLine) {
 		w.get("/v1/subscriptions/"+l.account, &sub)
 		w.want("the home of "+l.account, sub.Home, otherRegion)
 	}
+	for _, region := range []string{mainRegion, otherRegion} {
+		var uncharged struct{ Items []object }
+		node := (&world{sandbox: w.site}).node(region)
+		node.get("/v1/uncharged", &uncharged)
+		w.site.must(node.err)
+		w.want("uncharged usage in "+region, uncharged.Items, "[]")
+	}
 }
