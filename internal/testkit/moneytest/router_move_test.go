@@ -348,10 +348,10 @@ func (w *routerWorld) wantChargedOnce(lines []*movingLine) {
 		w.want("the home of "+l.account, sub.Home, otherRegion)
 	}
 	for _, region := range []string{mainRegion, otherRegion} {
-		var uncharged struct{ Items []object }
+		var list struct{ Uncharged []object }
 		node := (&world{sandbox: w.site}).node(region)
-		node.get("/v1/uncharged", &uncharged)
+		node.get("/v1/uncharged", &list)
 		w.site.must(node.err)
-		w.want("uncharged usage in "+region, uncharged.Items, "[]")
+		w.want("uncharged usage in "+region, list.Uncharged, "[]")
 	}
 }
