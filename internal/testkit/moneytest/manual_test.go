@@ -58,8 +58,9 @@ func workedExamples() map[string][]func(*example) {
 // pagesWithoutExamples lists the pages with a picture that have no amounts, or whose amounts another test checks.
 func pagesWithoutExamples() []string {
 	return []string{
-		"office/orders.md",      // it has no amounts
-		"start/branch-guide.md", // internal/testkit/acceptance runs its commands
+		"network/moving-a-router.md", // it has only bytes, which TestARouterMovesWithItsSubscribers counts
+		"office/orders.md",           // it has no amounts
+		"start/branch-guide.md",      // internal/testkit/acceptance runs its commands
 	}
 }
 
