@@ -52,7 +52,7 @@ func (c *mmsgCall) prepare(ms []ipv4.Message) {
 		c.buffers[i].SetLen(len(ms[i].Buffers[0]))
 		h := &c.headers[i]
 		h.Name, h.Namelen = (*byte)(unsafe.Pointer(&c.peers[i])), unix.SizeofSockaddrInet4 //nolint:gosec // as the kernel takes it
-		h.Iov, h.Iovlen, h.Control = &c.buffers[i], 1, unsafe.SliceData(ms[i].OOB) //nolint:gosec // likewise
+		h.Iov, h.Iovlen, h.Control = &c.buffers[i], 1, unsafe.SliceData(ms[i].OOB)         //nolint:gosec // likewise
 		h.SetControllen(len(ms[i].OOB))
 	}
 }

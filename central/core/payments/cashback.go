@@ -113,7 +113,9 @@ func (s *Service) WithdrawCashbackTx(ctx context.Context, tx store.Tx, payment s
 		return fmt.Errorf("read payment %s: %d found: %w", payment, len(found), err)
 	}
 	p := &found[0]
-	share := func(part money.Amount) money.Amount { return partOf(given.Amount, int64(part), int64(p.Amount), p.Currency) }
+	share := func(part money.Amount) money.Amount {
+		return partOf(given.Amount, int64(part), int64(p.Amount), p.Currency)
+	}
 	debit := Adjustment{
 		Key: given.ID + "/" + back.String(), Account: p.Account, Kind: CashbackReversed,
 		Amount: share(back) - share(before), Reason: "payment " + p.ID + " was taken back",
