@@ -46,6 +46,7 @@ type parameterDoc struct {
 type examples struct {
 	paths   map[string]string   // by the beginning of a route, up to its first parameter
 	filters map[string][]string // by parameter, or by path, a space and parameter
+	needed  map[string]string   // by path, a parameter that is required unless another one is given
 }
 
 func newExamples(ctx context.Context, p *plant.Plant, size int) (*examples, error) {
@@ -60,7 +61,9 @@ func newExamples(ctx context.Context, p *plant.Plant, size int) (*examples, erro
 			"nas":    {p.NASID(1)},
 			"method": {"card", "cheque"}, "reference": {"none"}, "segment": {"none"}, "tag": {"none"},
 			"owner": {account}, "/v1/books/journal account": {journal.CustomerPrepaid + account},
-			"min_balance": {"1000"}, "max_balance": {"-90"}, "min_amount": {"1000"}, "max_amount": {"1"}},
+			"min_balance": {"1000"}, "max_balance": {"-90"}, "min_amount": {"1000"}, "max_amount": {"1"},
+			"/v1/network/packets q": {r.login}},
+		needed: map[string]string{"/v1/network/packets": "q"},
 	}
 	for route, list := range map[string]string{"/v1/invoices/{id}": "/v1/invoices?account=" + account, "/v1/billing/runs/{id}": "/v1/billing/runs"} {
 		var found struct{ Items []struct{ ID string } }
@@ -109,7 +112,7 @@ func (s *examples) values(path string, p *parameterDoc) (out []string) {
 func (s *examples) variants(path string, op *operationDoc) []string {
 	base := url.Values{}
 	for _, p := range op.Parameters {
-		if values := s.values(path, &p); p.In == "query" && p.Required {
+		if values := s.values(path, &p); p.In == "query" && (p.Required || p.Name == s.needed[path]) {
 			if len(values) == 0 {
 				return nil
 			}
