@@ -233,7 +233,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"central/core/regions/closing.go", "	if err := s.lateFirst(ctx, tx, c); err != nil {\n", "	if err := s.lateFirst(ctx, tx, c); err != nil && c.Seq == 0 {\n"}},
 		},
 		{
-			Name: "renewal-at-both-homes", Breaks: "a period that one home charged the next one does not charge", World: Homes, Seed: 155, Caught: "paid for a day",
+			Name: "renewal-at-both-homes", Breaks: "a period that one home charged the next one does not charge", World: Homes, Seed: 38, Caught: "paid for a day",
 			Edits: []Edit{{"edge/fsm/home.go", "\tsub.Contract.Moving().Append(w)\n", "\t(&contract.State{}).Append(w)\n"}},
 		},
 		{
@@ -311,7 +311,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"edge/fsm/event.go", "first(eventsNAS, c.ID); have != nil", "first(eventsNAS, c.ID); false"}},
 		},
 		{
-			Name: "pack-sold-at-both-homes", Breaks: "what may have been sold at the home before is not sold again", World: Trade, Seed: 4, Caught: "costs",
+			Name: "pack-sold-at-both-homes", Breaks: "what may have been sold at the home before is not sold again", World: Trade, Seed: 1, Caught: "costs",
 			Edits: []Edit{{"edge/fsm/event.go", "c.Event <= sub.seldom().arrived+clockAhead", "c.Event < 0"}},
 		},
 		{
@@ -327,7 +327,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"internal/pure/verify/bonus.go", "	b.taken, b.back = w.here(), b.back.plus(e.Amount)\n", "	if b.at == \"\" {\n\t\tw.a.v2.fail(\"%s takes back what nobody gave\", w.here())\n\t}\n	b.taken, b.back = w.here(), b.back.plus(e.Amount)\n"}},
 		},
 		{
-			Name: "order-that-came-back-is-twice", Breaks: "an order that was refused in its account's absence may be carried out there after its return", World: Trade, Seed: 27, Caught: "V9",
+			Name: "order-that-came-back-is-twice", Breaks: "an order that was refused in its account's absence may be carried out there after its return", World: Trade, Seed: 330, Caught: "V9",
 			Edits: []Edit{{"internal/pure/verify/totals.go", "before.region == now.region && !(before.refused && before.away)", "before.region == now.region"}},
 		},
 	}
