@@ -202,7 +202,7 @@ var newItems = map[string][]string{
 	"/v1/books/accounts": {"income/bundles/", "/hotspot", "tax-accrued", "/deferred-revenue", "deferral/",
 		"earlier-periods", "/other-entities"},
 	"/v1/sales-processes": {"repair"},
-	"/v1/radius/profiles": {"pppd"},
+	"/v1/radius/profiles": {"pppd", "pfsense"},
 	"/v1/jobs": {"cards.poll", "balances.compare", "invoices.checkpoint", "mass.purge", "mass.results",
 		"unpaid.backfill", "series.years",
 		"warnings.price", "sales.prices"}, // a scheduled rise is announced at the upgrade
