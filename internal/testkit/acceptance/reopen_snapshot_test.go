@@ -296,6 +296,9 @@ var correctedIn060 = regexp.MustCompile(strings.Join([]string{
 	`^/v1/books/accounts \.items\[\d+\]\.name was "Manual charges" and is "Manual charges and exit fees"$`,
 	`^/v1/dashboard/home \.panels\.arpu\.result\.definition was `, // the running month has none
 
+	// Junos names a service with its parameters.
+	`^/v1/radius/profiles \.items\[\d+\]\.coa\[1\] was "if speed: ERX-Service-Deactivate = `,
+
 	// A paused service brings no recurring revenue.
 	`^/v1/dashboard/home \.panels\.recurring(_past)?\.result\.definition was `,
 	`^/v1/dashboard/home \S+\.title was "Discounts at the end" and is "Discounts and pauses at the end"$`,
