@@ -1,6 +1,6 @@
 package radius
 
-// Observer is a Handler that is told of each reply to its requests, just before the reply is sent.
+// Observer is a Handler that receives each reply to its requests, just before the reply is sent.
 type Observer interface {
 	// Replied must not block, and must keep none of the bytes. With again, the request is a retransmission that the
 	// handler has not seen, and the reply is the earlier one.

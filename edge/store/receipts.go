@@ -5,7 +5,7 @@ import (
 	"meridian/edge/fsm"
 )
 
-// Receipts is told what each accounting command of this node did, as the replica applies it. It is called with the state
+// Receipts gets the effect of each accounting command of this node, as the replica applies it. It is called with the state
 // locked, so it must not block. It must not keep its arguments.
 type Receipts func(*command.Accounting, command.Result, *fsm.Receipt)
 

@@ -11,7 +11,7 @@ import (
 )
 
 // A rebuild takes all steps that recover a region without nodes, under one approval: it closes the region, gives it a
-// new epoch for empty directories, and releases the suspense. It skips the steps that were taken by hand.
+// new epoch for empty directories, and releases the suspense. It skips the steps that staff took already.
 
 // Rebuild is how far a region is on that way.
 type Rebuild struct {
