@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
+	"time"
 
 	"meridian/central/base/fault"
 	"meridian/central/base/store"
@@ -96,11 +97,40 @@ type seen struct{ Subscription, Account, NAS string }
 // lastSeen reads services of the old region, each with the NAS of its last session in the ledger, or "".
 func (m *Move) lastSeen(ctx context.Context, condition string, argument any) ([]seen, error) {
 	return store.Read(ctx, m.env.DB, "routermoves.seen", func(ctx context.Context, tx store.Tx) ([]seen, error) {
-		return db.Rows[seen](ctx, tx, "find where services were last", `SELECT s.id AS subscription, s.account,
-				coalesce((SELECT n.nas FROM published.network_sessions AS n WHERE n.subscription = s.id
-					ORDER BY n.started_at DESC LIMIT 1), '') AS nas
+		services, err := db.Rows[seen](ctx, tx, "list a region's services", `SELECT s.id AS subscription, s.account
 			FROM published.subscriptions AS s WHERE s.home = $1 AND NOT s.terminated AND `+condition, m.From, argument)
+		if err != nil {
+			return nil, err
+		}
+		routers, err := lastRouters(ctx, tx, db.Column(services, func(s seen) string { return s.Subscription }), m.env.Now())
+		for i := range services {
+			services[i].NAS = routers[services[i].Subscription]
+		}
+		return services, err
 	})
+}
+
+// lastRouters returns the NAS of each subscription's last session. It looks back in ever longer steps, and only for
+// those that it has not found yet, so it reads the sessions of one step and not the whole history.
+func lastRouters(ctx context.Context, tx store.Tx, wanted []string, now time.Time) (map[string]string, error) {
+	routers, until := map[string]string{}, now.AddDate(100, 0, 0) // a NAS's clock may be ahead
+	for _, days := range []int{1, 4, 16, 64, 256, 36500} {
+		if len(wanted) == 0 {
+			break
+		}
+		from := now.AddDate(0, 0, -days)
+		found, err := db.Rows[seen](ctx, tx, "find where services were last", `SELECT DISTINCT ON (subscription) subscription, nas
+			FROM published.network_sessions WHERE subscription = ANY($1::TEXT[]) AND started_at >= $2 AND started_at < $3
+			ORDER BY subscription, started_at DESC, nas`, wanted, from, until)
+		if err != nil {
+			return nil, err
+		}
+		for _, s := range found {
+			routers[s.Subscription] = s.NAS
+		}
+		wanted, until = slices.DeleteFunc(wanted, func(id string) bool { return routers[id] != "" }), from
+	}
+	return routers, nil
 }
 
 // Place says at which NAS the services of an account were last seen.
