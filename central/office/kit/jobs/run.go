@@ -45,6 +45,7 @@ func Steps(step Step) func(context.Context, *Run) error {
 type Run struct {
 	Job
 	q        *Queue
+	lease    lease
 	finished bool
 }
 
@@ -53,6 +54,13 @@ func (r *Run) Commit(ctx context.Context, step Step) error {
 	ctx, cancel := context.WithTimeout(ctx, r.q.cfg.Lease)
 	defer cancel()
 	ctx = pprof.WithLabels(ctx, pprof.Labels("work", r.Kind)) // see cockroach.DB.Busy
+	var leaseEnd time.Time
+	locked := false
+	defer func() {
+		if locked {
+			r.lease.locked.Add(-1)
+		}
+	}()
 	p, err := store.Run(ctx, r.q.DB, "jobs.step", func(ctx context.Context, tx store.Tx) (Progress, error) {
 		p, err := db.Row[Progress](ctx, tx, "fence a job", `SELECT checkpoint, done, total FROM jobs
 			WHERE id = $1 AND attempt = $2 AND state = 'running' FOR UPDATE`, r.ID, r.Attempt)
@@ -62,6 +70,10 @@ func (r *Run) Commit(ctx context.Context, step Step) error {
 		if err != nil {
 			return p, err
 		}
+		if !locked {
+			locked = true
+			r.lease.locked.Add(1)
+		}
 		if err := step(ctx, tx, &r.Job, &p); err != nil {
 			return p, err
 		}
@@ -69,11 +81,15 @@ func (r *Run) Commit(ctx context.Context, step Step) error {
 		if p.Finished {
 			state, finishedAt = Done, &now
 		}
+		leaseEnd = now.Add(r.q.cfg.Lease)
 		_, err = db.Exec(ctx, tx, "store a job's progress", `UPDATE jobs SET checkpoint = $2, done = $3, total = $4, state = $5,
 			finished_at = $6, run_at = $7, failures = 0, error = '' WHERE id = $1`,
-			r.ID, p.Checkpoint, p.Done, p.Total, state, finishedAt, now.Add(r.q.cfg.Lease))
+			r.ID, p.Checkpoint, p.Done, p.Total, state, finishedAt, leaseEnd)
 		return p, err
 	})
+	if err == nil {
+		r.lease.end.Store(&leaseEnd)
+	}
 	r.finished = p.Finished
 	return err
 }
@@ -140,7 +156,9 @@ func (q *Queue) claim(ctx context.Context, kinds []string) (*Run, error) {
 			continue
 		case err == nil:
 			q.unsettled.Store(job.ID, job.Attempt)
-			return &Run{Job: job, q: q}, nil
+			r := &Run{Job: job, q: q}
+			r.lease.end.Store(&job.RunAt)
+			return r, nil
 		}
 		if !errors.Is(err, store.ErrNotFound) {
 			return nil, err
@@ -175,27 +193,6 @@ func (q *Queue) take(ctx context.Context, tx store.Tx, due *Job, now time.Time) 
 		WHERE id = $1 RETURNING `+columns, job.ID, parkedReason, now)
 }
 
-type attempt struct {
-	cancel context.CancelFunc
-	ended  chan struct{}
-}
-
-// workAlone first stops this server's earlier attempt at the job, and waits for its end. Attempts that outlast their
-// leases would otherwise pile up, each with its memory.
-func (q *Queue) workAlone(ctx context.Context, r *Run) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	own := &attempt{cancel, make(chan struct{})}
-	defer close(own.ended)
-	defer q.active.CompareAndDelete(r.ID, own)
-	replaced, _ := q.active.Swap(r.ID, own)
-	if earlier, ok := replaced.(*attempt); ok {
-		earlier.cancel()
-		<-earlier.ended
-	}
-	q.work(ctx, r)
-}
-
 // work runs a claimed job and records how the attempt ended.
 func (q *Queue) work(ctx context.Context, r *Run) {
 	err := errors.New("in each attempt a step took longer than the lease, or the database was away")
@@ -215,6 +212,8 @@ func (q *Queue) work(ctx context.Context, r *Run) {
 	case errors.Is(err, ErrLost):
 		q.unsettled.CompareAndDelete(r.ID, r.Attempt)
 		return
+	case errors.Is(context.Cause(ctx), errLeaseEnded):
+		err = errLeaseEnded
 	case ctx.Err() != nil:
 		err = nil // the server is stopping, or a later attempt has taken over
 	case errors.Is(err, hold.ErrHeld): // it has its own alarm
@@ -260,7 +259,9 @@ func (q *Queue) release(ctx context.Context, tx store.Tx, r *Run, failure error)
 	} else if failure != nil {
 		text := strings.ReplaceAll(failure.Error(), "\x00", "")
 		job.Error = strings.ToValidUTF8(text[:min(len(text), maxError)], "")
-		job.RunAt = now.Add(q.cfg.Backoff << min(job.Failures, maxDoublings))
+		if !errors.Is(failure, errLeaseEnded) { // that attempt has taken a lease's time already
+			job.RunAt = now.Add(q.cfg.Backoff << min(job.Failures, maxDoublings))
+		}
 		if job.Failures++; job.Failures >= q.cfg.MaxFailures {
 			job.State, job.FinishedAt = Failed, &now
 		}

@@ -201,6 +201,53 @@ func TestAServerStopsItsSlowAttemptBeforeTheNext(t *testing.T) {
 	}
 }
 
+// The first server takes no more jobs once it has begun, so only the second one could start the job again.
+func TestTwoServersNeverRunAJobAtOnce(t *testing.T) {
+	w := newJobWorld(t)
+	began, stopped, finish := make(chan struct{}), make(chan struct{}), make(chan struct{})
+	var running, busy atomic.Bool
+	kind := jobs.Kind{Name: "count", Run: func(ctx context.Context, r *jobs.Run) error {
+		switch {
+		case r.ID != "slow":
+			return nil
+		case running.Swap(true):
+			t.Error("two attempts run at once")
+		case r.Attempt == 1:
+			busy.Store(true)
+			close(began)
+			<-ctx.Done()
+			close(stopped)
+			select { // it is slow to notice
+			case <-finish:
+			case <-t.Context().Done():
+			}
+		}
+		defer running.Store(false)
+		return jobs.Steps(count)(ctx, r)
+	}}
+	second := w.queue(kind)
+	kind.Here = func() bool { return !busy.Load() }
+	first := w.queue(kind)
+	w.enqueue(first, "slow")
+	w.serve(first)
+	<-began
+	w.serve(second)
+	for i := range 3 { // longer than two leases
+		leaseEnd := w.await(first, "slow", jobs.Running, 0).RunAt
+		w.pass(jobs.DefaultConfig().Lease - time.Second)
+		testkit.Eventually(t, "the lease is extended", func() bool {
+			return w.await(first, "slow", jobs.Running, 0).RunAt.After(leaseEnd)
+		})
+		<-stopped
+		w.enqueue(second, strconv.Itoa(i))
+		w.await(second, strconv.Itoa(i), jobs.Done, 0)
+	}
+	close(finish)
+	if job := w.await(second, "slow", jobs.Done, 0); job.Attempt != 2 || job.Crashes != 0 || w.number(effects) != 111 {
+		t.Errorf("the job is %+v, and the effects sum to %d", job, w.number(effects))
+	}
+}
+
 func TestCancelStopsAndRetryResumes(t *testing.T) {
 	w := newJobWorld(t)
 	kind, paused, resume, ended := pausing()
