@@ -109,14 +109,21 @@ func (s *State) indexAccount(sub *Subscription) {
 	if !several {
 		list, a.one[0] = []*Subscription{a.one[0]}, nil
 	}
-	at, _ := slices.BinarySearchFunc(list, sub.ID, func(o *Subscription, id string) int { return cmp.Compare(o.ID, id) })
+	at, _ := slices.BinarySearchFunc(list, sub, compareByID)
 	s.families[a.id] = slices.Insert(list, at, sub)
+	s.large.join(sub)
+	s.indexIfLarge(a.id)
 }
+
+func compareByID(a, b *Subscription) int { return cmp.Compare(a.ID, b.ID) }
 
 // leaveAccount is for a subscription whose row is about to change.
 func (s *State) leaveAccount(sub *Subscription) {
 	if list, several := s.families[sub.Account]; several {
-		s.families[sub.Account] = slices.DeleteFunc(list, func(o *Subscription) bool { return o == sub })
+		s.leaveIndex(sub)
+		if at, found := slices.BinarySearchFunc(list, sub, compareByID); found {
+			s.families[sub.Account] = slices.Delete(list, at, at+1)
+		}
 	} else if a := s.account(sub.Account); a.one[0] == sub {
 		a.one[0] = nil
 	}

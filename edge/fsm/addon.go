@@ -58,8 +58,12 @@ func (s *State) isAddOn(sub *Subscription) bool {
 }
 
 // servicesOf lists an account's running services by id.
-func (s *State) servicesOf(account string) (list []addon.Service) {
-	for _, sub := range s.subscriptionsOf(account) {
+func (s *State) servicesOf(account string) []addon.Service {
+	return s.running(s.subscriptionsOf(account))
+}
+
+func (s *State) running(subs []*Subscription) (list []addon.Service) {
+	for _, sub := range subs {
 		if o := s.inForce(sub, s.seconds()); o != nil && !sub.Terminated {
 			cause := sub.stopCause()
 			list = append(list, addon.Service{
@@ -70,10 +74,10 @@ func (s *State) servicesOf(account string) (list []addon.Service) {
 	return list
 }
 
-// suspensions returns the pauses that an account's add-ons should have now, by subscription.
-func (s *State) suspensions(account string) map[string]feed.Pause {
+// suspensions returns the pauses that the add-ons among an account's services should have now, by subscription.
+func (s *State) suspensions(services []addon.Service) map[string]feed.Pause {
 	out := map[string]feed.Pause{}
-	for _, d := range addon.Suspended(s.servicesOf(account)) {
+	for _, d := range addon.Suspended(services) {
 		cause := s.subscriptions.get(d.Plan).stopCause()
 		if cause == "" { // the plan is a suspended add-on itself
 			cause = out[d.Plan].Cause
@@ -86,44 +90,71 @@ func (s *State) suspensions(account string) map[string]feed.Pause {
 // renew charges what has fallen due for a subscription, and lets the account's add-ons follow.
 func (s *State) renew(sub *Subscription) {
 	cause, fresh := sub.stopCause(), sub.Contract.Activated == 0
-	unpaid := func(x *Subscription) bool { return cause == addon.PlanUnpaid && x.feesStopped() }
 	if s.isAddOn(sub) {
-		s.renewAccount(sub.Account, func(x *Subscription) bool { return x == sub || unpaid(x) })
+		s.renewAccount(sub, true, cause == addon.PlanUnpaid)
 		return
 	}
 	s.renewFees(sub)
-	waits := func(x *Subscription) bool { return slices.ContainsFunc(x.pauses(), followsPlan) }
-	if sub.stopCause() != cause || fresh && slices.ContainsFunc(s.subscriptionsOf(sub.Account), waits) {
-		s.renewAccount(sub.Account, unpaid)
+	if sub.stopCause() != cause || fresh && s.hasSuspended(sub) {
+		s.renewAccount(sub, false, cause == addon.PlanUnpaid)
 	}
+}
+
+// hasSuspended reports whether an add-on of a subscription's account waits for a plan.
+func (s *State) hasSuspended(sub *Subscription) bool {
+	if x := s.indexFor(sub); x != nil {
+		for key := range x.groups {
+			if key.suspension.Order != "" {
+				return true
+			}
+		}
+		return false
+	}
+	waits := func(x *Subscription) bool { return slices.ContainsFunc(x.pauses(), followsPlan) }
+	return slices.ContainsFunc(s.subscriptionsOf(sub.Account), waits)
 }
 
 // updateAddOns lets the add-ons of an account follow after an order has stopped, started or changed a service.
-func (s *State) updateAddOns(account string) {
-	s.renewAccount(account, func(*Subscription) bool { return false })
-}
+func (s *State) updateAddOns(changed *Subscription) { s.renewAccount(changed, false, false) }
 
-// renewAccount suspends and resumes an account's add-ons. On the way it renews the subscriptions that are new, due or
-// chosen. Plans come before their add-ons, so an add-on never takes its plan's money.
-func (s *State) renewAccount(account string, chosen func(*Subscription) bool) {
-	if s.seconds() == 0 || s.Gathering || !slices.ContainsFunc(s.subscriptionsOf(account), s.isAddOn) {
+// renewAccount suspends and resumes the add-ons of a subscription's account. On the way it renews the subscriptions
+// that are new or due, the given one if it is chosen, and the unpaid ones if asked to. Plans come before their add-ons,
+// so an add-on never takes its plan's money.
+func (s *State) renewAccount(cause *Subscription, chosen, unpaid bool) {
+	if s.seconds() == 0 || s.Gathering {
 		return
 	}
-	held := map[string]int64{} // until when a renewal is postponed, by the names that its subscription provides
-	for _, tier := range addon.Tiers(s.servicesOf(account)) {
-		wanted := s.suspensions(account)
+	if x := s.indexFor(cause); x != nil {
+		s.renewLarge(x, cause, chosen, unpaid)
+		return
+	}
+	if !slices.ContainsFunc(s.subscriptionsOf(cause.Account), s.isAddOn) {
+		return
+	}
+	held := map[string]int64{}
+	for _, tier := range addon.Tiers(s.servicesOf(cause.Account)) {
+		wanted := s.suspensions(s.servicesOf(cause.Account))
 		for _, x := range tier {
 			sub := s.subscriptions.get(x.ID)
-			resumed := s.followPlans(sub, wanted)
-			wants := resumed || chosen(sub) || sub.Contract.Activated == 0 && !sub.stopped() || s.renewalDue(sub)
-			if wants && !s.awaitsPlan(sub, x.Offering, held) {
-				s.renewWith(sub, s.renewFees)
-			}
-			if s.renewalDue(sub) {
-				for _, name := range x.Offering.Satisfies() {
-					held[name] = sub.wake
-				}
-			}
+			s.renewInAccount(sub, x.Offering, wanted, held, chosen && sub == cause, unpaid)
+		}
+	}
+}
+
+// renewInAccount is renewAccount's step for one service. held says until when a renewal is postponed, by the names that
+// its service provides.
+func (s *State) renewInAccount(
+	sub *Subscription, o *tariff.Offering, wanted map[string]feed.Pause, held map[string]int64, chosen, unpaid bool,
+) {
+	resumed := s.followPlans(sub, wanted)
+	unbegun := sub.Contract.Activated == 0 && !sub.stopped()
+	wants := resumed || chosen || unpaid && sub.feesStopped() || unbegun || s.renewalDue(sub)
+	if wants && !s.awaitsPlan(sub, o, held) {
+		s.renewWith(sub, s.renewFees)
+	}
+	if s.renewalDue(sub) {
+		for _, name := range o.Satisfies() {
+			held[name] = sub.wake
 		}
 	}
 }
@@ -225,7 +256,13 @@ func (s *State) restoreAddOns(row *feed.Service) {
 	if s.Level < command.LevelAddOns || sub == nil || !s.isAddOn(sub) && sub.stopCause() == "" {
 		return
 	}
-	for _, d := range addon.Suspended(s.servicesOf(sub.Account)) {
+	if s.large.of[sub.Account] == nil { // see restoreLargeAccounts
+		s.restoreSuspended(sub.Account)
+	}
+}
+
+func (s *State) restoreSuspended(account string) {
+	for _, d := range addon.Suspended(s.servicesOf(account)) {
 		x, since := s.subscriptions.get(d.ID), s.subscriptions.get(d.Plan).Contract.Paused
 		k := &x.Contract
 		if since == 0 || k.Activated == 0 {
@@ -260,8 +297,13 @@ func (s *State) endingAddOns(sub *Subscription, to *tariff.Offering) (ending []*
 	if s.Level < command.LevelAddOns || len(s.subscriptionsOf(sub.Account)) < 2 {
 		return nil
 	}
-	before := s.servicesOf(sub.Account)
-	for _, d := range addon.Ending(before, addon.Replace(before, sub.ID, to)) {
+	among := func(before []addon.Service) []addon.Dependent {
+		return addon.Ending(before, addon.Replace(before, sub.ID, to))
+	}
+	if x := s.indexFor(sub); x != nil && len(among(s.sample(x, s.large.members[sub]))) == 0 {
+		return nil
+	}
+	for _, d := range among(s.servicesOf(sub.Account)) {
 		if x := s.subscriptions.get(d.ID); x != sub && len(ending) < addon.MaxEnded {
 			ending = append(ending, x)
 		}

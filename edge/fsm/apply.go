@@ -13,7 +13,10 @@ import (
 // state, entries and results on every replica. A command that cannot be executed
 // says so by its result and changes nothing else.
 func (s *State) Apply(c command.Command) command.Result {
+	s.large.applying = true
 	res := s.execute(c)
+	s.finishLargeAccounts()
+	s.large.applying = false
 	s.countTouched()
 	return res
 }
@@ -107,6 +110,7 @@ func (s *State) applySetLevel(c *command.SetLevel) command.Result {
 		s.reviewStopped()
 	}
 	s.Level = c.Level
+	s.indexLargeAccounts()
 	s.noteAllAddresses()
 	s.setProfiles()
 	s.setPaces()
@@ -196,6 +200,7 @@ func (s *State) moveTime(c *command.Tick) command.Result {
 	slices.Sort(clocks)
 	s.Now = max(s.Now, clocks[(len(clocks)-1)/2])
 	s.tombs.pass(s.seconds())
+	s.markNewVersions()
 	return command.Result{}
 }
 

@@ -96,8 +96,15 @@ func (s *State) owe(sub *Subscription, lacking int64) {
 	d := s.debtOf(sub.Account)
 	d.Unclaimed, d.Seq, d.Leased = d.Unclaimed+lacking, s.Seq, false
 	s.putDebt(sub.Account, d)
-	for _, other := range s.subscriptionsOf(sub.Account) {
-		if other != sub && !other.overLimit() {
+	if !s.deferWalk(sub.Account, reviewDebts) {
+		s.reviewDebts(sub.Account, sub)
+	}
+}
+
+// reviewDebts stops the services of an account that its debt stops, except one.
+func (s *State) reviewDebts(account string, except *Subscription) {
+	for _, other := range s.subscriptionsOf(account) {
+		if other != except && !other.overLimit() {
 			s.reviewDebt(other)
 		}
 	}

@@ -81,6 +81,7 @@ func Load(b []byte) (*State, error) {
 	if err := r.Close(); err != nil {
 		return nil, fmt.Errorf("load state: %w", err)
 	}
+	s.fileTouched()
 	s.indexPools()
 	s.indexOuter()
 	s.indexDueRecords()

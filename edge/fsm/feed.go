@@ -38,8 +38,12 @@ func (s *State) applyFeed(c *command.Feed) command.Result {
 		s.FeedVersion = row.Number
 		s.FeedApplied += row.Skipped + 1
 		res = command.Result{}
+		gathering := s.Gathering
 		if s.newer(row) {
 			s.applyEntity(entity, row.Version)
+		}
+		if gathering && !s.Gathering {
+			s.restoreLargeAccounts()
 		}
 	}
 	return res
@@ -74,6 +78,7 @@ func (s *State) applyEntity(entity any, ver uint64) {
 		list := append(s.offerings[e.ID], v)
 		slices.SortFunc(list, func(a, b *version) int { return int(a.Version) - int(b.Version) })
 		s.offerings[e.ID], s.nearVersions = list, nil
+		s.markNewVersions()
 	case *tariff.Table:
 		s.addTable(e)
 	case *feed.NAS:
@@ -228,7 +233,7 @@ func (s *State) executeOrder(o feed.Order) {
 	switch o.Action {
 	case feed.ActionBar, feed.ActionUnbar, feed.ActionPause, feed.ActionResume, feed.ActionChange, feed.ActionTerminate:
 		if outcome == "" {
-			s.updateAddOns(s.subscriptions.get(o.Subscription).Account)
+			s.updateAddOns(s.subscriptions.get(o.Subscription))
 		}
 	default:
 	}

@@ -60,11 +60,13 @@ func (s *State) closeMeters(sub *Subscription) {
 	if s.meters.n == 0 {
 		return
 	}
-	for _, x := range s.subscriptionsOf(sub.Account) {
-		if x == sub || !sub.Terminated {
-			for _, sess := range slices.Clone(s.meters.of[x.ID]) {
-				s.closeMeter(sess)
-			}
+	subs := []*Subscription{sub}
+	if !sub.Terminated {
+		subs = s.subscriptionsOf(sub.Account)
+	}
+	for _, x := range subs {
+		for _, sess := range slices.Clone(s.meters.of[x.ID]) {
+			s.closeMeter(sess)
 		}
 	}
 }

@@ -391,6 +391,7 @@ func (s *State) beforeSubscription(sub *Subscription) {
 	if sub == nil {
 		return
 	}
+	s.large.mark(sub)
 	s.recent.note(recentChange{subscription: sub.ID})
 	for _, f := range s.frozen {
 		keepIn(f, &f.subscriptions, sub.ID, inIndex[Subscription]{&s.subscriptions}, f.appendSubscription)

@@ -24,6 +24,8 @@ type region struct {
 	born    string              // the customer's birthday, by the rows of a move
 	with    []feed.Subscription // that move with "sub"
 	log     [][]byte            // what was applied, while it is recorded
+
+	unrecorded bool // too large for the recorded scripts, or not driven by commands alone
 }
 
 func perMinute() *tariff.Offering {

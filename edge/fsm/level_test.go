@@ -57,7 +57,7 @@ func TestMain(m *testing.M) {
 
 // note keeps a command of a test. What the test does to the state by other ways is left out.
 func (r *region) note(c command.Command) {
-	if !*recordLog {
+	if !*recordLog || r.unrecorded {
 		return
 	}
 	if r.log == nil {

@@ -141,8 +141,15 @@ func (s *State) concludePause(sub *Subscription, p *contract.Plan, charges []con
 	for _, b := range s.bucketsOf(sub.Account) { // a refund repays debt first
 		s.settle(b)
 	}
-	for _, other := range s.subscriptionsOf(sub.Account) {
-		if other != sub && other.Lapsed {
+	if !s.deferWalk(sub.Account, wakeUnpaid) {
+		s.wakeUnpaid(sub.Account, sub)
+	}
+}
+
+// wakeUnpaid has the next second try an account's unpaid services, except one.
+func (s *State) wakeUnpaid(account string, except *Subscription) {
+	for _, other := range s.subscriptionsOf(account) {
+		if other != except && other.Lapsed {
 			s.wakeRenewal(other, s.seconds()+1)
 		}
 	}

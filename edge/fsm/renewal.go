@@ -200,18 +200,27 @@ func (s *State) facts(sub *Subscription, p *contract.Plan) *contract.Facts {
 			f.Left = s.leftOf(before.Offering)
 		}
 	}
+	if x := s.indexFor(sub); x != nil {
+		s.addAccountFacts(f, x, sub, p.ID)
+		return f
+	}
 	for _, other := range s.subscriptionsOf(sub.Account) {
 		if other != sub && other.Offering == p.ID {
 			f.Others = append(f.Others, &other.Contract)
 		}
 		if !other.Terminated {
-			f.Holds = append(f.Holds, other.Offering)
-			if o := s.offeringAt(other.Offering, s.seconds()); o != nil && o.PriceOf != "" { // a company's own price of it
-				f.Holds = append(f.Holds, o.PriceOf)
-			}
+			f.Holds = s.appendHeld(f.Holds, other.Offering)
 		}
 	}
 	return f
+}
+
+// appendHeld adds an offering to those that an account holds. A company's own price also counts as its plan.
+func (s *State) appendHeld(holds []string, offering string) []string {
+	if o := s.offeringAt(offering, s.seconds()); o != nil && o.PriceOf != "" {
+		return append(holds, offering, o.PriceOf)
+	}
+	return append(holds, offering)
 }
 
 // unpaid tells whether a subscription is not served because something that fell due

@@ -101,7 +101,7 @@ func (s *State) runStandby(sub *Subscription) {
 		return
 	}
 	s.answer(&o, c.Result(executed(rest)))
-	s.updateAddOns(sub.Account)
+	s.updateAddOns(sub)
 }
 
 // awaitsChange reports whether a pause's planned end waits for the plan change of the same instant, which the centre

@@ -170,6 +170,7 @@ type State struct {
 	buckets       index[balance.Bucket]
 	accounts      index[account]
 	families      map[string][]*Subscription   // of accounts that have had several, by id
+	large         largeAccounts                // not part of the dump
 	near          *account                     // the last that reported or was filed under: looked at first, and good until the epoch ends; not part of the dump
 	nearVersions  []*version                   // of the last report's offering, the same way
 	warmed        int64                        // means nothing: see Warm
