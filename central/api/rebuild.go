@@ -67,7 +67,7 @@ func (a *API) proposeRebuild(
 	if p, waits, err := a.waitingFor(ctx, tx, approvals.RebuildRegion, in.Region); err != nil || waits {
 		return proposalOf(p), err
 	}
-	if err := a.refuseConnected(b.Region); err != nil {
+	if err := a.refuseConnected(ctx, tx, b.Region); err != nil {
 		return nil, err
 	}
 	says := fmt.Sprintf("region %s is rebuilt on new nodes: epoch %d ends at the last accepted entry, its old nodes can never "+
@@ -86,7 +86,7 @@ func (a *API) beginRebuild(ctx context.Context, tx store.Tx, p approvals.Proposa
 	if err != nil {
 		return outcome{}, err
 	}
-	if err := a.refuseConnected(before); err != nil {
+	if err := a.refuseConnected(ctx, tx, before); err != nil {
 		return outcome{}, err
 	}
 	o, err := a.Regions.BeginRebuildTx(ctx, tx, in.Region, in.Epoch, in.Reason)
@@ -94,14 +94,22 @@ func (a *API) beginRebuild(ctx context.Context, tx store.Tx, p approvals.Proposa
 }
 
 // refuseConnected keeps a mistyped name, or a site that has come back, from ending a region that works.
-func (a *API) refuseConnected(r regions.Region) error {
-	if r.Revoked || a.Links == nil {
+func (a *API) refuseConnected(ctx context.Context, tx store.Tx, r regions.Region) error {
+	if r.Revoked {
 		return nil
 	}
-	link := a.Links()[r.Name]
-	if !link.Connected {
+	heard, connected, err := a.Regions.HeardElsewhereTx(ctx, tx, r.Name)
+	if err != nil {
+		return err
+	}
+	if !connected && a.Links != nil {
+		link := a.Links()[r.Name]
+		heard.Node, connected = link.Node, link.Connected
+	}
+	if !connected {
 		return nil
 	}
-	return fault.New(fault.Conflict, "region", r.Name, "the region is not lost: node "+link.Node+" is connected",
-		"if its nodes have only just failed, try again in a minute; to give up running nodes, first run meridian ctl region close")
+	return fault.New(fault.Conflict, "region", r.Name, "the region is not lost: node "+heard.Node+" is connected",
+		"if its nodes have only just failed, try again in a minute; "+
+			"to give up running nodes, first run meridian ctl region close")
 }

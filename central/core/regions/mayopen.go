@@ -40,7 +40,13 @@ func (s *Service) mayOpen(ctx context.Context, tx store.Tx, region string, heir 
 		return r, nil
 	}
 	const closeIt = "if the entries that the centre lacks are lost for good, close the region first (meridian ctl region close)"
-	report, heard := s.Report(region)
+	report, heard, err := s.HeardElsewhereTx(ctx, tx, region)
+	if err != nil {
+		return r, err
+	}
+	if !heard {
+		report, heard = s.Report(region)
+	}
 	switch {
 	case heard && s.Wall().Sub(report.At) < heardLately:
 		return r, fault.New(fault.Conflict, "region", region, fmt.Sprintf("the region is still connected: node %s reported at %s", report.Node, report.At.UTC().Format(time.RFC3339)), closeIt)

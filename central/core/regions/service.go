@@ -128,6 +128,8 @@ type Service struct {
 	batches *store.Turns
 
 	onHeartbeat []func(region string, r Report) // see WatchHeartbeats
+	shared      SharedReport                    // see ShareHeartbeats
+	sharedSince time.Time
 
 	awaited sync.Map // by queryKey, the channel on which Ask waits for its answer
 

@@ -56,6 +56,10 @@ func (h *heartbeats) all() map[string]heard {
 func (s service) shareContacts() loop.Step {
 	beats := &heartbeats{now: s.CoreNow, regions: map[string]heard{}}
 	s.Core.Regions.WatchHeartbeats(beats.note)
+	s.Core.Regions.ShareHeartbeats(func(ctx context.Context, tx store.Tx, region string) (regions.Report, error) {
+		c, err := storedContact(ctx, tx, region)
+		return regions.Report{Node: c.Node, At: c.HeardAt}, err
+	})
 	stored := map[string]time.Time{}
 	return func(ctx context.Context) error {
 		for region, h := range beats.all() {

@@ -1,9 +1,13 @@
 package suite_test
 
 import (
+	"net/http"
+	"strings"
 	"testing"
+	"time"
 
 	"meridian/central/core/access"
+	"meridian/central/office/testkit"
 )
 
 func TestTheListOfNASHasTheirFigures(t *testing.T) {
@@ -35,4 +39,19 @@ func TestTheListOfNASHasTheirFigures(t *testing.T) {
 	noc.Post(route, `{"token":"`+token+`"}`, nil)
 	w.Contains(w.Page(noc, "/console/regions/north").Text(), "List fetched")
 	w.Lacks(w.Do("GET", "/v1/audit", "", nil).Body+w.Text(`SELECT value FROM region_settings WHERE kind = 'address-list'`), token)
+}
+
+func TestARegionThatAnotherServerHearsIsNotRebuilt(t *testing.T) {
+	c := testkit.Start(t)
+	c.Ledger("north").Ingest(testkit.Watermark(c.Now()))
+	heard := c.Env.Core.Regions.Wall().Add(time.Second)
+	c.Exec(`INSERT INTO region_contacts (region, heard_at, node, backlog) VALUES ('north', $1, 'n1', 0)`, heard)
+	body := testkit.Body{"region": "north", "reason": "site destroyed"}
+	if r := c.Do(http.MethodPost, "/v1/regions/rebuild", "heard", body); !strings.Contains(r.Body, "node n1 is connected") {
+		t.Errorf("while it is heard: %d %s", r.Status, r.Body)
+	}
+	c.Exec(`UPDATE region_contacts SET heard_at = $1`, heard.Add(-2*time.Minute))
+	if r := c.Do(http.MethodPost, "/v1/regions/rebuild", "silent", body); !strings.Contains(r.Body, `"proposal"`) {
+		t.Errorf("after its silence: %d %s", r.Status, r.Body)
+	}
 }
