@@ -39,24 +39,22 @@ func (n *Node) getPackets(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(r.Context(), 2*loginsTimeout)
 	defer cancel()
 	page := n.regionPackets(ctx, q)
-	// A region is not told of an erasure, which can follow any termination. So only the centre shows those packets.
-	served := map[string]bool{}
-	n.store.View(func(s *fsm.State) {
-		for i := range page.Packets {
-			if id := page.Packets[i].Subscription; id != "" && !served[id] {
-				sub, found := s.Subscription(id)
-				served[id] = found && !sub.Terminated
-			}
-		}
+	n.store.View(func(s *fsm.State) { // the centre knows of erasures, so it gets these packets
+		page.Packets = slices.DeleteFunc(page.Packets, func(p packetlog.Packet) bool {
+			return aaa.MayBeErased(s, p.Subscription)
+		})
 	})
-	page.Packets = slices.DeleteFunc(page.Packets, func(p packetlog.Packet) bool { return p.Subscription != "" && !served[p.Subscription] })
+	shown := map[string]bool{}
 	caller, _ := callerOf(r)
 	for _, p := range page.Packets {
 		if p.Usage != nil && !caller.Can(grant.MoneyRead) {
 			p.Usage.Charges = nil
 		}
+		if p.Subscription != "" {
+			shown[p.Subscription] = true
+		}
 	}
-	n.audit(r, nil, "packets", len(page.Packets), "subscriptions", slices.Sorted(maps.Keys(served)))
+	n.audit(r, nil, "packets", len(page.Packets), "subscriptions", slices.Sorted(maps.Keys(shown)))
 	n.answer(w, page)
 }
 

@@ -149,6 +149,7 @@ func TestPacketsAreShownBesideTheirCharges(t *testing.T) {
 	sub.Terminated = true
 	r.put(feed.KindSubscription, sub.ID, sub)
 	r.expectPackets(rich, "q=cat")
+	r.expectLogins(0, "login=cat") // neither the restored row nor the accepted one
 	r.until("the centre still gets them", func() bool {
 		return strings.Contains(string(r.leader().answerCentre(link.Query{Kind: packetlog.QueryKind, Subject: `{"text":"cat","limit":9}`})), "EUR")
 	})

@@ -35,7 +35,7 @@ func (n *Node) openRecord() *packets.Record {
 	record, err := packets.Open(packets.Config{
 		Dir: filepath.Join(n.cfg.Dir, packets.DirName), Ring: n.cfg.DataRing, Logger: n.logger,
 		Keep: n.cfg.KeepPackets, Bytes: n.cfg.KeepPacketsBytes,
-		Identify: func(e *packets.Entry) bool { return n.aaa.Identify(e) },
+		Identify: func(e *packets.Entry, name string) bool { return n.aaa.Identify(e, name) },
 		Spare: func() int64 {
 			free, _, err := n.disk.Free()
 			if err != nil {

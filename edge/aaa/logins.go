@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"meridian/edge/fsm"
 	"meridian/radius"
 	"meridian/radius/attr"
 )
@@ -37,6 +38,8 @@ type LoginRecord struct {
 	Accounting     bool      `json:"accounting,omitempty"` // the packet came to the accounting port
 	Node           string    `json:"node"`
 	Restored       bool      `json:"restored,omitempty"` // it is from before the node's last start
+
+	subscription string
 }
 
 // loginLog sums up recent outcomes in memory, and is read from the packet record at a start. It has separate parts so
@@ -51,6 +54,7 @@ type loginLog struct {
 // loginKey is what makes two requests repetitions of each other.
 type loginKey struct {
 	login, nas, station  string
+	subscription         string // if it is known
 	source               netip.Addr
 	accounting, restored bool
 	cause                *cause
@@ -134,6 +138,7 @@ func (l *loginLog) rejected(req *radius.Request, why Reject) { l.answered(req, c
 func (l *loginLog) answered(req *radius.Request, c *cause) {
 	key, note := keyOf(req.Attributes, req.Client, req.Source, c), req.Note()
 	note.Login, note.Station, note.Outcome = key.login, key.station, c
+	key.subscription = note.Subscription
 	l.add(key, l.date(req.Received))
 }
 
@@ -194,13 +199,26 @@ func (h *Handler) Logins(match func(*LoginRecord) bool, limit int) []LoginRecord
 			At: time.Unix(0, e.last).UTC(), First: time.Unix(0, e.first).UTC(), Count: e.count,
 			Result: e.cause.result, Reason: e.cause.reason, Message: e.cause.message,
 			Login: e.login, NAS: e.nas, Source: e.source.String(), CallingStation: e.station, Accounting: e.accounting, Node: h.cfg.Node,
-			Restored: e.restored,
+			Restored: e.restored, subscription: e.subscription,
 		}
 		if match(&r) {
 			out = append(out, r)
 		}
 	}
+	h.log.View(func(s *fsm.State) {
+		out = slices.DeleteFunc(out, func(r LoginRecord) bool { return MayBeErased(s, r.subscription) })
+	})
 	return NewestLogins(out, limit)
+}
+
+// MayBeErased reports whether a node must no longer show what it has recorded of a subscription. A region is not told
+// of an erasure, which can follow any termination.
+func MayBeErased(s *fsm.State, subscription string) bool {
+	if subscription == "" {
+		return false
+	}
+	sub, found := s.Subscription(subscription)
+	return !found || sub.Terminated
 }
 
 // NewestLogins sorts records, newest first, and returns at most limit of them.

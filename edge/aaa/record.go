@@ -117,20 +117,38 @@ func (h *Handler) noteWithoutPacket(key loginKey, at time.Time) {
 	h.cfg.Record.Add(key.cause.stream(), &e)
 }
 
-// Identify is packets.Config.Identify. An unknown name may be a password in the wrong field, so it is kept only if a
-// server has vouched for it, or it is the device's MAC address. The code of a hotspot card is a password too.
-func (h *Handler) Identify(e *packets.Entry) (keep bool) {
+// Identify is packets.Config.Identify. A name that is no login may be a password in the wrong field. It is kept only if
+// the NAS has made it from the line's identifiers, or if another server has vouched for it. The code of a hotspot card
+// is a password too.
+func (h *Handler) Identify(e *packets.Entry, name string) (keep bool) {
 	rules := cmp.Or(h.rules.of(e.NAS), &loginrule.Rules{})
+	var named string
 	h.log.View(func(s *fsm.State) {
-		if e.Subscription = byName(s, rules, e.Login, deviceMAC(e.Request)).ID; e.Subscription == "" {
-			e.Subscription = s.NamedInAnyCase(strings.TrimSpace(e.Login)).ID
+		if named = byName(s, rules, name, deviceMAC(e.Request)).ID; named == "" {
+			named = s.NamedInAnyCase(strings.TrimSpace(name)).ID
 		}
 	})
-	if mac := loginrule.ParseMAC(e.Login); e.Subscription != "" || mac != "" && mac == deviceMAC(e.Request) {
+	e.Subscription = cmp.Or(e.Subscription, named)
+	switch {
+	case named != "", namesTheLine(e.Request, name):
+		return true
+	case e.Subscription != "": // it was accepted for its line, whatever the name
+		return false
+	}
+	return e.Vouched && len(local.Digits(name)) != local.HotspotDigits
+}
+
+// namesTheLine reports whether a name is the device's MAC address, or has an identifier that only the network knows.
+func namesTheLine(l attr.List, name string) bool {
+	if mac := loginrule.ParseMAC(name); mac != "" && mac == deviceMAC(l) {
 		return true
 	}
-	card := func(name string) bool { return len(local.Digits(name)) == local.HotspotDigits }
-	return e.Vouched && !card(e.Login) && !card(e.Request.Text(attr.UserName))
+	const shortest = 4 // a shorter identifier may be in a password by chance
+	circuit, remote := agentIDs(l)
+	imsi, _ := l.VSA(vendor3GPP, gppIMSI)
+	return slices.ContainsFunc([]string{circuit, remote, portOf(l), string(imsi)}, func(id string) bool {
+		return len(id) >= shortest && strings.Contains(name, id)
+	})
 }
 
 // restoredRequests is how many of the newest entries of each stream are read into the login log.
@@ -151,7 +169,8 @@ func (h *Handler) restoreLogins(ctx context.Context) {
 			if c != nil {
 				lines = append(lines, line{at: e.At, key: loginKey{
 					login: strings.Clone(e.Login), nas: strings.Clone(e.NAS), station: strings.Clone(e.Station),
-					source: e.Source.Addr(), accounting: e.Accounting, restored: true, cause: c,
+					subscription: strings.Clone(e.Subscription),
+					source:       e.Source.Addr(), accounting: e.Accounting, restored: true, cause: c,
 				}})
 			}
 			read++

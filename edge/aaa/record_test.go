@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"meridian/edge/packets"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/loginrule"
 	"meridian/internal/setting/packetlog"
 	"meridian/radius"
 	"meridian/radius/attr"
@@ -28,7 +30,7 @@ func recordingNode(t *testing.T) (*node, func() []packetlog.Packet) {
 	cfg := testConfig()
 	cfg.Record, err = packets.Open(packets.Config{
 		Dir: t.TempDir(), Ring: ring, Keep: time.Hour, Bytes: 16 << 20, Logger: quiet(), Spare: func() int64 { return 1 << 30 },
-		Identify: func(e *packets.Entry) bool { return n.handler.Identify(e) },
+		Identify: func(e *packets.Entry, name string) bool { return n.handler.Identify(e, name) },
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -104,5 +106,41 @@ func TestWhichNamesAreRecorded(t *testing.T) {
 				t.Errorf("the name should be kept: %t: %s", c.kept, shown)
 			}
 		})
+	}
+}
+
+func TestANameIsNotRecordedBecauseItsLineIsKnown(t *testing.T) {
+	const circuit, rules = "olt-7/0/12", `{"no_password":true,"identify_by":["circuit"]}`
+	for name, kept := range map[string]bool{"pw-ann": false, "ann": true, circuit + "@town": true} {
+		n, recorded := recordingNode(t)
+		id := loginrule.Identifier{Type: loginrule.Circuit, Value: circuit}
+		n.feed(feed.SettingRef{Kind: loginrule.KindRules, Key: loginrule.RulesKey("")}.Row(rules))
+		n.feed(feed.SettingRef{Kind: loginrule.KindIdentifier, Key: id.Key()}.Row(`"sub-ann"`))
+		n.handler.Refresh()
+		request := func(b *attr.Builder, _ [16]byte) {
+			b.String(attr.UserName, name)
+			b.String(attr.CallingStationID, recordedStation)
+			b.VSAString(vendorDSLForum, dslCircuitID, circuit)
+			b.String(attr.AcctSessionID, "1")
+		}
+		if _, err := n.exchange(radius.CodeAccessRequest, n.server.AuthAddr(), request); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := n.exchange(radius.CodeAccountingRequest, n.server.AcctAddr(), func(b *attr.Builder, a [16]byte) {
+			request(b, a)
+			b.Uint32(attr.AcctStatusType, uint32(attr.AcctStart))
+		}); err != nil {
+			t.Fatal(err)
+		}
+		found := recorded()
+		for _, p := range found {
+			shown, _ := json.Marshal(p)
+			if p.Subscription != "sub-ann" || strings.Contains(string(shown), `"`+name+`"`) != kept {
+				t.Errorf("the name %q should be kept: %t: %s", name, kept, shown)
+			}
+		}
+		if len(found) != 2 {
+			t.Errorf("%d packets are recorded", len(found))
+		}
 	}
 }

@@ -27,7 +27,8 @@ func testConfig(tb testing.TB) Config {
 	}
 	return Config{
 		Dir: tb.TempDir(), Ring: ring, Keep: time.Hour, Bytes: 16 << 20, Logger: slog.New(slog.DiscardHandler),
-		Spare: func() int64 { return 1 << 30 }, Identify: func(e *Entry) bool { return strings.HasPrefix(e.Login, "user") },
+		Spare:    func() int64 { return 1 << 30 },
+		Identify: func(_ *Entry, name string) bool { return strings.HasPrefix(name, "user") },
 	}
 }
 

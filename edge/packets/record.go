@@ -56,9 +56,9 @@ type Config struct {
 
 	// Spare returns how many more bytes the disk can give. If that is negative, the record gives them back.
 	Spare func() int64
-	// Identify sets the Subscription of an entry that has none, if the region knows its Login. It reports whether the
-	// name may be kept. It is called by the writer, so it may take locks.
-	Identify func(*Entry) (keep bool)
+	// Identify reports whether a name of an entry may be kept. It sets the Subscription of an entry that has none, if
+	// the region knows the name. It is called by the writer, so it may take locks.
+	Identify func(e *Entry, name string) (keep bool)
 }
 
 // Stats counts the entries since the start.
@@ -219,15 +219,15 @@ func (r *Record) store(f *files, entries []byte, now time.Time) (written int, er
 }
 
 func (r *Record) removeSecrets(e *Entry) {
-	var name []byte
-	if e.Subscription == "" && e.Login != "" && !r.cfg.Identify(e) {
+	if e.Login != "" && !r.cfg.Identify(e, e.Login) {
 		e.Login = ""
 	}
-	if e.Login == "" {
-		name = e.Request.Bytes(attr.UserName)
-		if len(name) >= shortestName && repeats([]byte(e.Station), name) {
-			e.Station = ""
-		}
+	name := e.Request.Bytes(attr.UserName)
+	if e.Login != "" && (string(name) == e.Login || r.cfg.Identify(e, string(name))) {
+		name = nil
+	}
+	if name != nil && repeats([]byte(e.Station), name) {
+		e.Station = ""
 	}
 	c := known()
 	r.request, r.reply = c.appendHarmless(r.request[:0], e.Request, name), c.appendHarmless(r.reply[:0], e.Reply, name)

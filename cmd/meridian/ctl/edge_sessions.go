@@ -98,7 +98,7 @@ func (c *ctl) edgeLogins() *cobra.Command {
 		Use: "logins [LOGIN]", Short: "List recent logins and the reason for each refusal",
 		Long: "Lists the logins that any node of the region accepted, rejected or dropped, newest first. Packets from an\n" +
 			"unregistered address or with a wrong shared secret are listed too. Repetitions share one row with a count.\n" +
-			"Each node keeps its part of the log in memory, so a restart empties it.",
+			"After a restart, a node reads its part of the log again from its packet record.",
 		Example: "  meridian ctl edge logins --dir .demo --refused\n" +
 			"  meridian ctl edge logins --dir .demo user000001\n  meridian ctl edge logins --dir .demo --ip 192.0.2.1",
 	}
