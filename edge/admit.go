@@ -102,6 +102,8 @@ func (n *Node) answerCentre(q link.Query) []byte {
 		return n.answerRouterLines(q.Subject)
 	case pool.Query:
 		return n.answerPools()
+	case pool.HolderQuery:
+		return n.answerPoolHolder(q.Subject)
 	case loginrule.Query:
 		return n.answerBinding(q.Subject)
 	case feed.QuerySessions:

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"iter"
 	"net/http"
+	"net/netip"
 	"strings"
 	"sync"
 	"time"
@@ -71,5 +72,19 @@ func (n *Node) getPools(w http.ResponseWriter, _ *http.Request) {
 // answerPools responds to pool.Query.
 func (n *Node) answerPools() []byte {
 	body, _ := json.Marshal(n.poolUse(0)) // the API encodes the same value
+	return body
+}
+
+// answerPoolHolder responds to pool.HolderQuery.
+func (n *Node) answerPoolHolder(subject string) (body []byte) {
+	ip, err := netip.ParseAddr(subject)
+	if err != nil {
+		return nil
+	}
+	n.store.View(func(s *fsm.State) {
+		if h, found := s.PoolHolder(ip); found {
+			body, _ = json.Marshal(h) // numbers and strings always encode
+		}
+	})
 	return body
 }

@@ -3,6 +3,7 @@ package fsm
 import (
 	"encoding/json"
 	"fmt"
+	"net/netip"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -167,4 +168,26 @@ func TestNoAddressIsGivenTwice(t *testing.T) {
 			"snapshot": func(*rapid.T) { r.reloaded() },
 		})
 	})
+}
+
+func TestPoolHolderIsALoginWithoutASession(t *testing.T) {
+	r := poolRegion(t)
+	r.setPool("main", pool.Pool{IPv4: []string{"10.0.0.1-10.0.0.3"}, Delegated: "2001:db9::/48"})
+	holder := func(ip string) pool.Holder {
+		h, _ := r.s.PoolHolder(netip.MustParseAddr(ip))
+		h.Epoch, h.Seq = 0, 0
+		return h
+	}
+	login := r.now
+	r.poolLogin("u0", "a")
+	r.poolLogin("u1", "b")
+	r.poolReport(command.Start, "u1", "b", "10.0.0.2", login)
+	r.want("an open session", holder("10.0.0.2"), pool.Holder{})
+	r.tick(2 * addressInUse)
+	r.reloaded()
+	want := pool.Holder{Subscription: "u0", Account: "a", Network: "10.0.0.1/32", Since: login}
+	r.want("the address", holder("10.0.0.1"), want)
+	want.Network = "2001:db9::/56"
+	r.want("the prefix", holder("2001:db9:0:7::1"), want)
+	r.want("an unused address", holder("10.0.0.3"), pool.Holder{})
 }

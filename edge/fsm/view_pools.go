@@ -3,6 +3,7 @@ package fsm
 import (
 	"cmp"
 	"iter"
+	"net/netip"
 
 	"meridian/internal/pure/region/pool"
 )
@@ -38,4 +39,26 @@ func (s *State) PoolUse() iter.Seq[[]pool.Use] {
 		}
 		yield(out)
 	}
+}
+
+// PoolHolder returns who was given an address last, unless that subscription has an open session.
+func (s *State) PoolHolder(ip netip.Addr) (pool.Holder, bool) {
+	for _, p := range s.pools.list {
+		for _, space := range p.spaces {
+			prefix, found := space.Around(ip)
+			h := s.pools.holders[prefix]
+			if !found || h == nil || h.key == movedKey {
+				continue
+			}
+			sub := s.subscriptions.get(h.subscription)
+			if sub == nil || len(sub.open()) > 0 {
+				continue
+			}
+			return pool.Holder{
+				Subscription: sub.ID, Account: sub.Account, Network: prefix.String(), Since: h.until - addressInUse,
+				Epoch: int64(s.Epoch), Seq: int64(s.Seq), //nolint:gosec // counters
+			}, true
+		}
+	}
+	return pool.Holder{}, false
 }

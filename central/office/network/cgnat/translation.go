@@ -35,6 +35,7 @@ const (
 	ClockUnknown   Doubt = "clock_unknown"
 	GivenLater     Doubt = "attributes_changed"
 	Proxied        Doubt = "logins_proxied"
+	NoAccounting   Doubt = "login_not_reported"
 )
 
 // Sources of a translation.

@@ -179,6 +179,8 @@ func (p *finder) lookup(ctx context.Context, ip netip.Addr, port int, at time.Ti
 	})
 	if err == nil && len(translated) > 0 {
 		out, err = p.behindNAT(ctx, out, translated, live)
+	} else if err == nil && len(out.Holders) == 0 {
+		err = p.addUnreported(ctx, &out, ip)
 	}
 	out.Doubts = out.allDoubts()
 	out.Why = db.Column(out.Doubts, explanation)

@@ -36,6 +36,8 @@ func explanation(d cgnat.Doubt) string {
 			"A subscriber has this address among their own attributes, which have changed since this time. Check the audit log."),
 		cgnat.Proxied: web.Mark(
 			"Some logins are passed to another RADIUS server, and their sessions are not recorded here. Check that server’s log."),
+		cgnat.NoAccounting: web.Mark(
+			"The address was given to this subscriber’s login, but the router reported no session. Check the router’s own log."),
 		cgnat.NotHeard: web.Mark("Some connections have not reported since this time, and may have got the address. Look again later."),
 	}[d]
 }

@@ -18,6 +18,21 @@ const Kind feed.SettingKind = "pool"
 // Query asks a region for a list of Use. It has no subject.
 const Query = "pools"
 
+// HolderQuery asks a region for the Holder of the address that is its subject. Without one the response is empty.
+const HolderQuery = "pool-holder"
+
+// Holder is the subscription to which a pool gave an address last, if it has no open session.
+type Holder struct {
+	Subscription string `json:"subscription"`
+	Account      string `json:"account"`
+	Network      string `json:"network"`
+	// Since is the time of the login in Unix seconds. If a session followed, it is before that session's end.
+	Since int64 `json:"since"`
+	// Epoch and Seq are the region's newest ledger entry.
+	Epoch int64 `json:"epoch"`
+	Seq   int64 `json:"seq"`
+}
+
 // Limits of a pool.
 const (
 	MaxSize   = 1 << 20 // addresses or prefixes of one family; of a larger IPv6 range, the first are used
@@ -138,6 +153,15 @@ func (s Space) Has(p netip.Prefix) bool {
 		}
 	}
 	return false
+}
+
+// Around returns the prefix of the space that contains an address.
+func (s Space) Around(ip netip.Addr) (p netip.Prefix, found bool) {
+	if len(s) == 0 {
+		return p, false
+	}
+	p, err := ip.Prefix(s[0].length)
+	return p, err == nil && s.Has(p)
 }
 
 // Overlaps reports whether two spaces have an address in common.
