@@ -41,10 +41,11 @@ const inScope = `account = ANY(@scope)`
 
 // scoped keeps a fact to the accounts of plan.scope, and tells their customers apart.
 func (f fact) scoped() fact {
-	// Narrowing the scope further changes no result. The planner would expect one row, and compare the accounts in pairs.
-	narrow := strings.NewReplacer(among(accountsOf(arrivals())), inScope, among(movedAccounts), inScope,
-		allAccounts, inScope)
-	f.from, f.rolled = narrow.Replace(f.from), nil
+	// With a join that narrows the scope further, the planner would expect one row, and compare the accounts in pairs.
+	// Two such joins change no result. The third spares most accounts much work, and IS TRUE makes it a hashed filter.
+	narrow := strings.NewReplacer(among(accountsOf(arrivals())), allAccounts, among(movedAccounts), allAccounts,
+		among(reducedOrUnpaid), allAccounts+` AND (account IN (`+reducedOrUnpaid+`)) IS TRUE`)
+	f.from, f.rolled = strings.ReplaceAll(narrow.Replace(f.from), allAccounts, inScope), nil
 	return f.and(`x.` + inScope).with(columns{"weight": `1`, "account": `x.account`})
 }
 

@@ -93,6 +93,7 @@ const (
 		UNION ALL ` + movedAccounts
 	unpaidAccounts = `SELECT account FROM published.unpaid_spells
 		WHERE began < @end_us AND coalesce(left_at, ended, @end_us) >= @start_us AND ` + allAccounts
+	reducedOrUnpaid = reducedAccounts + ` UNION ALL ` + unpaidAccounts
 )
 
 // unbilledMoves keeps a service that the operator has moved at its old price, until the new plan's first fee shows
@@ -165,7 +166,7 @@ func discountOf(price, lastFee string) string {
 // reductionFacts have what the list prices leave out: discounts, pauses, unbilledMoves, and the fees that are unpaid.
 func reductionFacts() fact {
 	rows := `(SELECT account, subscription, home, offering AS plan, offering, taken, began, ended, 1 AS sign, 0 AS listed
-		FROM ` + serviceRows(among(reducedAccounts+` UNION ALL `+unpaidAccounts)) + ` AS r WHERE NOT imported
+		FROM ` + serviceRows(among(reducedOrUnpaid)) + ` AS r WHERE NOT imported
 		UNION ALL ` + unbilledMoves() + ` OFFSET 0) AS x JOIN published.accounts AS o ON o.id = x.account`
 	rows += withFees("part") + withOldDiscount + withUnpaid +
 		withLastFee(`opening_fee`, `p.opens`, whenOpened) + withLastFee(`closing_fee`, `p.closes`, whenClosed)
