@@ -48,6 +48,30 @@ func (h holdings) noteAddOns() {
 	}
 }
 
+// takeSample picks the services that stand for all of an account's in the rules of add-ons: two of those with the same
+// plan, pause and end, because a service is never its own plan. A large account has few such kinds.
+func (u *unit) takeSample() {
+	type kind struct {
+		plan              string
+		pause, suspend    bool
+		pauseUntil, endAt int64
+	}
+	seen := map[kind]int{}
+	u.sample = nil
+	for i := range u.subscriptions {
+		sub := &u.subscriptions[i]
+		k := kind{sub.Key, sub.Steps.Pause, sub.Steps.Suspend, sub.Steps.PauseUntil, sub.Steps.EndAt}
+		if seen[k]++; seen[k] <= 2 {
+			u.sample = append(u.sample, i)
+		}
+	}
+}
+
+// sampleWith returns the position of a service, and then those of the others in the sample.
+func (u *unit) sampleWith(i int) []int {
+	return append([]int{i}, slices.DeleteFunc(slices.Clone(u.sample), func(k int) bool { return k == i })...)
+}
+
 // keepKind checks that a service stays of its kind. One that needs no login gets its id as one, with a random password.
 func (l *loader) keepKind(u *unit, sub *oldSubscription, out *imports.MigratedSubscription, o *tariff.Offering) {
 	old := tariff.Offering{Service: cmp.Or(sub.Terms.Service, "internet")}
@@ -62,8 +86,9 @@ func (l *loader) keepKind(u *unit, sub *oldSubscription, out *imports.MigratedSu
 		return
 	}
 	held := slices.DeleteFunc(o.Requirements(), func(r tariff.Requirement) bool {
-		return !slices.ContainsFunc(u.subscriptions, func(other oldSubscription) bool {
-			return l.offeringOf[other.Key] != nil && l.offeringOf[other.Key].Meets(r)
+		return !slices.ContainsFunc(u.sample, func(k int) bool {
+			other := l.offeringOf[u.subscriptions[k].Key]
+			return other != nil && other.Meets(r)
 		})
 	})
 	switch {

@@ -24,7 +24,7 @@ import (
 
 const (
 	maxText          = 200 // bytes of a name or an id
-	maxSubscriptions = 2000
+	maxSubscriptions = 5000
 	maxPaidYears     = 50
 )
 
@@ -36,6 +36,7 @@ type unit struct {
 	barredBriefly []string // see barUntilPaused
 	people        []pack.Customer
 	subscriptions []oldSubscription
+	sample        []int             // positions in subscriptions: see takeSample
 	extracted     []oldSubscription // before convert has changed them
 	closed        []oldSubscription // they are only history
 	entries       []oldEntry
@@ -114,8 +115,13 @@ func (l *loader) convert(u *unit) {
 	}
 	l.convertCustomer(u)
 	for i := range u.subscriptions {
+		l.beginNextPlan(u, &u.subscriptions[i])
+	}
+	u.takeSample()
+	for i := range u.subscriptions {
 		u.target.Subscriptions = append(u.target.Subscriptions, l.convertSubscription(u, i))
 	}
+	u.takeSample() // now with their pauses and ends
 	l.scheduleNextPlans(u)
 	u.checkTickets()
 	u.target.Credit = l.credit(u)
@@ -182,7 +188,6 @@ func (l *loader) convertSubscription(u *unit, i int) (out imports.MigratedSubscr
 		out.Password, out.PasswordType = rand.Text(), ""
 		u.note(Warning, sub.Origin, "the subscription has no password, and gets a random one", "set one, or let the NAS identify it by a login rule")
 	}
-	l.beginNextPlan(u, sub)
 	switch o, mapped := l.offeringOf[sub.Key]; {
 	case sub.Key == "":
 		u.note(Error, sub.Origin, "the subscription's plan is not in the package", "add the plan")

@@ -135,7 +135,7 @@ func (l *loader) checkNextPlan(u *unit, changed int, to *tariff.Offering) {
 		Channel: channelOf(sub), Replaces: l.offeringOf[sub.Key], TakenOver: true,
 	}
 	var services []addon.Service
-	for i := range u.subscriptions {
+	for _, i := range u.sampleWith(changed) {
 		o := l.offeringOf[u.subscriptions[i].Key]
 		if o == nil {
 			return // an error holds the account back

@@ -29,12 +29,14 @@ func (l *loader) follows(u *unit, i int, meets func(*steps) bool) bool {
 	if !l.offeringOf[u.subscriptions[i].Key].IsAddOn() {
 		return false
 	}
-	services := make([]addon.Service, len(u.subscriptions))
-	for k := range services {
+	var services []addon.Service
+	for _, k := range u.sampleWith(i) {
 		sub := &u.subscriptions[k]
-		services[k] = addon.Service{ID: u.target.Subscriptions[k].ID, Offering: l.offeringOf[sub.Key], Stopped: meets(&sub.Steps)}
+		services = append(services, addon.Service{
+			ID: u.target.Subscriptions[k].ID, Offering: l.offeringOf[sub.Key], Stopped: meets(&sub.Steps),
+		})
 	}
-	return slices.ContainsFunc(addon.Suspended(services), func(d addon.Dependent) bool { return d.ID == services[i].ID })
+	return slices.ContainsFunc(addon.Suspended(services), func(d addon.Dependent) bool { return d.ID == services[0].ID })
 }
 
 // barUntilPaused returns the account to store. Its stopped services that have a fee due are barred until their pauses

@@ -3,7 +3,6 @@ package parallel
 import (
 	"cmp"
 	"slices"
-	"strconv"
 
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/contract/addon"
@@ -19,6 +18,28 @@ type player struct {
 	services []*service
 	balance  money.Amount
 	now      int64
+
+	// The running services, apart from the one that is being looked at.
+	plans    [len(planStates)]int // by their state
+	ownStops int                  // plans and add-ons with a stop of their own
+}
+
+// planStates are the states of a plan that its add-ons can tell apart.
+var planStates = [...]addon.Service{{ID: "served"}, {ID: "stopped", Stopped: true}, {ID: "unpaid", Stopped: true, Unpaid: true}}
+
+// count adds a service to the player's counts, or takes it out if n is -1.
+func (p *player) count(s *service, n int) {
+	if !s.running() {
+		return
+	}
+	if s.stop != nil {
+		p.ownStops += n
+	}
+	for i, state := range planStates {
+		if !s.addOn() && state.Stopped == (s.stopped || s.lapsed) && state.Unpaid == s.lapsed {
+			p.plans[i] += n
+		}
+	}
 }
 
 // service is a span's contract.
@@ -45,7 +66,7 @@ func (s *service) running() bool { return s.state != nil && !s.ended }
 // play replays the account with a pricer for each span.
 func (c *comparison) play(pricerOf func(*span) *pricer) outcome {
 	p := player{comparison: c, out: outcome{ledger: c.newLedger()}, balance: c.account.balanceBefore(c.from), now: c.from}
-	entries := c.given
+	entries := slices.Clip(c.given)
 	for _, s := range c.spans {
 		x := pricerOf(s)
 		if x.err != nil {
@@ -57,11 +78,11 @@ func (c *comparison) play(pricerOf func(*span) *pricer) outcome {
 		for _, e := range used {
 			c.book(&p.out.ledger, e.At, e.Amount, Usage)
 		}
-		if len(used) > 0 {
-			entries = slices.Concat(entries, used)
-			slices.SortStableFunc(entries, func(a, b Entry) int { return cmp.Compare(a.At, b.At) })
-		}
+		entries = append(entries, used...)
 		p.services, p.now = append(p.services, &service{span: s, plan: x.Plan.Plan}), min(p.now, s.from)
+	}
+	if len(entries) > len(c.given) {
+		slices.SortStableFunc(entries, func(a, b Entry) int { return cmp.Compare(a.At, b.At) })
 	}
 	for p.now < c.until && p.out.err == nil {
 		for ; len(entries) > 0 && entries[0].At <= p.now; entries = entries[1:] {
@@ -84,12 +105,14 @@ func (c *comparison) play(pricerOf func(*span) *pricer) outcome {
 // step looks at each service, the plans first. It returns when the next one needs a look.
 func (p *player) step() (next int64) {
 	for _, s := range p.services {
+		p.count(s, -1)
 		if s.terminated && s.running() && p.now >= s.until {
 			p.note(s.plan.Cancel(s.state, nil, p.now))
 		}
 		if s.ended = p.now >= s.until; !s.ended && p.now >= s.from {
 			p.follow(s)
 		}
+		p.count(s, 1)
 	}
 	next = never
 	for _, s := range p.services {
@@ -138,7 +161,7 @@ func (p *player) follow(s *service) {
 	if s.waited && !stopped {
 		s.plan.Lapse(s.state, p.now)
 	}
-	s.waited = waits && s.stop == nil && !slices.ContainsFunc(p.services, func(x *service) bool { return x.stop != nil && x.running() })
+	s.waited = waits && s.stop == nil && p.ownStops == 0
 	if stopped || s.stopped {
 		p.note(s.plan.RefundPaused(s.state, nil, p.now, !stopped))
 		s.lapsed, s.refused = !stopped, false // until what begins then is paid
@@ -164,16 +187,14 @@ func (s *service) stopAt(now int64) *stop {
 // waitsForPlan reports whether a service is an add-on that is suspended with the account's plans.
 func (p *player) waitsForPlan(s *service) bool {
 	const kind = "plan"
-	isPlan := func(x *service) bool { return x.running() && !x.addOn() }
-	if isPlan(s) || !slices.ContainsFunc(p.services, func(x *service) bool { return isPlan(x) && (x.stopped || x.lapsed) }) {
+	if !s.addOn() || slices.Max(p.plans[1:]) == 0 { // no plan is stopped
 		return false
 	}
 	held := []addon.Service{{Offering: &tariff.Offering{RequiresService: kind, IntoDebt: s.plan.IntoDebt}}}
-	for i, x := range p.services {
-		if isPlan(x) {
-			held = append(held, addon.Service{
-				ID: strconv.Itoa(i), Offering: &tariff.Offering{Service: kind}, Stopped: x.stopped || x.lapsed, Unpaid: x.lapsed,
-			})
+	for i, plan := range planStates {
+		if p.plans[i] > 0 {
+			plan.Offering = &tariff.Offering{Service: kind}
+			held = append(held, plan)
 		}
 	}
 	return len(addon.Suspended(held)) > 0
