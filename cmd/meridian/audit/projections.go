@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"meridian/central/office/insight/reports"
+	"meridian/central/office/kit/feature"
 	"meridian/central/office/platform/projection"
 	"meridian/internal/pure/verify"
 )
@@ -40,7 +41,7 @@ func (b *Books) CheckRollUps(ctx context.Context) (verify.Finding, error) {
 		return verify.Finding{}, err
 	}
 	defer scanner.Close()
-	checked, err := reports.VerifyRollUps(ctx, scanner)
+	checked, err := reports.VerifyRollUps(ctx, &feature.Env{DB: b.db, Reports: scanner})
 	f := verify.Finding{ID: RollUpCheck, OK: err == nil, Checked: checked, Detail: "the reports' roll-ups equal their sources"}
 	if errors.Is(err, reports.ErrDiffers) {
 		f.Detail = err.Error() + ": run meridian ctl job rebuild-projections"

@@ -10,6 +10,7 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/core/access"
 	"meridian/central/core/accounts"
+	"meridian/central/database/corerows"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/feature"
 	"meridian/central/office/platform/regionsettings"
@@ -67,7 +68,8 @@ func (s *service) saveDiscounts(ctx context.Context, tx store.Tx, sub *accounts.
 			return err
 		}
 	}
-	return nil
+	// Reports look here for the kind of discount that each past fee had.
+	return corerows.NoteMonths(ctx, tx, map[string]time.Time{sub.Account: {}})
 }
 
 // ImportDiscount gives its discount to a service that the same transaction imports. A region gets settings before

@@ -44,6 +44,10 @@ type fact struct {
 	opened string     // of serviceFacts: whether a row was in force when its period began
 	stored storedPart // which numbers of the monthly rows can stand for these
 	daily  []string   // the daily roll-ups that together have these rows
+	// derive adds to the rows of those roll-ups the columns that follow from theirs.
+	derive func(fact) fact
+	// positions is set if the rows are the accounts' positions, which can start from the sums of a closed month.
+	positions *dayEnd
 	// rolled returns the fact from the roll-up of services. rows is a subquery; see rolledServices.
 	rolled func(rows func(crowdedSince string) string) fact
 }

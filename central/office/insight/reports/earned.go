@@ -18,6 +18,9 @@ const earned = `revenue - ` + monthend.Deferred
 // deferredFees is the column of deferred revenue before credit notes.
 const deferredFees = "deferred_fees"
 
+// deferredImported is the column of the deferred revenue that is imported history.
+const deferredImported = "deferred_imported"
+
 // taxedCharges is a fact of rows with the columns of daily_charges.
 func taxedCharges(rows string, amounts columns) fact {
 	f := fact{from: rows + ` AS x` + withSubscription + withTaxRate(chargeTaxBasis()), where: `TRUE`, columns: amounts}
@@ -67,7 +70,9 @@ func deferralFacts() []fact {
 		return f.join(` JOIN unnest(@turn_days, @turn_months, @turn_signs) AS g (day, name, sign) ON g.day = ` + edge).
 			with(columns{"month": `g.name`, monthend.Deferred: `g.sign * ` + f.columns[monthend.Deferred]})
 	}
-	return []fact{growth(untouched, `x.edge`), growth(reduced, `x.edge`), growth(imported, `e.day`)}
+	imported = growth(imported, `e.day`)
+	imported.columns[deferredImported] = imported.columns[monthend.Deferred]
+	return []fact{growth(untouched, `x.edge`), growth(reduced, `x.edge`), imported}
 }
 
 // addDeferrals adds the parameters of unearnedFees and deferralFacts, if the plan has those.

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"meridian/central/database/db"
-	"meridian/central/office/billing/invoices"
 	"meridian/central/office/billing/runs/monthend"
 	"meridian/central/office/insight/reports/listprice"
 	"meridian/internal/web"
@@ -64,9 +63,6 @@ func listPriceReport() definition {
 	}
 	d.measures = db.Column(steps(), func(s step) measure { return s.measure })
 	d.measures = append(d.measures, total(granted, web.Mark("Granted"), moneyKind))
-	for i := range d.facts {
-		d.facts[i].daily = nil // the roll-ups lack these columns
-	}
 	return d
 }
 
@@ -117,34 +113,49 @@ func incomeSteps() (out []fact) {
 			"charges":        only(`NOT `+lowers, revenue),
 		})
 	}
-	const isServed = `x.kind IN ('fee', 'fee_refund', 'usage', 'correction')`
 	for _, f := range includedTaxFacts() {
 		out = append(out, credits(f, `x.id`))
 	}
 	returned := returnedTaxFacts()
-	out = append(out,
-		chargeFacts().with(columns{"served": only(isServed, netAmount()), "charges": only(`NOT `+isServed, netAmount())}),
-		credits(movementFacts(incomeKinds), movementSource),
+	out = append(out, credits(movementFacts(incomeKinds), movementSource),
 		returned.with(columns{"other_credits": `0 - (` + returned.columns["revenue"] + `)`}))
 	for _, f := range append(expiryFacts(), cardRevenue()) {
 		out = append(out, f.with(columns{"charges": f.columns["revenue"]}))
 	}
-	for i, f := range out {
-		tax := `0 - (` + f.columns["revenue"] + `)`
-		if booked := f.columns["booked"]; booked != "" {
-			tax += ` + (` + booked + `)`
-		}
-		out[i] = f.with(columns{"tax": tax})
-	}
-	for _, f := range deferralFacts()[:2] { // a credit for later days counts in their months
-		later := `(` + f.columns[monthend.Deferred] + `) - (` + f.columns[deferredFees] + `)`
-		out = append(out, f.with(columns{"other_credits": later, "kind": `'later_days'`}))
-	}
-	return out
+	charges := chargeSteps(chargeFacts())
+	charges.derive = chargeSteps
+	own := deferralFacts()[:2]
+	return slices.Concat(db.Column(out, withIncludedTax), []fact{charges}, db.Column(own, withLaterCredits))
 }
 
-// belowListFacts are the rows of package listprice, the promotions on usage, and the whole value of what was given.
-func belowListFacts() []fact {
+func chargeSteps(f fact) fact {
+	const isServed = `x.kind IN ('fee', 'fee_refund', 'usage', 'correction')`
+	revenue := f.columns["revenue"]
+	return withIncludedTax(f.with(columns{"served": only(isServed, revenue), "charges": only(`NOT `+isServed, revenue)}))
+}
+
+func withIncludedTax(f fact) fact {
+	tax := `0 - (` + f.columns["revenue"] + `)`
+	if booked := f.columns["booked"]; booked != "" {
+		tax += ` + (` + booked + `)`
+	}
+	return f.with(columns{"tax": tax})
+}
+
+// withLaterCredits makes a fact of deferral count a credit for later days in their months.
+func withLaterCredits(f fact) fact {
+	later := `(` + f.columns[monthend.Deferred] + `) - (` + f.columns[deferredFees] + `)`
+	return f.with(columns{"other_credits": later, "kind": `'later_days'`})
+}
+
+// storedOwnDeferrals is the deferral in the monthly rows, without that of imported history.
+func storedOwnDeferrals() fact {
+	f := storedRows(deferrals).and(`(x.deferred <> 0 OR x.deferred_fees <> 0 OR x.deferred_imported <> 0)`)
+	return withLaterCredits(f.with(columns{monthend.Deferred: `x.deferred - x.deferred_imported`}))
+}
+
+// differenceFacts are the rows of package listprice.
+func differenceFacts() fact {
 	basis := chargeTaxBasis()
 	basis.home, basis.invoiced, basis.scheduled = `x.region`, nil, nil
 	net := withoutTax(`x.amount`)
@@ -156,7 +167,13 @@ func belowListFacts() []fact {
 	for _, bar := range listprice.Bars() {
 		fees.columns[string(bar)] = only(`x.bar = '`+string(bar)+`'`, net)
 	}
+	return fees
+}
+
+// belowListFacts are the differences of fees, the promotions on usage, and the whole value of what was given.
+func belowListFacts() []fact {
 	usage := chargeFacts()
+	usage.daily = nil // the roll-up has no discounts
 	usage.where = inDays + ` AND x.kind = 'usage' AND x.discount <> 0`
 	usage.columns = columns{"region": homeRegion, "currency": `x.currency`, "subscription": `x.subscription`,
 		"promotions": withoutTax(`x.discount`)}
@@ -164,7 +181,7 @@ func belowListFacts() []fact {
 		"currency": `x.currency`, "subscription": `x.subscription`, "kind": `x.kind`,
 		"employee": `x.author`, "approver": `x.approver`, "reason": `x.reason`, granted: `x.amount`,
 	}}
-	return []fact{fees, usage, gifts}
+	return []fact{differenceFacts(), usage, gifts}
 }
 
 // bonusFacts name whoever had last changed a bonus's promotion by the day of the bonus.
@@ -184,10 +201,8 @@ func cashSteps() []fact {
 	moved := func(kinds string, more columns) fact {
 		return movementFacts(kinds).with(untaxed("")).with(more)
 	}
-	positions := func(at invoices.DayEnd, sign string) fact {
-		const owed = `greatest(x.open, x.debt)`
-		return fact{from: at.Positions() + ` AS x`, where: `(x.open <> 0 OR x.debt <> 0)`,
-			columns: columns{"debts": sign + ` * ` + owed, "prepayments": sign + ` * (` + owed + ` - x.debt)`}}
+	positions := func(at dayEnd, sign string) fact {
+		return at.facts(columns{"debts": sign + ` * ` + owedAt, "prepayments": sign + ` * (` + owedAt + ` - x.debt)`})
 	}
 	payments := slices.DeleteFunc(paymentFacts(), func(f fact) bool { return f.imported })
 	return append(payments, bonusFacts(),
@@ -195,6 +210,5 @@ func cashSteps() []fact {
 		moved(`'cashback_reversed'`, columns{"bonuses": `x.amount`}),
 		moved(`'payout'`, columns{"paid_out": `0 - x.amount`}),
 		moved(`'write_off', 'write_off_reversed'`, columns{"write_offs": `x.amount`}).givenBy(movementSource),
-		positions(periodEnd(), `1`),
-		positions(invoices.DayEnd{Day: `(@from - 1)`, Instant: `@start`, Micros: `@start_us`}, `-1`))
+		positions(periodEnd(), `1`), positions(periodStart(), `-1`))
 }

@@ -9,21 +9,23 @@ import (
 )
 
 func TestDifferencesFromTheListPriceAreHeldAsSums(t *testing.T) {
-	sums := map[string]differenceSum{}
+	d := differenceSums{sums: map[string]differenceSum{}}
 	for range 1000 {
 		part := []differenceSum{{[]string{"EUR", "north"}, []int64{3, -1}}, {[]string{"EUR", "south"}, []int64{0, 2}}}
-		if err := mergeDifferences(sums, part); err != nil {
-			t.Fatal(err)
-		}
+		d.merge(part)
 	}
-	if north := sums["EUR\x1fnorth"].Amounts; len(sums) != 2 || !slices.Equal(north, []int64{3000, -1000}) {
-		t.Errorf("the sums are %v", sums)
+	if err := d.checkSize(); err != nil {
+		t.Fatal(err)
+	}
+	if north := d.sums["EUR\x1fnorth"].Amounts; len(d.sums) != 2 || !slices.Equal(north, []int64{3000, -1000}) {
+		t.Errorf("the sums are %v", d.sums)
 	}
 	customers := make([]differenceSum, maxDifferences)
 	for i := range customers {
 		customers[i].Keys = []string{strconv.Itoa(i)}
 	}
-	if err := mergeDifferences(sums, customers); !fault.Is(err, fault.Invalid) {
+	d.merge(customers)
+	if err := d.checkSize(); !fault.Is(err, fault.Invalid) {
 		t.Errorf("too many sums: %v", err)
 	}
 }

@@ -3,44 +3,66 @@ package reports
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"meridian/central/base/store"
 	"meridian/central/database/corerows"
 	"meridian/central/database/db"
 	"meridian/central/office/billing/entities"
-	"meridian/central/office/billing/invoices"
 	"meridian/central/office/billing/invoices/dayend"
 	"meridian/central/office/billing/runs/monthend"
 	"meridian/internal/pure/journal"
 	"meridian/internal/web"
 )
 
-func periodEnd() invoices.DayEnd {
-	return invoices.DayEnd{Day: `@through`, Instant: `@end`, Micros: `@end_us`}
+// dayEnd is an instant of a report in SQL, and the day that ends then.
+type dayEnd struct {
+	dayend.At
+	day func(period) time.Time
 }
 
-// periodEndFrom is periodEnd with the sums that were carried from a closed month.
-func periodEndFrom(carried dayend.Carried) dayend.At {
-	end := periodEnd()
-	return dayend.At{Day: end.Day, Instant: end.Instant, Micros: end.Micros, Carried: carried}
+func periodEnd() dayEnd {
+	return dayEnd{dayend.At{Day: `@through`, Instant: `@end`, Micros: `@end_us`}, period.last}
+}
+
+func periodStart() dayEnd {
+	at := dayend.At{Day: `(@from - 1)`, Instant: `@start`, Micros: `@start_us`}
+	return dayEnd{at, func(p period) time.Time { return p.first.AddDate(0, 0, -1) }}
+}
+
+// endOfTime has all that is known now.
+func endOfTime() dayEnd {
+	at := dayend.At{Day: `'2999-12-31'::DATE`, Instant: `'3000-01-01T00:00:00Z'::TIMESTAMPTZ`, Micros: forever}
+	return dayEnd{at, func(period) time.Time { return time.Date(2999, time.December, 31, 0, 0, 0, 0, time.UTC) }}
+}
+
+// from starts from the sums that were carried from a closed month.
+func (e dayEnd) from(carried dayend.Carried) dayEnd {
+	e.Carried = carried
+	return e
+}
+
+// owedAt is what the account of a position owes.
+const owedAt = `greatest(x.open, x.debt)`
+
+// facts has the accounts' positions.
+func (e dayEnd) facts(amounts columns) fact {
+	return fact{from: e.Positions() + ` AS x`, where: `(x.open <> 0 OR x.debt <> 0)`, columns: amounts, positions: &e}
 }
 
 func positionFacts(carried dayend.Carried) fact {
-	const owed = `greatest(x.open, x.debt)`
-	return fact{from: periodEndFrom(carried).Positions() + ` AS x`, where: `(x.open <> 0 OR x.debt <> 0)`,
-		columns: columns{"owed": owed, "open_items": `x.open`, "prepaid": owed + ` - x.debt`}}
+	return periodEnd().from(carried).facts(columns{"owed": owedAt, "open_items": `x.open`, "prepaid": owedAt + ` - x.debt`})
 }
 
 func balancesReport() definition {
 	codes := journal.BalanceCodes()
-	present := invoices.DayEnd{Day: `'2999-12-31'::DATE`, Instant: `'3000-01-01T00:00:00Z'::TIMESTAMPTZ`, Micros: forever}
 	return definition{name: "customer-balances", title: web.Mark("Debts and prepayments"),
 		text:       web.Mark("Debts and prepayments at the period's end. Unexplained is today's ledger balance less documents and charges."),
 		dimensions: "region branch", by: "region",
 		facts: []fact{
 			positionFacts(dayend.Carried{}),
-			{from: present.Positions() + ` AS x`, where: `x.debt <> 0`, columns: columns{"unexplained": `0 - x.debt`}},
+			endOfTime().facts(columns{"unexplained": `0 - x.debt`}).and(`x.debt <> 0`),
 			{from: corerows.CustomerDebts(codes[:]) + ` AS x`, where: `x.amount <> 0`,
 				columns: columns{"unexplained": `x.amount`}},
 		},
@@ -57,7 +79,7 @@ func balancesReport() definition {
 const deferredName = "deferred-revenue"
 
 func deferredFacts(carried dayend.Carried) []fact {
-	end := periodEndFrom(carried)
+	end := periodEnd().from(carried)
 	untouched, reduced := unearnedFees(end.RunningFees(), `@through`)
 	manual := manualTaxFacts().with(columns{monthend.Accrued: taxOf(`t.rate > 0`)})
 	manual.where = `x.created_at < @end
@@ -66,14 +88,25 @@ func deferredFacts(carried dayend.Carried) []fact {
 		taxedCharges(end.UnbilledCharges(), columns{monthend.Accrued: `x.sign * ` + taxOf(`t.rate > 0`)})}
 }
 
-// useCarried lets the report of deferred revenue start from the sums of a closed month.
+// useCarried lets deferred revenue and the accounts' positions start from the sums of a closed month.
 func (p *plan) useCarried(ctx context.Context, tx store.Tx) (err error) {
-	if p.name != deferredName {
-		return nil
+	if p.name == deferredName {
+		p.carried, err = dayend.Read(ctx, tx, p.period.last())
+		p.facts = deferredFacts(p.carried)
+		return err
 	}
-	p.carried, err = dayend.Read(ctx, tx, p.period.last())
-	p.facts = deferredFacts(p.carried)
-	return err
+	p.facts = slices.Clone(p.facts)
+	for i, f := range p.facts {
+		if f.positions == nil {
+			continue
+		}
+		carried, err := dayend.ReadForPositions(ctx, tx, f.positions.day(p.period))
+		if err != nil {
+			return err
+		}
+		p.facts[i].from = f.positions.from(carried).Positions() + ` AS x`
+	}
+	return nil
 }
 
 func deferredReport() definition {
@@ -104,7 +137,7 @@ func monthEndPlans(day time.Time, bySeller bool, carried dayend.Carried) []plan 
 	balances.facts = []fact{positionFacts(carried)}
 	balances.measures = []measure{total(monthend.Owed, "", moneyKind), total(monthend.Prepaid, "", moneyKind)}
 	documents := fact{where: `TRUE`,
-		from: periodEndFrom(carried).IncludedTaxes() + ` AS x` + withSubscription +
+		from: periodEnd().from(carried).IncludedTaxes() + ` AS x` + withSubscription +
 			` LEFT JOIN buckets AS h ON h.id = x.account || '/cash'`,
 		columns: columns{"region": `coalesce(s.home, ` + accountRegion(`h`) + `)`, "currency": `x.currency`,
 			monthend.Invoiced: `x.tax`,

@@ -23,7 +23,7 @@ type storedPart string
 const (
 	counts storedPart = `opening, closing, served, former, came_back, from_file, ` +
 		`opening_price, closing_price, opening_off, closing_off, unpaid`
-	deferrals storedPart = monthend.Deferred
+	deferrals storedPart = monthend.Deferred + `, ` + deferredFees + `, ` + deferredImported
 )
 
 // Columns of the two tables.
@@ -39,14 +39,42 @@ func namesIn(columns string) []string { return strings.Split(columns, ", ") }
 
 const inScope = `account = ANY(@scope)`
 
+// narrowScopes are the queries that facts pass to among, by the names of the parameters that replace them within a scope.
+// With a subquery the planner would expect one row, and compare the accounts in pairs. Most lists are also empty, and so
+// cost no planning.
+func narrowScopes() map[string]string {
+	return map[string]string{
+		"arrived_accounts": accountsOf(arrivals()), "moved_accounts": movedAccounts, "reduced_accounts": reducedOrUnpaid,
+	}
+}
+
 // scoped keeps a fact to the accounts of plan.scope, and tells their customers apart.
 func (f fact) scoped() fact {
-	// With a join that narrows the scope further, the planner would expect one row, and compare the accounts in pairs.
-	// Two such joins change no result. The third spares most accounts much work, and IS TRUE makes it a hashed filter.
-	narrow := strings.NewReplacer(among(accountsOf(arrivals())), allAccounts, among(movedAccounts), allAccounts,
-		among(reducedOrUnpaid), allAccounts+` AND (account IN (`+reducedOrUnpaid+`)) IS TRUE`)
-	f.from, f.rolled = strings.ReplaceAll(narrow.Replace(f.from), allAccounts, inScope), nil
-	return f.and(`x.` + inScope).with(columns{"weight": `1`, "account": `x.account`})
+	if !strings.Contains(f.from, allAccounts) {
+		f = f.and(`x.` + inScope)
+	}
+	for name, accounts := range narrowScopes() {
+		f.from = strings.ReplaceAll(f.from, among(accounts), `account = ANY(@`+name+`)`)
+	}
+	f.from, f.rolled, f.daily = strings.ReplaceAll(f.from, allAccounts, inScope), nil, nil
+	return f.with(columns{"weight": `1`, "account": `x.account`})
+}
+
+// addNarrowScopes adds the parameters of narrowScopes that the plan's facts use.
+func (p *plan) addNarrowScopes(ctx context.Context, tx store.Tx, known parameters) error {
+	for name, accounts := range narrowScopes() {
+		if !slices.ContainsFunc(p.facts, func(f fact) bool { return strings.Contains(f.from, `@`+name) }) {
+			continue
+		}
+		accounts = strings.ReplaceAll(accounts, allAccounts, inScope)
+		sql, args := known.bind(`SELECT DISTINCT account FROM (` + accounts + `) AS a`)
+		found, err := db.Values[string](ctx, tx, "narrow the scope of a fact", sql, args...)
+		if err != nil {
+			return err
+		}
+		known[name] = texts(found)
+	}
+	return nil
 }
 
 // unnamed stands for the month's last plan of a service, or for the oldest service of an account.
@@ -134,23 +162,37 @@ func (p *plan) reads(part storedPart) bool {
 // useMonths replaces the facts that the monthly rows have. Accounts that have changed are read from the source.
 func (p *plan) useMonths(ctx context.Context, tx store.Tx, state rollup.State, known parameters) error {
 	kept := parseMonthSettings(state.Settings())
-	if !p.byService || !p.period.wholeMonths() || p.period.first.Before(kept.First) || p.period.first.After(kept.Last) {
+	covered := !p.period.first.Before(kept.First)
+	helps := p.byService && p.period.wholeMonths() && covered
+	if p.name == listPriceName { // no fee is older than the first month, unless that is the oldest that is kept
+		helps = covered || kept.First.After(kept.oldest())
+	}
+	if !helps || p.period.first.After(kept.Last) {
 		return nil
 	}
 	changed, err := db.Values[string](ctx, tx, "list changed accounts", `SELECT
 		CASE WHEN topic = $1::TEXT THEN substr(key, 9) ELSE key END FROM `+corerows.Changes+` AS c
 		WHERE topic = $1::TEXT AND key < $2 OR topic IN ($3, $4) LIMIT $5`, corerows.MonthsChanged,
-		p.period.end.Format(monthLayout), corerows.ServicesChanged, corerows.SellerChanged, maxChanged+1)
+		monthOf(p.period.last()).AddDate(0, 1, 0).Format(monthLayout),
+		corerows.ServicesChanged, corerows.SellerChanged, maxChanged+1)
 	if err != nil {
 		return err
 	}
 	if len(changed) > maxChanged {
 		return nil
 	}
-	if p.scope, err = ofSameCustomers(ctx, tx, changed); err != nil {
+	if changed, err = ofSameCustomers(ctx, tx, changed); err != nil {
 		return err
 	}
-	known["scope"] = texts(p.scope)
+	p.changed, known["scope"] = append([]string{}, changed...), texts(changed)
+	if !p.period.wholeMonths() {
+		return nil
+	}
+	p.scope = changed
+	if p.name == listPriceName {
+		p.replace(deferrals, storedOwnDeferrals())
+		return nil
+	}
 	p.replace(deferrals, storedRows(deferrals).and(`x.`+monthend.Deferred+` <> 0`))
 	switch {
 	case p.period.days() > 31 && !p.uses("month"): // a customer must be followed across months
@@ -159,7 +201,7 @@ func (p *plan) useMonths(ctx context.Context, tx store.Tx, state rollup.State, k
 	case !p.uses("offering"):
 		p.replace(counts, storedTotals())
 	}
-	return nil
+	return p.addNarrowScopes(ctx, tx, known)
 }
 
 func (p *plan) replace(part storedPart, stored fact) {

@@ -81,6 +81,9 @@ type plan struct {
 	limit, offset int
 	scope         []string // the accounts of scoped facts; nil if there are no such facts
 
+	// changed is set if the stored differences from the list price hold, for all but these accounts and those to review.
+	changed []string
+
 	carried dayend.Carried // the sums that the facts start from
 
 	language string // of a file with the titles of the page

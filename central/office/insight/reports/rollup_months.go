@@ -36,6 +36,18 @@ func parseMonthSettings(text string) (s monthSettings) {
 	return s
 }
 
+// oldest is the earliest that First can be.
+func (s monthSettings) oldest() time.Time {
+	return time.Date(s.Last.Year()-keptYears, time.January, 1, 0, 0, 0, 0, time.UTC)
+}
+
+// tax returns the tax rules of the rows. It reports false for the rows of another release.
+func (s monthSettings) tax() (tax taxSettings, current bool) {
+	var services serviceSettings
+	err := json.Unmarshal([]byte(s.Always), &[]any{&tax, &services})
+	return tax, err == nil && services.Rules == serviceRules
+}
+
 func (s *Service) monthSettings(
 	ctx context.Context, tx store.Tx, c catalog, tax taxSettings, services serviceSettings,
 ) (monthSettings, error) {
@@ -45,7 +57,7 @@ func (s *Service) monthSettings(
 	}
 	services.Versions = nil
 	out := monthSettings{Last: monthOf(s.today()), Always: jsonOf([]any{tax, services, c.feeCodes()[""]})}
-	oldest := time.Date(out.Last.Year()-keptYears, time.January, 1, 0, 0, 0, 0, time.UTC)
+	oldest := out.oldest()
 	out.Turns = slices.DeleteFunc(turns, func(t time.Time) bool { return t.Before(oldest) || !t.Before(s.env.Now()) })
 	known := parameters{"zone": {"TEXT", s.zone.String()}, "oldest": {"DATE", oldest}, "last": {"DATE", out.Last}}
 	sql, args := known.bind(`SELECT greatest(@oldest, least(@last, ` + charged.FirstDay + `,
@@ -110,6 +122,9 @@ func (s *Service) refreshMonths(ctx context.Context) error {
 	if err := s.startRefresh(ctx); err != nil {
 		return err
 	}
+	if err := s.noteReviews(ctx); err != nil {
+		return err
+	}
 	return loop.Drain(s.rollMonths)(ctx)
 }
 
@@ -140,136 +155,4 @@ func (s *Service) startRefresh(ctx context.Context) error {
 	}
 	state.Walk = startWalk(from, state.Walk)
 	return (&monthsBatch{state: state, changes: stale}).store(ctx, s.env.DB)
-}
-
-// monthsBatch is the work of one snapshot.
-type monthsBatch struct {
-	before   rollup.State // as it was read
-	state    rollup.State
-	changes  []rollup.Change
-	accounts []string
-	from     time.Time // the first month
-	full     bool      // more changes may wait
-
-	walksTurn bool
-	parts     []monthsPart
-}
-
-// size is how many accounts the batch may have.
-func (b *monthsBatch) size(kept monthSettings) int {
-	months := period{later(b.from, kept.First), kept.Last}.days()/30 + 1
-	return monthBatch / max(months, 1)
-}
-
-// choose takes the accounts with the oldest changes, or the next ones of a walk. If both wait, they take turns.
-func (b *monthsBatch) choose(ctx context.Context, tx store.Tx, kept monthSettings) error {
-	changes, err := rollup.Pending(ctx, tx, corerows.MonthsChanged, serviceBatch)
-	if err != nil {
-		return err
-	}
-	if b.state.Walk != nil && (len(changes) == 0 || b.walksTurn) {
-		return b.walk(ctx, tx, kept)
-	}
-	if len(changes) == 0 {
-		return nil
-	}
-	b.from, _ = splitPosition(changes[0].Key)
-	b.changes = changes[:min(len(changes), b.size(kept))]
-	b.full = len(changes) >= min(b.size(kept), serviceBatch)
-	for _, key := range rollup.Keys(b.changes) {
-		_, account := splitPosition(key)
-		b.accounts = append(b.accounts, account)
-	}
-	return nil
-}
-
-func (b *monthsBatch) walk(ctx context.Context, tx store.Tx, kept monthSettings) error {
-	var after string
-	b.from, after = splitPosition(*b.state.Walk)
-	next, err := accountsAfter(ctx, tx, after)
-	if err != nil {
-		return err
-	}
-	size := min(b.size(kept), serviceBatch)
-	if len(next) < size {
-		b.accounts = append(next, "")
-		b.state.Walk, b.state.Ready = nil, true
-		return nil
-	}
-	b.accounts = next[:size]
-	b.state.Walk = new(b.from.Format(monthLayout) + " " + next[size-1])
-	return nil
-}
-
-// rollMonths computes one batch in a snapshot, and stores the rows that differ.
-func (s *Service) rollMonths(ctx context.Context) (more bool, _ error) {
-	s.roller.months.Lock()
-	defer s.roller.months.Unlock()
-	var b monthsBatch
-	var outdated bool
-	s.roller.walksTurn = !s.roller.walksTurn
-	err := s.env.Reports.View(ctx, "reports.months", func(ctx context.Context, tx store.Tx) error {
-		v, err := rollup.Read(ctx, tx)
-		if err != nil {
-			return err
-		}
-		state := v.States[corerows.MonthsChanged]
-		b = monthsBatch{before: state, state: state, walksTurn: s.roller.walksTurn}
-		if b.state.Name == "" || v.Rebuilding() {
-			return nil
-		}
-		// The catalog is read after the snapshot began, so it has the plans of all its services.
-		c, err := store.Read(ctx, s.env.DB, "reports.catalog", s.readCatalog)
-		if err != nil {
-			return err
-		}
-		settings, err := s.settings(ctx, tx, c)
-		if err != nil {
-			return err
-		}
-		if outdated = v.Outdated(b.state.Name, settings[b.state.Name]); outdated {
-			return nil
-		}
-		return s.compareMonths(ctx, tx, c, &b)
-	})
-	switch {
-	case err != nil:
-		return false, err
-	case outdated:
-		return s.renew(ctx, true)
-	case len(b.accounts) == 0:
-		return false, nil
-	}
-	return b.state.Walk != nil || len(b.changes) == 0 || b.full, b.store(ctx, s.env.DB)
-}
-
-func (s *Service) compareMonths(ctx context.Context, tx store.Tx, c catalog, b *monthsBatch) (err error) {
-	kept := parseMonthSettings(b.state.Settings())
-	if err := b.choose(ctx, tx, kept); err != nil {
-		return err
-	}
-	if len(b.accounts) == 0 {
-		return nil
-	}
-	if b.accounts, err = ofSameCustomers(ctx, tx, b.accounts); err != nil {
-		return err
-	}
-	b.from = earlier(b.from, kept.Last)
-	p := monthsPlan(period{later(b.from, kept.First), kept.Last.AddDate(0, 1, 0)}, b.accounts)
-	known := s.parameters(p, c)
-	known["scope"], known["since"] = texts(p.scope), parameter{"DATE", b.from}
-	known["edition"] = parameter{"INT8", b.state.Edition}
-	if err := s.addDeferrals(ctx, tx, p, known); err != nil {
-		return err
-	}
-	sql, args := known.bind(`SELECT account, sum(sign) > 0 AS fresh,
-			to_jsonb(` + textArray(each(namesIn(monthColumns), `%s::TEXT`)) + `)::TEXT AS cells
-		FROM (SELECT ` + monthColumns + `, 1 AS sign FROM (` + p.selectMonths() + `) AS r
-			UNION ALL SELECT ` + monthColumns + `, -1 FROM rollup_months WHERE ` + inScope + ` AND month >= @since) AS u
-		GROUP BY ` + monthColumns + ` HAVING sum(sign) <> 0`)
-	differing, err := db.Rows[differingRow](ctx, tx, "compute monthly rows", sql, args...)
-	if err != nil {
-		return err
-	}
-	return b.divide(ctx, tx, differing)
 }

@@ -18,6 +18,33 @@ const partRows = 2000
 type differingRow struct {
 	Account, Cells string
 	Fresh          bool
+	Target         string // the table
+}
+
+// monthsTable is a table of the monthly rows. Its first column is the account.
+type monthsTable struct{ name, key, columns string }
+
+func serviceMonthsTable() monthsTable { return monthsTable{"rollup_months", monthKey, monthColumns} }
+
+// read returns the cells of the rows that meet a condition.
+func (t monthsTable) read(ctx context.Context, tx store.Tx, known parameters, condition string) ([][]string, error) {
+	cells := textArray(each(namesIn(t.columns), `%s::TEXT`))
+	sql, args := known.bind(`SELECT ` + cells + ` FROM ` + t.name + ` WHERE ` + condition)
+	return db.Values[[]string](ctx, tx, "read monthly rows", sql, args...)
+}
+
+// differing returns the rows that only one of two lists has.
+func (t monthsTable) differing(stored, fresh [][]string) []differingRow {
+	rows := map[string]differingRow{}
+	for i, cells := range slices.Concat(stored, fresh) {
+		text := jsonOf(cells)
+		if _, both := rows[text]; both {
+			delete(rows, text)
+		} else {
+			rows[text] = differingRow{Account: cells[0], Cells: text, Fresh: i >= len(stored), Target: t.name}
+		}
+	}
+	return slices.Collect(maps.Values(rows))
 }
 
 // monthsPart is what one transaction stores. It has all accounts of its customers.
@@ -26,35 +53,34 @@ type monthsPart struct {
 	rows     []differingRow
 }
 
-// divide sets the batch's parts.
-func (b *monthsBatch) divide(ctx context.Context, tx store.Tx, differing []differingRow) error {
+// groupByCustomer returns the accounts of each customer.
+func groupByCustomer(ctx context.Context, tx store.Tx, accounts []string) ([][]string, error) {
+	return db.Values[[]string](ctx, tx, "group accounts by customer", `SELECT array_agg(n.id)
+		FROM unnest($1::TEXT[]) AS n (id) LEFT JOIN published.accounts AS a ON a.id = n.id
+		GROUP BY a.customer ORDER BY min(n.id)`, accounts)
+}
+
+// divide returns the parts that store the differing rows of some accounts.
+func divide(ctx context.Context, tx store.Tx, accounts []string, differing []differingRow) (parts []monthsPart, _ error) {
 	if len(differing) <= partRows {
-		b.parts = []monthsPart{{b.accounts, differing}}
-		return nil
+		return []monthsPart{{accounts, differing}}, nil
 	}
-	owned, err := db.Rows[ownedAccount](ctx, tx, "read accounts' customers",
-		`SELECT id, customer FROM published.accounts WHERE id = ANY($1::TEXT[])`, b.accounts)
-	customerOf := map[string]string{}
-	for _, a := range owned {
-		customerOf[a.ID] = a.Customer
-	}
-	accounts, rows := map[string][]string{}, map[string][]differingRow{}
-	for _, id := range b.accounts {
-		accounts[customerOf[id]] = append(accounts[customerOf[id]], id)
-	}
+	rows := map[string][]differingRow{}
 	for _, r := range differing {
-		rows[customerOf[r.Account]] = append(rows[customerOf[r.Account]], r)
+		rows[r.Account] = append(rows[r.Account], r)
 	}
+	customers, err := groupByCustomer(ctx, tx, accounts)
 	var part monthsPart
-	for _, customer := range slices.Sorted(maps.Keys(accounts)) {
+	for _, own := range customers {
 		if len(part.rows) >= partRows {
-			b.parts, part = append(b.parts, part), monthsPart{}
+			parts, part = append(parts, part), monthsPart{}
 		}
-		part.accounts = append(part.accounts, accounts[customer]...)
-		part.rows = append(part.rows, rows[customer]...)
+		part.accounts = append(part.accounts, own...)
+		for _, account := range own {
+			part.rows = append(part.rows, rows[account]...)
+		}
 	}
-	b.parts = append(b.parts, part)
-	return err
+	return append(parts, part), err
 }
 
 // store writes the parts. The last one moves the walk on. The changes are forgotten after it, so a batch that is
@@ -90,16 +116,27 @@ func (b *monthsBatch) store(ctx context.Context, database store.Runner) error {
 }
 
 func (b *monthsBatch) exchange(ctx context.Context, tx store.Tx, part monthsPart) error {
-	if len(part.rows) == 0 {
-		return nil
+	for _, t := range []monthsTable{serviceMonthsTable(), differencesTable(), reviewsTable()} {
+		if err := b.exchangeIn(ctx, tx, t, part); err != nil {
+			return err
+		}
 	}
+	return nil
+}
+
+func (b *monthsBatch) exchangeIn(ctx context.Context, tx store.Tx, t monthsTable, part monthsPart) error {
 	cells := map[bool][]string{}
 	for _, r := range part.rows {
-		cells[r.Fresh] = append(cells[r.Fresh], r.Cells)
+		if r.Target == t.name {
+			cells[r.Fresh] = append(cells[r.Fresh], r.Cells)
+		}
+	}
+	if len(cells) == 0 {
+		return nil
 	}
 	known := parameters{"scope": texts(part.accounts), "since": {"DATE", b.from}, "edition": {"INT8", b.state.Edition},
 		"wrong": {"JSONB", "[" + list(cells[false]) + "]"}, "right": {"JSONB", "[" + list(cells[true]) + "]"}}
-	for _, statement := range exchangeStatements() {
+	for _, statement := range t.exchangeStatements() {
 		sql, args := known.bind(statement)
 		if _, err := db.Exec(ctx, tx, "store monthly rows", sql, args...); err != nil {
 			return err
@@ -113,7 +150,7 @@ func selectCells(columns, rows string) string {
 	var cells []string
 	for i, name := range namesIn(columns) {
 		sqlType := "TEXT"
-		if slices.Contains(namesIn(monthNumbers), name) || name == "edition" {
+		if slices.Contains(namesIn(monthNumbers+`, `+differenceNumbers+`, edition, watermark`), name) {
 			sqlType = "INT8"
 		} else if name == "month" || name == "since" || name == "left_on" {
 			sqlType = "DATE"
@@ -124,17 +161,16 @@ func selectCells(columns, rows string) string {
 }
 
 // exchangeStatements exchange the rows, and their part of the totals.
-func exchangeStatements() []string {
+func (t monthsTable) exchangeStatements() []string {
+	remove := `DELETE FROM ` + t.name + ` WHERE (` + t.key + `) IN (` + selectCells(t.key, `@wrong`) + `)`
+	insert := `INSERT INTO ` + t.name + ` (` + t.columns + `) ` + selectCells(t.columns, `@right`)
+	if t != serviceMonthsTable() {
+		return []string{remove, insert}
+	}
 	count := func(sign string) string {
 		return `INSERT INTO rollup_month_totals AS t (` + totalColumns + `, weight) ` +
 			selectTotals(inScope+` AND month >= @since AND edition = @edition`, sign) + `
 			ON CONFLICT (` + totalColumns + `) DO UPDATE SET weight = t.weight + excluded.weight`
 	}
-	return []string{
-		count(`-1`),
-		`DELETE FROM rollup_months WHERE (` + monthKey + `) IN (` + selectCells(monthKey, `@wrong`) + `)`,
-		`INSERT INTO rollup_months (` + monthColumns + `) ` + selectCells(monthColumns, `@right`),
-		count(`1`),
-		`DELETE FROM rollup_month_totals WHERE weight = 0`,
-	}
+	return []string{count(`-1`), remove, insert, count(`1`), `DELETE FROM rollup_month_totals WHERE weight = 0`}
 }

@@ -140,7 +140,8 @@ func (s *Service) settings(ctx context.Context, tx store.Tx, c catalog) (map[str
 // useRollUps replaces those of the plan's facts that a roll-up can answer, and adds their parameters. The other facts
 // keep reading their source.
 func (s *Service) useRollUps(ctx context.Context, tx store.Tx, p *plan, c catalog, known parameters) error {
-	if !slices.ContainsFunc(p.facts, func(f fact) bool { return f.daily != nil || f.rolled != nil }) {
+	isRolled := func(f fact) bool { return f.daily != nil || f.rolled != nil }
+	if p.name != listPriceName && !slices.ContainsFunc(p.facts, isRolled) {
 		return nil
 	}
 	v, err := rollup.Read(ctx, tx)
@@ -205,6 +206,9 @@ func (p *plan) fromDays(ctx context.Context, tx store.Tx, f fact, v rollup.View,
 			return nil, err
 		}
 		facts = append(facts, d.facts(changed, known)...)
+	}
+	if f.derive != nil {
+		facts = db.Column(facts, f.derive)
 	}
 	return facts, nil
 }

@@ -10,6 +10,7 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/database/corerows"
 	"meridian/central/database/db"
+	"meridian/central/office/kit/feature"
 	"meridian/central/office/platform/projection/rollup"
 )
 
@@ -17,8 +18,9 @@ import (
 var ErrDiffers = errors.New("a roll-up of the reports differs from its source")
 
 // VerifyRollUps compares every part of the roll-ups that reports use with its source, and returns how many days and
-// accounts that were. The centre may be running.
-func VerifyRollUps(ctx context.Context, database store.Runner) (checked int64, _ error) {
+// accounts that were. The centre may be running. Of env, it needs only DB and Reports.
+func VerifyRollUps(ctx context.Context, env *feature.Env) (checked int64, _ error) {
+	database := env.Reports
 	if exist, err := store.Read(ctx, database, "reports.verify", rollup.Exist); err != nil || !exist {
 		return 0, err
 	}
@@ -35,6 +37,9 @@ func VerifyRollUps(ctx context.Context, database store.Runner) (checked int64, _
 		}
 	}
 	if err := verifyMonthTotals(ctx, database); err != nil {
+		return checked, err
+	}
+	if err := verifyDifferences(ctx, env); err != nil {
 		return checked, err
 	}
 	for after := ""; ; {

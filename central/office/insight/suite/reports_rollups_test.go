@@ -14,6 +14,7 @@ import (
 	"meridian/central/database/corerows"
 	"meridian/central/office/insight/reports"
 	"meridian/central/office/testkit"
+	"meridian/internal/pure/journal"
 )
 
 // rolledQueries use each roll-up, and groupings that only the source can answer.
@@ -23,7 +24,9 @@ var rolledQueries = strings.Fields(`revenue?by=region,branch,offering,service re
 	recurring-revenue?by=month,branch&from=2024-09-01&through=2025-03-31
 	customer-base?by=offering,region&compare=previous customer-base?from=2025-02-21&through=2025-02-25 customer-base?branch=-&period=this_month
 	arpu?by=branch arpu?by=customer recurring-revenue?by=customer customer-base?by=month,region&period=this_year
-	activity?by=region,branch cohorts?by=cohort,region,branch&period=this_month cohorts?from=2025-02-01&through=2025-02-12`)
+	activity?by=region,branch cohorts?by=cohort,region,branch&period=this_month cohorts?from=2025-02-01&through=2025-02-12
+	list-price-to-cash?by=region,branch list-price-to-cash?by=customer&period=this_year list-price-to-cash?by=employee,kind
+	list-price-to-cash?from=2025-02-11&through=2025-03-02`)
 
 var computedAt = regexp.MustCompile(`"computed_at": *"[^"]*"`)
 
@@ -52,7 +55,7 @@ func sameAnswers(t *testing.T, when string, got, want map[string]string) {
 }
 
 func (w *reportsWorld) verifyRollUps() error {
-	checked, err := reports.VerifyRollUps(w.T.Context(), w.Env.Reports)
+	checked, err := reports.VerifyRollUps(w.T.Context(), w.Env)
 	if err == nil && checked == 0 {
 		w.T.Error("no roll-up was checked")
 	}
@@ -103,6 +106,16 @@ func (w *reportsWorld) testRolledChanges(t *testing.T) {
 	w.afterChange(t, "a tax", func() {
 		w.Post("/v1/billing/tax/default", body{"country": "DE", "percent": "19", "existing": true}, nil)
 	})
+	w.afterChange(t, "a fee that was never charged", func() { // dan's second, of which nothing leaves a note
+		unexplained := func() string {
+			return w.reported("list-price-to-cash?period=this_month&customer=dan")("unexplained", 2)
+		}
+		w.Equal("unexplained while the region is behind", unexplained(), "0.00")
+		w.Exec(`UPDATE subscription_status SET as_of = $1 WHERE subscription = 's-dan'`, at("03-15 11:00"))
+		w.ingest("south", "03-15", journal.Entry{Kind: journal.KindWatermark, Quantity: at("03-15 11:00").Unix()})
+		w.projected()
+		w.Equal("something is unexplained", unexplained() != "0.00", true)
+	})
 	w.afterChange(t, "sales and usage", func() {
 		w.join("lea", "south", "yen", "JPY", "02-12 18:00", "")
 		w.Post("/v1/accounts", body{"id": "a-fay-2", "customer": "fay", "currency": "EUR"}, nil)
@@ -142,6 +155,8 @@ func (w *reportsWorld) testRolledDamage(t *testing.T) {
 		{`DELETE FROM rollup_days WHERE name = 'fees' AND day = '2025-02-10'`, "revenue-ledger?by=month", recheck},
 		{`UPDATE rollup_customers SET weight = weight + 1`, "activity?by=region,branch", rebuild},
 		{`UPDATE rollup_month_totals SET weight = weight + 1`, "arpu?by=branch", rebuild},
+		{`UPDATE rollup_differences SET promotions = promotions + 1`, "list-price-to-cash?by=region,branch", rebuild},
+		{`DELETE FROM rollup_reviews`, "list-price-to-cash?by=region,branch", rebuild},
 		{`DELETE FROM rollup_services WHERE account = 'a-ann'`, "arpu?by=region,branch,offering", recheck},
 	} {
 		w.Exec(c.damage)

@@ -315,4 +315,19 @@ func TestDeepTheChecksOfThe24thMonthReadWhatThe2ndDid(t *testing.T) {
 	if last := check(24); !testdb.Cockroach(t) && (second == 0 || last > second*3/2) {
 		t.Errorf("the 2nd month reads %d rows, and the 24th %d", second, last)
 	}
+	// The sums are of November 2024. Each fee is charged on the 10th, and paid on the 3rd of the next month.
+	for day, want := range map[string][]string{
+		"2024-12-31": {"2380.00"}, "2024-11-30": {"2380.00"}, "2024-11-02": {"2380.00"}, "2024-03-31": {"2380.00"},
+		"2024-09-05": nil,
+	} {
+		var balances struct{ Totals []struct{ Owed string } }
+		w.Get("/v1/reports/customer-balances?through="+day, &balances)
+		var owed []string
+		for _, total := range balances.Totals {
+			owed = append(owed, total.Owed)
+		}
+		if !slices.Equal(owed, want) {
+			t.Errorf("the debts on %s are %v, want %v", day, owed, want)
+		}
+	}
 }

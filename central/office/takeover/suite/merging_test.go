@@ -76,7 +76,8 @@ func everyTableFollowsAMerge(f *branch) {
 		strings.Fields(`churn_scores.customer customer_merges.customer customer_profiles.customer `+
 			`customer_profiles.parent customer_responses.customer sandbox_outbox.customer`),
 		// The roll-up copies it again from the accounts that a merge has moved.
-		[]string{"rollup_month_totals.customer", "rollup_months.customer", "rollup_services.customer"},
+		[]string{"rollup_differences.customer", "rollup_month_totals.customer", "rollup_months.customer",
+			"rollup_services.customer"},
 		// These hold no id of a customer in Meridian.
 		strings.Fields(`branch_accounts.source_customer bank_payers.payer overdue_limits.payer`))
 	columns := testkit.Values[string](f.T, f.Env.Reports, `SELECT c.table_name || '.' || c.column_name FROM information_schema.columns AS c

@@ -23,6 +23,8 @@ const (
 type Carried struct {
 	day   time.Time // the month's last
 	until time.Time // the sums have the payments and allocations before it
+
+	later bool // the month ends after the day in question; see ReadForPositions
 }
 
 func (c Carried) isZero() bool { return c.day.IsZero() }

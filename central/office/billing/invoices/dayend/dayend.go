@@ -75,6 +75,7 @@ func (e At) Positions() string {
 		`SELECT account, unit, 0, amount FROM lapses WHERE `+before,
 		`SELECT account, currency, 0, 0 - amount FROM daily_movements WHERE day <= `+e.Day,
 		e.movementsNearMidnight())
+	rows = append(rows, e.carriedBeyond()...)
 	return `(SELECT u.account, greatest(sum(u.open), 0) AS open, sum(u.open + u.other) AS debt
 		FROM (` + strings.Join(rows, ` UNION ALL `) + `) AS u
 		JOIN accounts AS o ON o.id = u.account AND u.unit IN ('', o.currency) GROUP BY u.account)`

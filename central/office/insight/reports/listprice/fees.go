@@ -102,34 +102,38 @@ type part struct {
 	names     Names
 }
 
-// differences returns a service's rows.
-func (b *batch) differences(s *service, q *Query) (out []Row, _ error) {
-	add := func(x part, e earning) {
-		for _, portion := range x.plan.Split(x.component, 0, e.within(x.amount, q)) {
-			if portion.Amount == 0 {
-				continue
-			}
-			r := Row{Bar: x.bar, Amount: int64(portion.Amount), Names: x.names, Day: e.due.Format(time.DateOnly)}
-			r.Customer, r.Account, r.Subscription, r.Region = s.Customer, s.Account, s.ID, s.Home
-			r.Currency, r.Offering = x.plan.Currency, x.plan.ID
-			r.TaxCode, _ = x.plan.Earning(portion.Name)
-			out = append(out, r)
-		}
-	}
+// difference is an amount, with the days on which it is earned.
+type difference struct {
+	part
+	earning
+}
+
+// explained returns the differences of all the fees that a service was charged.
+func (b *batch) explained(s *service) (out []difference) {
 	for _, p := range s.periods {
-		if p.Origin != timeline.Charged || p.Day.After(q.Last) {
+		if p.Origin != timeline.Charged {
 			continue
 		}
 		e := earningOf(s, p, b.turns[s.Account])
 		for _, x := range b.reductions(s, p) {
-			add(x, e)
+			if x.amount != 0 {
+				out = append(out, difference{x, e})
+			}
 		}
 	}
-	gaps, err := b.gaps(s)
-	for _, g := range gaps {
-		add(g.part, g.earning)
+	return out
+}
+
+// rows divides some of a difference among the parts of its fee.
+func (s *service) rows(d *difference, amount money.Amount) (out []Row) {
+	for _, portion := range d.plan.Split(d.component, 0, amount) {
+		r := Row{Bar: d.bar, Amount: int64(portion.Amount), Names: d.names, Day: d.due.Format(time.DateOnly)}
+		r.Customer, r.Account, r.Subscription, r.Region = s.Customer, s.Account, s.ID, s.Home
+		r.Currency, r.Offering = d.plan.Currency, d.plan.ID
+		r.TaxCode, _ = d.plan.Earning(portion.Name)
+		out = append(out, r)
 	}
-	return out, err
+	return out
 }
 
 // reductions lists what lies between the list price of a period and its value.

@@ -10,25 +10,21 @@ import (
 	"meridian/internal/pure/tariff"
 )
 
-// gap is what the books lack of the fees that fell due on one day. It is negative if they have too much.
-type gap struct {
-	part
-	earning
-}
-
 // expectation is what the books should have on one day.
 type expectation struct {
-	gap
+	difference
 	fees   int  // each may be rounded
 	recent bool // the books may still be behind
 }
 
-// gaps compares each day's fees in the books with what the timeline and the catalog say.
-func (b *batch) gaps(s *service) ([]gap, error) {
+// gaps returns what the books lack of each day's fees, going by the timeline and the catalog. A gap is negative if they
+// have too much.
+func (b *batch) gaps(s *service) ([]difference, error) {
 	days := map[time.Time]*expectation{}
 	on := func(day time.Time, plan *tariff.Offering, component string) *expectation {
 		if days[day] == nil {
-			days[day] = &expectation{gap: gap{part{bar: Unexplained, plan: plan, component: component}, earning{due: day}}}
+			unexplained := part{bar: Unexplained, plan: plan, component: component}
+			days[day] = &expectation{difference: difference{unexplained, earning{due: day}}}
 		}
 		return days[day]
 	}
@@ -63,16 +59,21 @@ func (b *batch) gaps(s *service) ([]gap, error) {
 			on(f.Day, versions[len(versions)-1], f.Component).amount -= f.Amount
 		}
 	}
-	return significant(days), nil
+	return s.significant(days), nil
 }
 
 // significant leaves out rounding. It returns nothing if the days add up, because the fees then only have other dates.
-func significant(days map[time.Time]*expectation) (out []gap) {
+func (s *service) significant(days map[time.Time]*expectation) (out []difference) {
 	var total money.Amount
 	for _, day := range slices.SortedFunc(maps.Keys(days), time.Time.Compare) {
 		x := days[day]
-		if !x.recent && max(x.amount, -x.amount) > money.Amount(x.fees)*x.plan.Currency.MinorUnit() {
-			out, total = append(out, x.gap), total+x.amount
+		if max(x.amount, -x.amount) <= money.Amount(x.fees)*x.plan.Currency.MinorUnit() {
+			continue
+		}
+		if x.recent {
+			s.reviewAt(atOnce)
+		} else {
+			out, total = append(out, x.difference), total+x.amount
 		}
 	}
 	if total == 0 {

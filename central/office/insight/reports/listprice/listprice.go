@@ -6,9 +6,9 @@ package listprice
 
 import (
 	"context"
+	"slices"
 	"time"
 
-	"meridian/central/base/store"
 	"meridian/central/office/kit/feature"
 	"meridian/internal/pure/money"
 )
@@ -49,54 +49,76 @@ type Row struct {
 	Offering     string         `json:"offering"`
 	TaxCode      string         `json:"tax_code"`
 	Day          string         `json:"day"` // on which the fee fell due
+
+	// The first days of two months. Only ReadMonths sets them.
+	Since string `json:"since,omitempty"`
+	Month string `json:"month,omitempty"`
 }
 
 // Rows is a subquery that reads a JSON list of rows.
 func Rows(list string) string {
 	return `(SELECT bar, amount, author, approver, reason, account, subscription, region, currency, offering, tax_code, day,
-			''::TEXT AS invoice
+			since, month, ''::TEXT AS invoice
 		FROM jsonb_to_recordset(` + list + `) AS f (bar TEXT, amount INT8, author TEXT, approver TEXT, reason TEXT,
-			account TEXT, subscription TEXT, region TEXT, currency TEXT, offering TEXT, tax_code TEXT, day DATE))`
+			account TEXT, subscription TEXT, region TEXT, currency TEXT, offering TEXT, tax_code TEXT, day DATE,
+			since TEXT, month TEXT))`
 }
 
 // Query selects days and services. An empty list selects all.
 type Query struct {
 	First, Last        time.Time // dates
 	Regions, Customers []string
+	Accounts           []string
 }
-
-// partSize is about how many rows Read holds.
-const partSize = 5000
 
 // Read loads the services in batches, and passes their rows to use in parts. Each batch has its own snapshot of the
 // timelines and the books.
 func Read(ctx context.Context, env *feature.Env, q Query, use func([]Row) error) error {
-	var part []Row
-	for after, more := "", !q.First.After(q.Last); more; {
-		b, err := store.Read(ctx, env.DB, "reports.list_price", func(ctx context.Context, tx store.Tx) (*batch, error) {
-			return readBatch(ctx, tx, env, &q, after)
-		})
+	if q.First.After(q.Last) {
+		return nil
+	}
+	out := parts{use: use}
+	err := eachService(ctx, env, &q, func(b *batch, s *service) error {
+		gaps, err := b.gaps(s)
 		if err != nil {
 			return err
 		}
-		for i := range b.services {
-			rows, err := b.differences(&b.services[i], &q)
-			if err != nil {
+		for _, d := range append(b.explained(s), gaps...) {
+			rows := s.rows(&d, d.within(d.amount, &q))
+			if err := out.add(slices.DeleteFunc(rows, func(r Row) bool { return r.Amount == 0 })); err != nil {
 				return err
 			}
-			after, part = b.services[i].ID, append(part, rows...)
-			if len(part) < partSize {
-				continue
-			}
-			if err := use(part); err != nil {
-				return err
-			}
-			part = nil
 		}
-		more = len(b.services) == batchSize
+		return nil
+	})
+	if err != nil {
+		return err
 	}
-	if len(part) == 0 {
+	return out.flush()
+}
+
+// partSize is about how many rows are held.
+const partSize = 5000
+
+// parts collects rows, and passes them on before they are too many.
+type parts struct {
+	rows []Row
+	use  func([]Row) error
+}
+
+func (p *parts) add(rows []Row) error {
+	p.rows = append(p.rows, rows...)
+	if len(p.rows) < partSize {
 		return nil
 	}
-	return use(part)
+	return p.flush()
+}
+
+func (p *parts) flush() error {
+	rows := p.rows
+	p.rows = nil
+	if len(rows) == 0 {
+		return nil
+	}
+	return p.use(rows)
 }

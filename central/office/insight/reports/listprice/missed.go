@@ -73,23 +73,32 @@ func (b *batch) missedBetween(s *service, last, next *timeline.Period) (out []*t
 		return nil, nil
 	}
 	if next == nil && s.ClosedAt == 0 && s.CheckedAt < last.Until.Unix() { // it may turn out to be unpaid
+		s.reviewAt(last.Until.Unix() + lateBy)
 		return nil, nil
 	}
 	since := last.From.Unix()
 	if last.From.Equal(last.Until) { // the service's start, which its region may date a little earlier
 		since = 0
 	}
-	for p := last; p.Until.Unix() < s.Watermark; {
+	p := last
+	for p.Until.Unix() < s.Watermark {
 		var err error
 		if p, err = b.catalog.Following(p); p == nil {
 			return out, err
 		}
-		overlaps := next != nil && p.Until.After(next.From)
-		if overlaps || dueAt(p)+lateBy > s.Watermark || !b.ran(s, p, since, dueAt(p)+lateBy) {
-			break
+		if next != nil && p.Until.After(next.From) {
+			return out, nil
+		}
+		if dueAt(p)+lateBy > s.Watermark {
+			s.reviewAt(dueAt(p) + lateBy)
+			return out, nil
+		}
+		if !b.ran(s, p, since, dueAt(p)+lateBy) {
+			return out, nil
 		}
 		out = append(out, p)
 	}
+	s.reviewAt(p.Until.Unix() + lateBy)
 	return out, nil
 }
 
@@ -121,6 +130,9 @@ func (b *batch) ran(s *service, p *timeline.Period, from, until int64) bool {
 		if t.stops(p.Plan.ID) {
 			return false
 		}
+	}
+	if s.Stopped { // nothing says since when
+		s.reviewAt(atOnce)
 	}
 	return !s.Stopped
 }

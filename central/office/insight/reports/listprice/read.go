@@ -2,6 +2,7 @@ package listprice
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"meridian/central/base/store"
@@ -28,6 +29,7 @@ type service struct {
 
 	periods []*timeline.Period
 	booked  []bookedFee
+	review  *int64 // see Review
 }
 
 type discount struct {
@@ -59,7 +61,11 @@ type batch struct {
 	prices   map[string]Names // of own prices, by giveaway.PriceOf
 }
 
-// selectServices includes those that ended up to a year before, because a fee that is not refunded is still earned.
+// endedSince is the earliest end of the services that count for the days from one on. It is a year before, because a fee
+// that is not refunded is still earned.
+func endedSince(day time.Time) time.Time { return day.AddDate(-1, 0, -1) }
+
+// selectServices ends before a condition on s.id.
 const selectServices = `SELECT s.id, s.account, a.customer, s.home, s.offering, s.cut_over,
 		div(s.created_at, 1000000)::INT8 AS created_at, div(s.closed_at, 1000000)::INT8 AS closed_at,
 		EXISTS (SELECT 1 FROM published.service_corrections AS c WHERE c.account = s.account AND c.successor = s.id) AS continues,
@@ -69,10 +75,9 @@ const selectServices = `SELECT s.id, s.account, a.customer, s.home, s.offering, 
 			WHERE d.subscription = s.id AND d.region = s.home), '[]')::JSONB AS discounts
 	FROM published.subscriptions AS s JOIN published.accounts AS a ON a.id = s.account
 	LEFT JOIN published.subscription_status AS t ON t.subscription = s.id
-	WHERE s.id > $1 AND (s.closed_at = 0 OR s.closed_at >= $2)
-		AND (coalesce(cardinality($3::TEXT[]), 0) = 0 OR s.home = ANY($3::TEXT[]))
-		AND (coalesce(cardinality($4::TEXT[]), 0) = 0 OR a.customer = ANY($4::TEXT[]))
-	ORDER BY s.id LIMIT $5`
+	WHERE (s.closed_at = 0 OR s.closed_at >= $1)
+		AND (coalesce(cardinality($2::TEXT[]), 0) = 0 OR s.home = ANY($2::TEXT[]))
+		AND (coalesce(cardinality($3::TEXT[]), 0) = 0 OR a.customer = ANY($3::TEXT[])) AND `
 
 const selectTurns = `SELECT account, subscription, action, coalesce(body::JSONB ->> 'offering', '') AS offering,
 		div(done_at, 1000000)::INT8 AS at
@@ -82,10 +87,48 @@ const selectTurns = `SELECT account, subscription, action, coalesce(body::JSONB 
 		extract(epoch FROM coalesce(since, at))::INT8
 	FROM published.unpaid_events WHERE customer = ANY($2::TEXT[]) ORDER BY at`
 
-func readBatch(ctx context.Context, tx store.Tx, env *feature.Env, q *Query, after string) (_ *batch, err error) {
+// eachService visits the services that a query selects.
+func eachService(ctx context.Context, env *feature.Env, q *Query, visit func(*batch, *service) error) error {
+	read := func(condition string, args ...any) ([]service, error) {
+		args = append([]any{endedSince(q.First).UnixMicro(), q.Regions, q.Customers}, args...)
+		b, err := store.Read(ctx, env.DB, "reports.list_price", func(ctx context.Context, tx store.Tx) (*batch, error) {
+			return readBatch(ctx, tx, env, selectServices+condition, args)
+		})
+		if err != nil {
+			return nil, err
+		}
+		for i := range b.services {
+			if err := visit(b, &b.services[i]); err != nil {
+				return nil, err
+			}
+		}
+		return b.services, nil
+	}
+	for after := ""; len(q.Accounts) == 0; {
+		services, err := read(`s.id > $4 ORDER BY s.id LIMIT $5`, after, batchSize)
+		if len(services) < batchSize {
+			return err
+		}
+		after = services[batchSize-1].ID
+	}
+	ids, err := store.Read(ctx, env.DB, "reports.list_price", func(ctx context.Context, tx store.Tx) ([]string, error) {
+		return db.Values[string](ctx, tx, "list accounts' services",
+			`SELECT id FROM published.subscriptions WHERE account = ANY($1::TEXT[]) ORDER BY account`, q.Accounts)
+	})
+	if err != nil {
+		return err
+	}
+	for some := range slices.Chunk(ids, batchSize) {
+		if _, err := read(`s.id = ANY($4::TEXT[])`, some); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func readBatch(ctx context.Context, tx store.Tx, env *feature.Env, services string, args []any) (_ *batch, err error) {
 	b := &batch{turns: map[string][]turn{}, prices: map[string]Names{}}
-	b.services, err = db.Rows[service](ctx, tx, "list services", selectServices,
-		after, q.First.AddDate(-1, 0, -1).UnixMicro(), q.Regions, q.Customers, batchSize)
+	b.services, err = db.Rows[service](ctx, tx, "list services", services, args...)
 	if len(b.services) == 0 {
 		return b, err
 	}

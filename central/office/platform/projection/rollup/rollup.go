@@ -117,6 +117,11 @@ func NoteAllMonths(ctx context.Context, tx store.Tx, accounts []string) error {
 	return corerows.NoteMonths(ctx, tx, since)
 }
 
+// Unprojected is a subquery with the account of each ledger entry that the projections have yet to take in and note.
+const Unprojected = `(SELECT l.account FROM ledger_entries AS l
+	LEFT JOIN projection_cursors AS c ON c.region = l.region AND c.epoch = l.epoch
+	WHERE l.account <> '' AND l.seq > coalesce(c.seq, 0))`
+
 // Requested is the topic of Request.
 const Requested = "requested"
 

@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS rollup_differences_month ON rollup_differences (month, account)

@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS rollup_reviews_due ON rollup_reviews (region, watermark)
