@@ -27,8 +27,10 @@ func (s *Service) settled(ctx context.Context, tx store.Tx, x *run, account stri
 		x.report.Skipped[manyLate]++
 		return nil
 	}
+	moved := origins{}
 	for i := range list {
 		l := &list[i]
+		l.Entry = moved.join(l.Entry)
 		if l.Entry.Kind == journal.KindUsage && l.Why != "" || l.Entry.Kind != journal.KindUsage && l.Counted+l.Lost == 0 {
 			continue
 		}
@@ -62,7 +64,7 @@ func (s *Service) between(ctx context.Context, tx store.Tx, x *run, account stri
 		return nil, fmt.Errorf("read entries: %w", err)
 	}
 	x.read += len(list)
-	return x.withLate(list, from, to), nil
+	return x.withLate(joinMoved(list), from, to), nil
 }
 
 // withLate adds late entries that count to those in [from, to).

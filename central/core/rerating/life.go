@@ -163,7 +163,7 @@ func (s *Service) page(ctx context.Context, tx store.Tx, x *run, account string,
 		next = list[s.Page].Entry.At
 		list = list[:since(list, next)]
 	}
-	return x.withLate(list, from, next), next, nil
+	return x.withLate(joinMoved(list), from, next), next, nil
 }
 
 // since is the first of an account's entries at or after an instant.

@@ -22,6 +22,14 @@ type Remarks struct {
 	Given  []string // networks that the Access-Accept gave, and the NAS has not reported
 	Routes string   // routed blocks and further prefixes that the NAS has reported, separated by commas
 	Clock  Clock
+	Origin Origin
+}
+
+// Origin says that a session continues one that other regions have rated, because its NAS has moved. That one has the
+// same NAS and id.
+type Origin struct {
+	Start   int64  // of the session in the first region
+	Records uint32 // that those regions have written; 0 if it continues none
 }
 
 // Networks lists Given and Routes.
@@ -42,6 +50,9 @@ func (m *Remarks) Append(ref string, from int64) string {
 	}
 	if m.Clock != (Clock{}) {
 		ref += " clock=" + m.Clock.word()
+	}
+	if m.Origin.Records > 0 {
+		ref += fmt.Sprintf(" origin=%d+%d", m.Origin.Start, m.Origin.Records)
 	}
 	separator := " one-way="
 	for _, x := range m.OneWay {
@@ -72,6 +83,10 @@ func (e *Entry) Remarks() (m Remarks) {
 			m.Routes = value
 		case "clock":
 			m.Clock = readClock(value)
+		case "origin":
+			if _, err := fmt.Sscanf(value, "%d+%d", &m.Origin.Start, &m.Origin.Records); err != nil {
+				m.Origin = Origin{}
+			}
 		case "one-way":
 			m.OneWay = readIntervals(value, e.Usage.From)
 		case "bound":

@@ -3,6 +3,7 @@ package verify
 import (
 	"cmp"
 
+	"meridian/internal/pure/journal"
 	"meridian/internal/pure/rating"
 	"meridian/internal/pure/tariff"
 )
@@ -43,6 +44,10 @@ func (w *walk) wentOn(s *ledgerSession, version offeringKey, component string, h
 	}
 	return last.State
 }
+
+// continuesElsewhere reports whether a record's session has moved here with its NAS, and so begins where another
+// region's ledger has left its prices.
+func continuesElsewhere(e *journal.Entry) bool { return e.Remarks().Origin.Records > 0 }
 
 // metering names the component that meters sessions by a version; "" when that is not
 // known, or none does.

@@ -40,6 +40,11 @@ func (w *walk) priceParts(e *journal.Entry, s *ledgerSession) wide {
 		if version != was.offering {
 			before = w.wentOn(&was, version, p.Component, p.Before.State)
 		}
+		if _, rated := was.parts[p.Component]; !rated && p.Period == 0 && continuesElsewhere(e) {
+			before = p.Before.State
+			n := wideOf(int64(before.Charged)) // who bore it is in the other ledger
+			s.bore = borne{s.bore.paid.sum(n), s.bore.owed.sum(n)}
+		}
 		k := countedKey{e.Subscription, p.Component, u.Offering, p.Period}
 		var stood position
 		if last := was.parts[p.Component]; last.by == version {

@@ -143,6 +143,9 @@ func (w *walk) priceRecord(e *journal.Entry, s *ledgerSession) wide {
 	if version != s.offering {
 		before = w.wentOn(s, version, w.a.metering(version), u.Before)
 	}
+	if s.records == 0 && continuesElsewhere(e) {
+		before = u.Before
+	}
 	if u.Before != before {
 		v.fail("%s: usage record %d of session %s starts from %d units and %d micro-units, but the previous record ended at %d and %d",
 			w.here(), u.Number, e.Session, u.Before.Quantity, u.Before.Charged, before.Quantity, before.Charged)
