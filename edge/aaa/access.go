@@ -46,7 +46,7 @@ func (h *Handler) access(req *radius.Request, w *radius.Responder) {
 	case why == RejectMalformed:
 		h.reject(req, w, why)
 	case why != verified:
-		h.refuse(req, w, why, h.stale(req.Received))
+		h.refuseStranger(req, w, why)
 	default:
 		h.admit(req, w, &v)
 	}
@@ -114,9 +114,7 @@ func (h *Handler) unidentified(req *radius.Request, w *radius.Responder, why Rej
 			return
 		}
 	}
-	if !h.leavesToOtherRegion(req, w, why) {
-		h.refuse(req, w, why, h.stale(req.Received))
-	}
+	h.refuseStranger(req, w, why)
 }
 
 // admit answers a candidate who has proven who it is: from the replica or, where the answer must be exact, from the log.
@@ -220,6 +218,10 @@ func (h *Handler) propose(req *radius.Request, w *radius.Responder, v candidate,
 		case command.OK, command.Repeated:
 			h.accept(req, w, &v, res)
 		case command.Refused:
+			if why := rejectOf(res.Reason); why == RejectUnknown || why == RejectMoving {
+				go h.refuseMoved(req, w, why) // the log's callback must not read the replica
+				return
+			}
 			h.deny(req, w, &v, rejectOf(res.Reason), false)
 		case command.Overloaded:
 			h.dropAuth(w, DropOverload)

@@ -108,7 +108,7 @@ func (h *Handler) verifySlowly(req *radius.Request, w *radius.Responder, v candi
 		case err != nil:
 			h.notOpened(w, err)
 		case why != verified:
-			h.refuse(req, w, why, h.stale(req.Received))
+			h.refuseStranger(req, w, why)
 		default:
 			h.admit(req, w, &v)
 		}

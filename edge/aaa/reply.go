@@ -138,16 +138,21 @@ func classOf(dst []byte, found *fsm.Login) []byte {
 // reject sends an Access-Reject with the reason's words and, after MS-CHAPv2, its
 // number.
 func (h *Handler) reject(req *radius.Request, w *radius.Responder, why Reject) {
+	h.rejectAs(req, w, why, why)
+}
+
+// rejectAs logs and counts one reason, and gives the subscriber another.
+func (h *Handler) rejectAs(req *radius.Request, w *radius.Responder, why, told Reject) {
 	b := h.builder()
 	defer h.builders.Put(b)
 	switch req.Attributes.Credential() {
 	case attr.CredentialEAP:
 		appendEAPFailure(b, req)
 	case attr.CredentialMSCHAP2:
-		appendMSCHAPError(b, req, why)
-		vendor.Message(b, why.Message())
+		appendMSCHAPError(b, req, told)
+		vendor.Message(b, told.Message())
 	default:
-		vendor.Message(b, why.Message())
+		vendor.Message(b, told.Message())
 	}
 	h.countersOf(req.Client).rejected.Add(1)
 	h.logins.rejected(req, why)

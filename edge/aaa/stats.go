@@ -95,7 +95,7 @@ func (r Reject) Message() string {
 	case RejectTerminated:
 		return "This service has ended."
 	case RejectMoving:
-		return "This service is moving to another region, or has just moved. Please try again."
+		return "This service is moving to another region. Please try again."
 	case RejectService:
 		return "Your offering does not include this service."
 	case RejectBarred:

@@ -1,0 +1,46 @@
+package aaa
+
+import (
+	"errors"
+	"testing"
+
+	"meridian/edge/command"
+	"meridian/internal/pure/feed"
+	"meridian/internal/pure/region/routermove"
+	"meridian/internal/pure/tariff"
+	"meridian/radius/radtest"
+	"meridian/radius/vendor"
+)
+
+func TestAMoveShowsAStrangerNoLogin(t *testing.T) {
+	n := newNode(t, vendor.Generic, prepaid("p", tariff.Bytes, micros, 1<<20, 1<<20))
+	home := n.state.Region
+	n.tick(1_800_000_000)
+	n.feed(n.subscriber("here", "p"), cash("here", 5*micros),
+		&feed.Subscription{ID: "sub-coming", Account: "b", Login: "coming", Offering: "p", Moving: home, Gone: true})
+	strangers := []string{"nobody", "here", "coming"}
+	for _, method := range []radtest.Method{radtest.PAP, radtest.MSCHAP2} {
+		for _, login := range strangers {
+			_, err := n.login(radtest.Login{User: login, Password: "guess", Method: method})
+			rejected, is := errors.AsType[*radtest.RejectError](err)
+			if !is || rejected.Message != RejectUnknown.Message() || method == radtest.MSCHAP2 && rejected.MSCHAP[:5] != "E=691" {
+				t.Errorf("%s by method %v: %#v", login, method, err)
+			}
+		}
+	}
+	if got := n.handler.Stats().Rejects[RejectMoving]; got != 2 {
+		t.Errorf("%d logins are counted as moving, want 2", got)
+	}
+
+	ref := feed.SettingRef{Kind: routermove.Kind, Region: home, Key: nasID}
+	n.feed(ref.Row(`{"from":"` + home + `","to":"elsewhere"}`))
+	for _, login := range strangers {
+		if _, err := n.login(radtest.Login{User: login, Password: "guess"}); !errors.Is(err, errUnanswered) {
+			t.Errorf("%s at a moving NAS: %v", login, err)
+		}
+	}
+	n.set(func(r *region) { r.answer = &command.Result{Code: command.Refused, Reason: command.ReasonUnknown} })
+	if _, err := n.login(radtest.Login{User: "here"}); !errors.Is(err, errUnanswered) {
+		t.Errorf("a login whose account leaves before the log takes it: %v", err)
+	}
+}
