@@ -1,6 +1,7 @@
 package edge
 
 import (
+	"context"
 	"encoding/json"
 
 	"meridian/edge/fsm"
@@ -15,6 +16,13 @@ func (n *Node) answerRouterLines(subject string) []byte {
 	}
 	var out routermove.Answer
 	n.store.View(func(s *fsm.State) { out = s.RouterLines(q) })
+	if out.Listens {
+		nodes, _ := n.regionTraffic(context.Background(), trafficQuery{})
+		for _, node := range nodes {
+			out.Logins += node.NAS[q.NAS].Logins
+			out.Accounting += node.NAS[q.NAS].Accounting
+		}
+	}
 	body, _ := json.Marshal(out) // texts and prefixes always encode
 	return body
 }

@@ -319,6 +319,7 @@ func (s *State) openSession(nas *NAS, c *command.Accounting, start int64) *Sessi
 	} else {
 		s.markHotspot(sess)
 	}
+	s.unpackRating(sess)
 	s.share(sess)
 	s.addSession(sess)
 	s.startNASHour(nas)

@@ -137,7 +137,7 @@ func (s *State) unheld(sess *Session, o *version) bool {
 // admitAt is admit for a login at a NAS. Where flows are charged, the subscriber must be able to pay something of each
 // priced class, and the version that is returned meters no bytes.
 func (s *State) admitAt(login, service, nas, called string) (*Subscription, *version, command.Reason) {
-	sub, o, reason := s.admit(login, service)
+	sub, o, reason := s.admit(login, service, nas)
 	x := s.sources[nas]
 	if reason != command.ReasonNone || !x.lasts() || s.isCall(nas, called) || o.counts(tariff.Seconds) && o.counts(tariff.Bytes) {
 		return sub, o, reason

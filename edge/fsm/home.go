@@ -59,7 +59,7 @@ func (s *State) startMove(sub *Subscription, o *feed.Order) (refused, rest strin
 			return fmt.Sprintf("the account owes %d of what it was lent while the region was cut off: order it again, the centre repays what it knows of", b.Debt()), ""
 		}
 	}
-	if n := len(s.serviceState(sub.Account, nil)); n > feed.MaxState/2 { // it may grow until the last session has ended
+	if n := len(s.serviceState(sub.Account, nil)) + luggageSize(o.ID, subs); n > feed.MaxState/2 { // it may grow until the last session has ended
 		return fmt.Sprintf("the account's service state has %d octets, at most %d move", n, feed.MaxState/2), ""
 	}
 	var addresses []string

@@ -121,7 +121,7 @@ func (sess *Session) parts() (out []verify.EdgePart) {
 	}
 	for i := range sess.rated.parts {
 		p := &sess.rated.parts[i]
-		if p.period != 0 && len(p.uses) == 0 { // others may have gone on
+		if len(p.uses) == 0 && (p.period != 0 || sess.origin().Records > 0) { // others have gone on, or another region
 			continue
 		}
 		e := verify.EdgePart{Period: p.period, Component: p.component, Rated: p.tally.State, CutBefore: p.before.State}

@@ -86,8 +86,8 @@ func (s *State) applyReserve(c *command.Reserve) command.Result {
 
 // admit finds the subscription of a login and the offering in force, as the service that
 // is asked for has it, and says why it may not go online.
-func (s *State) admit(login, service string) (*Subscription, *version, command.Reason) {
-	sub, o, reason := s.standing(s.logins.get(login))
+func (s *State) admit(login, service, nas string) (*Subscription, *version, command.Reason) {
+	sub, o, reason := s.standingAt(s.logins.get(login), nas)
 	if reason != command.ReasonNone {
 		return sub, o, reason
 	}
@@ -109,6 +109,11 @@ func (s *State) open(sub *Subscription, o *version) command.Reason {
 
 // standing says why a subscription is not served at all.
 func (s *State) standing(sub *Subscription) (*Subscription, *version, command.Reason) {
+	return s.standingAt(sub, "")
+}
+
+// standingAt is standing for a login at a NAS. An account that moves with that NAS is served until its release.
+func (s *State) standingAt(sub *Subscription, nas string) (*Subscription, *version, command.Reason) {
 	switch {
 	case s.Fenced || s.Gathering:
 		return nil, nil, command.ReasonFenced
@@ -116,7 +121,7 @@ func (s *State) standing(sub *Subscription) (*Subscription, *version, command.Re
 		return nil, nil, command.ReasonUnknown
 	case sub.Terminated:
 		return sub, nil, command.ReasonTerminated
-	case sub.seldom().move != nil:
+	case sub.seldom().move != nil && !s.goesWith(sub.seldom().move, nas):
 		return sub, nil, command.ReasonMoving
 	case sub.Barred && !s.lifted(sub):
 		return sub, nil, command.ReasonBarred

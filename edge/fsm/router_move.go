@@ -199,7 +199,12 @@ func (s *State) routerMoveChanged(nas string) {
 
 // RouterLines answers routermove.Query.
 func (s *State) RouterLines(q routermove.Question) routermove.Answer {
-	out := routermove.Answer{Shared: s.sharesNAS(q.NAS)}
+	var out routermove.Answer
+	if q.Status {
+		out.Shared, out.Online = s.sharesNAS(q.NAS), s.OnlineAt(q.NAS)
+		out.Listens = s.awaitsPool(q.NAS) && !s.routerMove(q.NAS).Heard
+		return out
+	}
 	add := func(sess *Session) {
 		out.Lines = append(out.Lines, routermove.Line{Session: sess.Key.String(), NAS: sess.nas(), Account: sess.Account,
 			Subscription: sess.Subscription, Addresses: prefixesOf(sess)})

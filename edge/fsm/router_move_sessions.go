@@ -18,7 +18,9 @@ import (
 const carriedRecord = "carried/"
 
 const (
-	mostCarried = 32 // sessions of a subscription: the open ones, and then the newest
+	mostCarried = 32  // sessions of a subscription: the open ones, and then the newest
+	mostClosed  = 500 // sessions of an account, beyond which it takes only open ones along
+	carriedSize = 700 // bytes that an open session and its addresses add to a service state, roughly
 
 	// A session that began so many seconds before its account arrived, and has no baseline, may have been charged.
 	carriedUnknown = 60
@@ -48,6 +50,8 @@ type baseline struct {
 	Meter     session.Meter  `json:"meter"`
 	Resets    counter.Resets `json:"resets,omitzero"`
 	Gigawords bool           `json:"gigawords,omitempty"`
+
+	Rating *carriedRating `json:"rating,omitempty"` // until a session here has taken it
 }
 
 func baselineKey(subscription, nas, id string) string {
@@ -96,7 +100,7 @@ func (s *State) pack(account string, way *move) *luggage {
 	for _, sub := range s.subscriptionsOf(account) {
 		addresses[sub.ID] = s.packAddresses(sub, way)
 		all.Addresses = append(all.Addresses, addresses[sub.ID]...)
-		all.Sessions = append(all.Sessions, s.packSessions(sub, way)...)
+		all.Sessions = append(all.Sessions, s.packSessions(sub, way, min(mostCarried, mostClosed-len(all.Sessions)))...)
 	}
 	s.endLines(account)
 	for _, sub := range s.subscriptionsOf(account) {
@@ -105,12 +109,23 @@ func (s *State) pack(account string, way *move) *luggage {
 	return &all
 }
 
-// packSessions also lists closed sessions, because their NAS may repeat a request to the next home.
-func (s *State) packSessions(sub *Subscription, way *move) (list []baseline) {
+// luggageSize estimates what an order's move adds to the service state of some subscriptions.
+func luggageSize(order string, subs []*Subscription) (size int) {
+	if !routermove.IsOrder(order) {
+		return 0
+	}
+	for _, sub := range subs {
+		size += carriedSize * len(sub.open())
+	}
+	return size
+}
+
+// packSessions also lists closed sessions while there is room, because their NAS may repeat a request to the next home.
+func (s *State) packSessions(sub *Subscription, way *move, room int) (list []baseline) {
 	closed := slices.Clone(s.closed[sub.ID])
 	slices.SortFunc(closed, func(a, b *Session) int { return cmp.Or(cmp.Compare(b.Seen, a.Seen), compareSession(a.Key, b.Key)) })
 	for _, sess := range slices.Concat(sub.open(), closed) {
-		if !s.carries(way, sess) && !s.lostItsNAS(sess) || !sess.Open && len(list) >= mostCarried {
+		if !s.carries(way, sess) && !s.lostItsNAS(sess) || !sess.Open && len(list) >= room {
 			continue
 		}
 		for _, l := range sess.allLegs() {
@@ -139,6 +154,10 @@ func (s *State) baselineOfLeg(sess *Session, l *leg) baseline {
 		b.Meter.Seconds = max(b.Meter.Seconds-l.offset, 0)
 	}
 	b.Charged, b.Seen, b.Ended = b.Meter, sess.Seen, sess.Final || l.ended
+	b.Rating = nil
+	if !b.Ended {
+		b.Rating = s.packRating(sess)
+	}
 	return b
 }
 
@@ -196,9 +215,17 @@ func (s *State) knowsSession(c *command.Accounting, r session.Report) bool {
 	return s.bySessionID.first(c.NAS, c.SessionID) != nil || s.findTombstone(c, r, nil) != nil
 }
 
-// matchesBaseline reports whether a request is of a baseline's session, by either clock.
+// matchesBaseline reports whether a request is of a baseline's session, by either clock. A request without a date may
+// have waited for the account's arrival for any time, so its counters decide.
 func (s *State) matchesBaseline(b *baseline, c *command.Accounting, r session.Report) bool {
-	return r.Seconds < 0 || session.SameStart(b.Start, r.Start()) || s.arrived(c)-r.Seconds < b.Seen
+	if r.Seconds < 0 || session.SameStart(b.Start, r.Start()) || s.arrived(c)-r.Seconds < b.Seen {
+		return true
+	}
+	if c.Status == command.Start || c.Details.Dated || c.Details.HasDelay {
+		return false
+	}
+	repeated := r.Seconds == b.Charged.Seconds && covers(b.Charged, r)
+	return repeated || !b.Ended && r.Seconds >= b.Charged.Seconds && hasCounted(r, b.Charged)
 }
 
 func (s *State) beyondBaseline(sub *Subscription, b *baseline, c *command.Accounting, r session.Report) (*command.Accounting, command.Result) {

@@ -174,6 +174,31 @@ func TestASessionThatMovesWithItsRouterIsChargedOnce(t *testing.T) {
 	}
 }
 
+func TestAnAccountThatWaitsForTheCentreIsServedAtItsMovingRouter(t *testing.T) {
+	r := newRegion(t, 25*eur, perGigabyte())
+	r.setRouterMove(routermove.Move{From: "north", To: "south", NAS: []string{"nas"}})
+	order := routermove.OrderID("go")
+	r.feed(feed.KindOrder, order, &feed.Order{ID: order, Subscription: "sub", Action: feed.ActionMove, To: "south"})
+	r.tick(600)
+	r.want("released", r.hasReleased(), false)
+	r.want("a login", r.login("s").Code, command.OK)
+	r.want("a login at another NAS", r.s.FindLogin("u", "other", "").Reason, command.ReasonMoving)
+}
+
+func TestAnUndatedRequestThatWaitedForItsAccountIsChargedOnce(t *testing.T) {
+	report := func(r *region, status command.Status, seconds int64, megabytes uint64) {
+		r.apply(&command.Accounting{NAS: "nas", SessionID: "s", Login: "u", Status: status, Event: r.now, Seconds: seconds,
+			Out: megabytes * 1_000_000, Giga: true})
+	}
+	north := newRegion(t, 25*eur, perGigabyte())
+	north.tick(10)
+	report(north, command.Interim, 10, 100)
+	south := north.moveWithRouter()
+	south.tick(120)
+	report(south, command.Stop, 15, 110)
+	south.want("charged in south", south.sum(journal.KindCharge), money.Amount(10*5000))
+}
+
 func TestARequestThatOutlastsItsRouterIsNotAcknowledged(t *testing.T) {
 	north := newRegion(t, 25*eur, perGigabyte())
 	north.moveWithRouter()

@@ -1,6 +1,7 @@
 package moneytest
 
 import (
+	"bytes"
 	"context"
 	"crypto/hmac"
 	"crypto/md5" //nolint:gosec // RADIUS uses it
@@ -12,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -25,15 +27,31 @@ var routerLines = flag.Int("router-lines", 8, "how many `lines` move with their 
 const byVolume = `{id: volume, name: Volume, currency: EUR, profile: {session_limit: 1, interim: 60s},
 usage: [{name: data, unit: bytes, rates: [{price: 0.01 per MB}]}]}`
 
-// twoRegionRouter asks the servers of both regions in turn, as docs/network/moving-a-router.md sets it up.
+const unheard = "accounts move only after the router has sent the new region a login and accounting: " +
+	"start the change, then make that region its first RADIUS server"
+
+// twoRegionRouter asks its RADIUS servers in turn until one answers.
 type twoRegionRouter struct {
 	site    *sandbox
 	address string
+	servers *atomic.Pointer[[]*sandbox]
 }
+
+func newRouter(site *sandbox, servers ...*sandbox) twoRegionRouter {
+	address, _, _ := net.SplitHostPort(loopback.Free(site.t))
+	r := twoRegionRouter{site, address, new(atomic.Pointer[[]*sandbox])}
+	r.lists(servers...)
+	return r
+}
+
+func (r twoRegionRouter) lists(servers ...*sandbox) { r.servers.Store(&servers) }
 
 func (r twoRegionRouter) ask(code radius.Code, port int, attributes map[radius.Type]any) (*radius.Packet, error) {
 	client := radius.Client{Dialer: net.Dialer{LocalAddr: &net.UDPAddr{IP: net.ParseIP(r.address)}}}
-	for try := range 400 {
+	for try, began := 0, time.Now(); time.Since(began) < patience/5 && r.site.t.Context().Err() == nil; try++ {
+		if code == radius.CodeAccountingRequest {
+			attributes[41] = uint32(time.Now().Unix() - began.Unix()) // Acct-Delay-Time
+		}
 		request := radius.New(code, []byte(forecastSecret))
 		for kind, value := range attributes {
 			request.Add(kind, wire(value))
@@ -51,10 +69,14 @@ func (r twoRegionRouter) ask(code radius.Code, port int, attributes map[radius.T
 			request.Set(80, mac.Sum(nil))
 		}
 		ctx, cancel := context.WithTimeout(r.site.t.Context(), 300*time.Millisecond)
-		reply, err := client.Exchange(ctx, request, fmt.Sprint(r.site.host, ":", port+100*(try%2)))
-		if cancel(); err == nil {
+		servers := *r.servers.Load()
+		reply, err := client.Exchange(ctx, request, servers[try%len(servers)].radiusAddress(port))
+		if err == nil {
+			cancel()
 			return reply, nil
 		}
+		<-ctx.Done() // a closed port fails at once
+		cancel()
 	}
 	return nil, errors.New("neither region answers")
 }
@@ -65,6 +87,7 @@ type movingLine struct {
 	login, account  string
 	number, dials   int
 	address         net.IP
+	link, delegated []byte // IPv6 prefixes, as RADIUS encodes them
 	since           time.Time
 	megabytes, used uint32 // of the session, and in all
 	longestDial     time.Duration
@@ -89,6 +112,11 @@ func (l *movingLine) dial() error {
 	if l.address != nil && !l.address.Equal(given) {
 		return fmt.Errorf("%s had %s, and gets %s", l.login, l.address, given)
 	}
+	link, delegated := reply.Get(97), reply.Get(123)
+	if l.link != nil && (!bytes.Equal(l.link, link) || !bytes.Equal(l.delegated, delegated)) {
+		return fmt.Errorf("%s had the prefixes %x and %x, and gets %x and %x", l.login, l.link, l.delegated, link, delegated)
+	}
+	l.link, l.delegated = link, delegated
 	l.address, l.since, l.megabytes, l.longestDial = given, time.Now(), 0, max(l.longestDial, time.Since(began))
 	return l.report(acctStart, 0)
 }
@@ -99,6 +127,9 @@ func (l *movingLine) report(status, megabytes uint32) error {
 	a[40], a[43], a[46] = status, l.megabytes*1_000_000, uint32(now-l.since.Unix())
 	if len(l.address) > 0 {
 		a[8] = []byte(l.address.To4())
+	}
+	if l.link != nil {
+		a[97], a[123] = l.link, l.delegated
 	}
 	_, err := l.router.ask(radius.CodeAccountingRequest, 1813, a)
 	return err
@@ -121,9 +152,24 @@ func (l *movingLine) surf(stop <-chan struct{}) (err error) {
 	return err
 }
 
-// routerWorld has two regions, whose clock is never advanced. The routers bng and far begin in the main one.
+// surfAll has lines surf until the function that it returns is called.
+func surfAll(lines []*movingLine) (stop func() error) {
+	stopped, failures := make(chan struct{}), make([]error, len(lines))
+	var traffic sync.WaitGroup
+	for i, l := range lines {
+		traffic.Go(func() { failures[i] = l.surf(stopped) })
+	}
+	return func() error {
+		close(stopped)
+		traffic.Wait()
+		return errors.Join(failures...)
+	}
+}
+
+// routerWorld has two regions, whose clock is advanced only at the end. The routers bng and far begin in the main one.
 type routerWorld struct {
 	*customer
+	south         *sandbox // the other region's RADIUS server
 	bng, far, own twoRegionRouter
 	count         int
 }
@@ -134,26 +180,33 @@ func newRouterWorld(t *testing.T) *routerWorld {
 	site.stop()
 	site.up()
 	(&world{sandbox: site}).awaitLinks(2)
-	far, _, _ := net.SplitHostPort(loopback.Free(t))
-	own, _, _ := net.SplitHostPort(loopback.Free(t))
 	w.customer = &customer{client: site.client(), site: site, t: t}
-	w.bng, w.far, w.own = twoRegionRouter{site, site.host}, twoRegionRouter{site, far}, twoRegionRouter{site, own}
+	w.south = &sandbox{host: site.host, portShift: 100}
+	w.bng, w.far, w.own = newRouter(site, site), newRouter(site, site), newRouter(site, w.south)
 	site.post("/v1/offerings", byVolume)
-	for _, n := range [][3]string{{"bng", mainRegion, site.host}, {"far", mainRegion, far}, {"own", otherRegion, own}} {
-		site.post("/v1/nas", object{"id": n[0], "region": n[1], "address": n[2], "vendor": "generic", "secret": forecastSecret})
-	}
+	w.register("bng", mainRegion, w.bng)
+	w.register("far", mainRegion, w.far)
+	w.register("own", otherRegion, w.own)
 	return w
+}
+
+func (w *routerWorld) register(id, region string, r twoRegionRouter) {
+	w.site.post("/v1/nas", object{"id": id, "region": region, "address": r.address, "vendor": "generic", "secret": forecastSecret})
 }
 
 // sell makes a subscription, and its account if that has the login as its id.
 func (w *routerWorld) sell(login, account, home, address string) *movingLine {
+	return w.sellPlan("volume", login, account, home, address)
+}
+
+func (w *routerWorld) sellPlan(offering, login, account, home, address string) *movingLine {
 	if login == account {
 		w.site.post("/v1/customers", object{"id": account, "kind": "individual", "name": account})
 		w.site.post("/v1/accounts", object{"id": account, "customer": account, "currency": "EUR"})
 		w.site.post("/v1/deposits", object{"account": account, "amount": "50.00", "method": "cash"})
 	}
 	w.site.post("/v1/subscriptions", object{"id": login, "account": account, "home": home, "login": login,
-		"password": "secret", "offering": "volume", "address": address})
+		"password": "secret", "offering": offering, "address": address})
 	w.count++
 	return &movingLine{router: w.bng, login: login, account: account, number: w.count, address: net.ParseIP(address)}
 }
@@ -179,7 +232,22 @@ func (w *routerWorld) awaitRecord(customer string) {
 }
 
 func (w *routerWorld) setPool(region string, nas []string, addresses string) {
-	w.site.post("/v1/address-pools", object{"region": region, "name": "lines", "nas": nas, "ipv4": []string{addresses}})
+	network := map[string]string{mainRegion: "2001:db8:a", otherRegion: "2001:db8:b"}[region]
+	w.site.post("/v1/address-pools", object{"region": region, "name": "lines", "nas": nas, "ipv4": []string{addresses},
+		"ipv6": network + "000::/48", "delegated": network + "100::/40"})
+}
+
+// wantOwnAddresses wants no address or prefix at two lines.
+func (w *routerWorld) wantOwnAddresses(lines []*movingLine) {
+	holders := map[string]string{}
+	for _, l := range lines {
+		for _, address := range [][]byte{l.address, l.link, l.delegated} {
+			if other := holders[string(address)]; other != "" || len(address) == 0 {
+				w.site.t.Errorf("%s has the address %x, whose holder is %q", l.login, address, other)
+			}
+			holders[string(address)] = l.login
+		}
+	}
 }
 
 // wantRefused previews the move with ctl, and wants its start refused.
@@ -214,10 +282,13 @@ func (w *routerWorld) moveInTheConsole() (m massChange) {
 	m.ID = b.Path()[strings.LastIndex(b.Path(), "/")+1:]
 	w.awaitMass(&m, func() bool { return m.State != "previewing" })
 	b.Open(b.Path())
-	b.See("Router", "Pool", "The account also uses a router that stays")
+	b.See("Router", "Pool", "The account also uses a router that stays", "its first RADIUS server")
 	b.Check("router-move")
 	b.Click("Start the change")
+	b.See("its first RADIUS server")
+	b.Check("router-move-waiting")
 	b.Close()
+	w.bng.lists(w.south, w.site)
 	began := time.Now()
 	w.awaitMass(&m, func() bool { return m.State == "done" })
 	w.site.t.Logf("the change took %v", time.Since(began))
@@ -251,35 +322,24 @@ func TestARouterMovesWithItsSubscribers(t *testing.T) {
 	w.awaitRecord("idle")
 
 	const alias, stays = "an alias of the account is another service's login in the new region", "the account also uses a router that stays (far)"
-	w.wantRefused("a router or a pool cannot move", alias, stays,
+	w.wantRefused("a router or a pool cannot move", unheard, alias, stays,
 		"the pool also serves a router that stays, so move that too, or divide the pool (far)")
 	w.setPool(mainRegion, []string{"bng"}, addresses)
-	w.wantRefused("some accounts cannot move", alias, stays, "the pool gets a new name (main-lines)")
+	w.wantRefused("some accounts cannot move", unheard, alias, stays, "the pool gets a new name (main-lines)")
 
-	stop, failures := make(chan struct{}), make([]error, len(lines))
-	var traffic sync.WaitGroup
-	for i, l := range lines {
-		traffic.Go(func() { failures[i] = l.surf(stop) })
-	}
+	priced, stop := w.beginPricedSessions(), surfAll(lines)
 	m := w.moveInTheConsole()
-	close(stop)
-	traffic.Wait()
-	w.site.must(errors.Join(append(failures, w.err)...))
-	if done := len(lines) + 3; m.Rows["done"] != done || m.Rows["skipped"] != 2 { // with the idle line, the router and the pool
+	w.site.must(errors.Join(stop(), w.err))
+	w.bng.lists(w.south)
+	if done := len(lines) + len(priced) + 3; m.Rows["done"] != done || m.Rows["skipped"] != 2 { // with the idle line, the router and the pool
 		t.Fatalf("the change has %v, want %d rows done and 2 skipped: %v", m.Rows, done, m.Notes)
 	}
 
+	w.site.must(idle.dial()) // first, because a dynamic pool may give an idle line's address to the next one
 	newcomer := w.sell("newcomer", "newcomer", otherRegion, "")
 	w.connects(newcomer)
-	w.site.must(idle.dial())
 	lines = append(lines, newcomer, idle)
-	holders := map[string]string{}
-	for _, l := range append(lines, shared, twin) {
-		if other := holders[l.address.String()]; other != "" {
-			t.Errorf("%s and %s both have %s", l.login, other, l.address)
-		}
-		holders[l.address.String()] = l.login
-	}
+	w.wantOwnAddresses(append(lines, shared, twin))
 
 	w.awaitRecord("twin")
 	w.awaitRecord("shared")
@@ -295,8 +355,19 @@ func TestARouterMovesWithItsSubscribers(t *testing.T) {
 		return node.err == nil
 	})
 	w.wantChargedOnce(append(lines, twin))
+	w.wantNothingUncharged()
 	w.wantAnInterruptedMoveFinished()
+	w.wantPricedAsOne(priced)
+	w.wantFoundInTheLedger(len(lines) + len(priced) + 1) // with twin
 	w.site.verify()
+}
+
+// wantFoundInTheLedger previews the router's way back, when its region has forgotten the sessions.
+func (w *routerWorld) wantFoundInTheLedger(accounts int) {
+	var m massChange
+	w.post("/v1/mass-changes", object{"action": "move_router", "nas": "bng", "to": mainRegion, "reason": "back"}, &m)
+	w.awaitMass(&m, func() bool { return m.State == "ready" })
+	w.want("the accounts, the router and its pool, three days later", m.Rows, fmt.Sprintf("map[ready:%d]", accounts+2))
 }
 
 // wantAnInterruptedMoveFinished moves the router own the other way. Between the preview and the start, a line comes to it,
@@ -311,7 +382,11 @@ func (w *routerWorld) wantAnInterruptedMoveFinished() {
 	w.connects(late)
 	w.sell("rival", "rival", mainRegion, "192.0.2.77")
 	w.post("/v1/mass-changes/"+m.ID+"/start", object{}, nil)
-	w.awaitMass(&m, func() bool { return m.State == "done" })
+	w.own.lists(w.site, w.south)
+	w.awaitMass(&m, func() bool {
+		w.site.must(errors.Join(late.report(acctStop, 0), late.dial()))
+		return m.State == "done"
+	})
 	w.want("the late account is done; the visitor, the router and its pool have failed", m.Rows, "map[done:1 failed:3]")
 	w.connects(visitor)
 	w.want("the router can be removed", w.try("/v1/nas/remove", object{"nas": "own"}, nil), "false")
@@ -347,6 +422,9 @@ func (w *routerWorld) wantChargedOnce(lines []*movingLine) {
 		w.get("/v1/subscriptions/"+l.account, &sub)
 		w.want("the home of "+l.account, sub.Home, otherRegion)
 	}
+}
+
+func (w *routerWorld) wantNothingUncharged() {
 	for _, region := range []string{mainRegion, otherRegion} {
 		var list struct{ Uncharged []object }
 		node := (&world{sandbox: w.site}).node(region)

@@ -29,18 +29,41 @@ func (m *Move) ask(ctx context.Context, region string, q routermove.Question) (o
 	return out, nil
 }
 
-// Known reports whether both regions are connected, and know of the move.
-func (m *Move) Known(ctx context.Context) bool {
+// Open reports whether accounts may move now. Both regions must be connected and know of the move, because nobody
+// serves an account that has left one and cannot reach the other.
+func (m *Move) Open(ctx context.Context) bool {
+	if m.Stage < Begun {
+		return false
+	}
 	for _, region := range []string{m.From, m.To} {
 		for _, nas := range m.NAS {
-			const noLines = "\U0010ffff"
-			answer, err := m.ask(ctx, region, routermove.Question{NAS: nas, After: noLines})
+			answer, err := m.ask(ctx, region, routermove.Question{NAS: nas, Status: true})
 			if err != nil || m.Stage == Begun && !answer.Shared {
 				return false
 			}
 		}
 	}
 	return true
+}
+
+// HeardFrom lists the NAS that have sent the new region a login, and accounting too if they have sessions. A NAS has
+// separate servers for the two.
+func (m *Move) HeardFrom(ctx context.Context) (heard []string, _ error) {
+	for _, nas := range m.NAS {
+		q := routermove.Question{NAS: nas, Status: true}
+		old, err := m.ask(ctx, m.From, q)
+		if err != nil {
+			return nil, err
+		}
+		next, err := m.ask(ctx, m.To, q)
+		if err != nil {
+			return nil, err
+		}
+		if next.Logins > 0 && (next.Accounting > 0 || old.Online == 0) {
+			heard = append(heard, nas)
+		}
+	}
+	return heard, nil
 }
 
 // Online lists the lines that the old region has at the NAS.

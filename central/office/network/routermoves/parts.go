@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"strings"
 
 	"meridian/central/base/store"
 	"meridian/central/core/accounts"
@@ -36,14 +37,22 @@ func Note(text, detail string) string {
 	return text + " (" + detail + ")"
 }
 
+// Unheard is the first line of a router's note until the new region has heard from it.
+var Unheard = web.Mark("accounts move only after the router has sent the new region a login and accounting: " +
+	"start the change, then make that region its first RADIUS server")
+
 // maxRouters bounds the NAS that are read of a region.
 const maxRouters = 100_000
 
 // Parts lists the NAS and the pools of a move, with what keeps it from beginning.
 func (m *Move) Parts(ctx context.Context, tx store.Tx) (parts []Part, _ error) {
 	if m.Stage != Planned {
+		note := web.Mark("the router is in the new region already")
+		if m.Stage == Listening {
+			note = Unheard
+		}
 		for _, id := range m.NAS {
-			parts = append(parts, Part{NAS: id, Note: web.Mark("the router is in the new region already")})
+			parts = append(parts, Part{NAS: id, Note: note})
 		}
 		return parts, nil
 	}
@@ -75,7 +84,7 @@ func (m *Move) Parts(ctx context.Context, tx store.Tx) (parts []Part, _ error) {
 	return parts, err
 }
 
-// router finds the first obstacle of a NAS, or else a warning.
+// router finds the first obstacle of a NAS, or else its warnings, one in a line.
 func (m *Move) router(ctx context.Context, tx store.Tx, n accounts.NAS) (p Part, err error) {
 	p.NAS = n.ID
 	for _, obstacle := range []func(context.Context, store.Tx, accounts.NAS) (string, error){
@@ -90,7 +99,8 @@ func (m *Move) router(ctx context.Context, tx store.Tx, n accounts.NAS) (p Part,
 		p.Note = Note(web.Mark("the new region lacks the router's vendor profile"), n.Vendor)
 		return p, err
 	}
-	p.Note, err = m.lostSetting(ctx, tx)
+	warning, err := m.lostSetting(ctx, tx)
+	p.Note = strings.TrimSpace(Unheard + "\n" + warning)
 	return p, err
 }
 

@@ -21,9 +21,10 @@ type Stage int
 
 // Stages.
 const (
-	Planned  Stage = iota
-	Begun          // both regions serve the NAS
-	Finished       // accounts that stayed behind may still follow
+	Planned   Stage = iota
+	Listening       // both regions serve the NAS, and no account moves until the new one has heard from each
+	Begun           // accounts move
+	Finished        // accounts that stayed behind may still follow
 )
 
 // Move is the way of some NAS, as the database has it.
@@ -83,8 +84,10 @@ func Read(ctx context.Context, env *feature.Env, tx store.Tx, nas []string, to s
 			return nil, fault.Bad("to", to, "NAS "+id+" is in this region already", "choose another region")
 		case from == to && last.Done:
 			from, stage = last.From, Finished
+		case from == to && last.Heard:
+			from, stage, m.Move = last.From, Begun, *last
 		case from == to:
-			from, stage, m.Pools = last.From, Begun, last.Pools
+			from, stage, m.Move = last.From, Listening, *last
 		}
 		if i > 0 && (from != m.From || stage != m.Stage) {
 			return nil, fault.Bad("nas", id, "the NAS are in different regions", "make a mass change for each region")
@@ -110,23 +113,65 @@ func (m *Move) Begin(ctx context.Context, tx store.Tx) error {
 		if p.Pool == "" {
 			continue
 		}
-		m.Pools = append(m.Pools, p.Pool)
+		m.Pools, m.NewPools = append(m.Pools, p.Pool), append(m.NewPools, p.next.Name)
 		next := regionsettings.Ref{Kind: pool.Kind, Region: m.To, Key: p.next.Name}
 		if err := regionsettings.Put(ctx, m.env, tx, next, p.next.Pool); err != nil {
 			return err
 		}
 	}
-	for _, n := range m.routers {
+	if err := m.save(ctx, tx); err != nil {
+		return err
+	}
+	return m.register(ctx, tx, m.To)
+}
+
+// save gives the move to both regions.
+func (m *Move) save(ctx context.Context, tx store.Tx) error {
+	for _, nas := range m.NAS {
 		for _, region := range []string{m.From, m.To} {
-			if err := regionsettings.Put(ctx, m.env, tx, ref(region, n.ID), m.Move); err != nil {
+			if err := regionsettings.Put(ctx, m.env, tx, ref(region, nas), m.Move); err != nil {
 				return err
 			}
 		}
-		if err := m.env.Core.Accounts.MoveNASTx(ctx, tx, n, m.To); err != nil {
-			return err
-		}
 	}
 	return nil
+}
+
+// register makes the NAS those of a region.
+func (m *Move) register(ctx context.Context, tx store.Tx, region string) error {
+	for i, n := range m.routers {
+		if err := m.env.Core.Accounts.MoveNASTx(ctx, tx, n, region); err != nil {
+			return err
+		}
+		saved, err := m.env.DB.Accounts(tx).RegisteredNAS(ctx, n.ID)
+		if err != nil {
+			return err
+		}
+		m.routers[i] = saved[0]
+	}
+	return nil
+}
+
+// Proceed lets the accounts move. Call it when the new region has heard from every NAS.
+func (m *Move) Proceed(ctx context.Context, tx store.Tx) error {
+	if m.Stage != Listening {
+		return nil
+	}
+	m.Heard = true
+	return m.save(ctx, tx)
+}
+
+// Abandon gives the NAS back to the old region, if no account can have moved yet.
+func (m *Move) Abandon(ctx context.Context, tx store.Tx) error {
+	if m.Stage != Listening {
+		return nil
+	}
+	if err := m.register(ctx, tx, m.From); err != nil {
+		return err
+	}
+	back := *m
+	back.From, back.To, back.Pools, back.Stage = m.To, m.From, m.NewPools, Begun
+	return back.Finish(ctx, tx, nil)
 }
 
 // Finish takes the NAS and their pools from the old region. left are the lines that it still has there.

@@ -72,11 +72,8 @@ func (s *service) startRouters(ctx context.Context, tx store.Tx, call *api.Call,
 // hasRoom reports whether the job of a MoveRouter may order more moves. If not, it ends, and followRouters starts another.
 func (w *worker) hasRoom(ctx context.Context) (bool, error) {
 	m, err := w.loadMove(ctx, &w.Terms)
-	if err != nil {
+	if err != nil || !m.Open(ctx) {
 		return false, err
-	}
-	if w.routersKnown = w.routersKnown || m.Known(ctx); !w.routersKnown {
-		return false, nil
 	}
 	sent, err := store.Read(ctx, w.DB, "mass.sent", func(ctx context.Context, tx store.Tx) ([]row, error) {
 		return nextRows(ctx, tx, w.ID, Sent, 2*mostOnTheWay)
@@ -128,21 +125,25 @@ func (s *service) followRouter(ctx context.Context, c *change) error {
 	n, err := store.Read(ctx, s.DB, "mass.routers", func(ctx context.Context, tx store.Tx) (routerCounts, error) {
 		return countRouterRows(ctx, tx, c.ID)
 	})
+	if err != nil {
+		return err
+	}
+	m, err := s.loadMove(ctx, &c.Terms)
 	switch {
 	case err != nil:
 		return err
 	case c.State == Cancelled:
-		return errUnfinished
+		return s.withdrawRouters(ctx, c)
 	case c.State != Running:
 		return nil
-	case n.Ready > 0 && n.OnTheWay < mostOnTheWay:
-		return s.continueRouters(ctx, c.ID, nil)
-	case n.Ready+n.OnTheWay > 0:
+	case m.Stage == routermoves.Planned:
+		return refuse(web.Mark("another change has given the router back to its region"))
+	case m.Stage == routermoves.Listening:
+		return s.awaitRouters(ctx, m, c)
+	case n.OnTheWay >= mostOnTheWay, n.Ready == 0 && n.OnTheWay > 0, !m.Open(ctx):
 		return nil
-	}
-	m, err := s.loadMove(ctx, &c.Terms)
-	if err != nil || !m.Known(ctx) {
-		return err
+	case n.Ready > 0:
+		return s.continueRouters(ctx, c.ID, nil)
 	}
 	if added, err := s.addLateAccounts(ctx, m, c); added || err != nil {
 		return err
@@ -155,6 +156,46 @@ func (s *service) followRouter(ctx context.Context, c *change) error {
 		return err
 	}
 	return s.finishRouters(ctx, c, left)
+}
+
+// awaitRouters takes the remedy off the rows of the routers that the new region has heard from. When it has heard from
+// all, their accounts may move.
+func (s *service) awaitRouters(ctx context.Context, m *routermoves.Move, c *change) error {
+	heard, err := m.HeardFrom(ctx)
+	if err != nil || len(heard) == 0 {
+		return err
+	}
+	return s.DB.Do(ctx, "mass.routers", func(ctx context.Context, tx store.Tx) error {
+		_, err := db.Exec(ctx, tx, "note the routers that were heard", `UPDATE mass_rows
+			SET note = btrim(replace(note, $3::TEXT, ''), chr(10))
+			WHERE mass_change = $1 AND unit = ANY($2::TEXT[]) AND strpos(note, $3::TEXT) > 0`,
+			c.ID, db.Column(heard, func(nas string) string { return nasUnit + nas }), routermoves.Unheard)
+		if err != nil || len(heard) < len(m.NAS) {
+			return err
+		}
+		current, err := s.readMove(ctx, tx, &c.Terms)
+		if err != nil {
+			return err
+		}
+		return current.Proceed(ctx, tx)
+	})
+}
+
+// withdrawRouters gives the routers of a cancelled change back, unless accounts may have moved.
+func (s *service) withdrawRouters(ctx context.Context, c *change) error {
+	return s.DB.Do(ctx, "mass.routers", func(ctx context.Context, tx store.Tx) error {
+		m, err := s.readMove(ctx, tx, &c.Terms)
+		if err != nil {
+			return err
+		}
+		if m.Stage == routermoves.Begun {
+			return errUnfinished
+		}
+		if err := m.Abandon(ctx, tx); err != nil {
+			return err
+		}
+		return s.setNetworkRows(ctx, tx, c.ID, Cancelled, web.Mark("the router stays in its region"))
+	})
 }
 
 // continueRouters adds rows to a running change, and gives it a new job.

@@ -38,8 +38,6 @@ type worker struct {
 	refused  map[string]*fault.Error // the rows of the present batch that its next attempt leaves out
 	inTurn   bool                    // that attempt runs its rows one after the other
 	asked    string                  // why a row of the preview needs a second person
-
-	routersKnown bool // both regions of a MoveRouter know of it
 }
 
 func (s *service) newWorker(job *jobs.Run) (*worker, error) {

@@ -20,6 +20,9 @@ type Move struct {
 	NAS   []string `json:"nas"`             // all that move together, sorted
 	Pools []string `json:"pools,omitempty"` // that move with them, by their names in the old region
 
+	NewPools []string `json:"new_pools,omitempty"` // the same by their names in the new region
+	Heard    bool     `json:"heard,omitempty"`     // the new region has had requests from each NAS, so accounts may move
+
 	Done bool           `json:"done,omitempty"` // only the new region serves them
 	Held []netip.Prefix `json:"held,omitempty"` // at that moment, by this NAS's lines whose accounts did not move
 }
@@ -41,14 +44,22 @@ const PageSize = 2000
 // Question asks for the lines that are online at a NAS, or for where the services of some accounts were seen last.
 type Question struct {
 	NAS      string   `json:"nas,omitempty"`
-	After    string   `json:"after,omitempty"` // a Line's Session
+	Status   bool     `json:"status,omitempty"` // the NAS's lines are only counted
+	After    string   `json:"after,omitempty"`  // a Line's Session
 	Accounts []string `json:"accounts,omitempty"`
 }
 
-// Answer lists lines.
+// Answer lists lines, or gives the status of a NAS.
 type Answer struct {
-	Shared bool   `json:"shared,omitempty"` // the region knows that the NAS is moving
-	Lines  []Line `json:"lines,omitempty"`
+	Lines []Line `json:"lines,omitempty"`
+
+	Shared bool `json:"shared,omitempty"` // the region knows that the NAS is moving
+	Online int  `json:"online,omitempty"` // sessions
+
+	// The new region listens until the move is Heard. Meanwhile it counts the requests that its nodes have had.
+	Listens    bool   `json:"-"`
+	Logins     uint64 `json:"logins,omitempty"`
+	Accounting uint64 `json:"accounting,omitempty"`
 }
 
 // Line is a session.

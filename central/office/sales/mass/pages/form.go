@@ -166,7 +166,7 @@ func termFields(ctx context.Context, action string, plans []web.Option) []web.Fi
 	}
 	return []web.Field{
 		{Name: "nas", Label: web.T(ctx, "Routers"), Code: true,
-			Hint: web.T(ctx, "Separated by commas. Each must list the RADIUS servers of both regions before you start.")},
+			Hint: web.T(ctx, "Separated by commas.")},
 		{Name: "to", Label: web.T(ctx, "New region")},
 		{Name: "offering", Label: web.T(ctx, "New plan"), Options: plans},
 		{Name: "percent", Label: web.T(ctx, "Percentage off"), Type: "decimal", Unit: "%"},

@@ -54,6 +54,9 @@ func noteText(ctx context.Context, note string) string {
 	if note == "" {
 		return ""
 	}
+	if first, rest, several := strings.Cut(note, "\n"); several {
+		return noteText(ctx, first) + " " + noteText(ctx, rest)
+	}
 	if days, late := strings.CutPrefix(note, mass.NotBackdated+": "); late {
 		return web.Sentence(web.T(ctx, mass.NotBackdated) + ": " + web.LTR(ctx, days))
 	}
