@@ -205,31 +205,64 @@ func (s *State) RouterLines(q routermove.Question) routermove.Answer {
 		out.Listens = s.awaitsPool(q.NAS) && !s.routerMove(q.NAS).Heard
 		return out
 	}
-	add := func(sess *Session) {
-		out.Lines = append(out.Lines, routermove.Line{Session: sess.Key.String(), NAS: sess.nas(), Account: sess.Account,
-			Subscription: sess.Subscription, Addresses: prefixesOf(sess)})
-	}
 	for _, account := range q.Accounts {
 		for _, sub := range s.subscriptionsOf(account) {
-			last := s.lastSession(sub)
-			if last != nil && !last.Open {
-				add(last)
-			}
-			for _, sess := range sub.open() {
-				if !sess.ofFlows() {
-					add(sess)
-				}
-			}
+			out.Lines = append(out.Lines, s.placesOf(sub)...)
 		}
 	}
-	if n := s.nas[q.NAS]; n != nil {
-		for sess := range n.open {
-			if sess.Key.String() > q.After {
-				add(sess)
-			}
-		}
+	if q.NAS != "" {
+		out.Lines = slices.DeleteFunc(s.linesAt(q.NAS), func(l routermove.Line) bool { return l.Session <= q.After })
 		slices.SortFunc(out.Lines, func(a, b routermove.Line) int { return strings.Compare(a.Session, b.Session) })
 		out.Lines = out.Lines[:min(len(out.Lines), routermove.PageSize)]
 	}
 	return out
+}
+
+// placesOf lists where a subscription is online or logs in, and where its last session was.
+func (s *State) placesOf(sub *Subscription) (lines []routermove.Line) {
+	if last := s.lastSession(sub); last != nil && !last.Open {
+		lines = append(lines, sessionLine(last))
+	}
+	for _, sess := range sub.open() {
+		if !sess.ofFlows() {
+			lines = append(lines, sessionLine(sess))
+		}
+	}
+	for _, r := range s.pending.of(sub) {
+		lines = append(lines, loginLine(sub, r))
+	}
+	return lines
+}
+
+// linesAt lists the open sessions of a NAS, and also its logins and the sessions that have just ended: a line that
+// redials may not be in the centre's records yet.
+func (s *State) linesAt(nas string) (lines []routermove.Line) {
+	if n := s.nas[nas]; n != nil {
+		for sess := range n.open {
+			lines = append(lines, sessionLine(sess))
+		}
+	}
+	for _, closed := range s.closed {
+		if last := closed[len(closed)-1]; last.nas() == nas && !s.gone(last) {
+			lines = append(lines, sessionLine(last))
+		}
+	}
+	for _, r := range s.reservations {
+		if sub := s.subscriptions.get(r.Subscription); r.NAS == nas && sub != nil {
+			lines = append(lines, loginLine(sub, r))
+		}
+	}
+	return lines
+}
+
+func sessionLine(sess *Session) routermove.Line {
+	l := routermove.Line{Session: sess.Key.String(), NAS: sess.nas(), Account: sess.Account, Subscription: sess.Subscription}
+	if sess.Open {
+		l.Addresses = prefixesOf(sess)
+	}
+	return l
+}
+
+func loginLine(sub *Subscription, r *Reservation) routermove.Line {
+	return routermove.Line{Session: "login/" + r.Key, NAS: r.NAS, Account: sub.Account, Subscription: sub.ID}
 }

@@ -185,6 +185,23 @@ func TestAnAccountThatWaitsForTheCentreIsServedAtItsMovingRouter(t *testing.T) {
 	r.want("a login at another NAS", r.s.FindLogin("u", "other", "").Reason, command.ReasonMoving)
 }
 
+func TestALineThatRedialsIsListedAtItsRouter(t *testing.T) {
+	r := newRegion(t, 25*eur, perGigabyte())
+	listed := func(when string) {
+		for _, q := range []routermove.Question{{NAS: "nas"}, {Accounts: []string{"a"}}} {
+			if lines := r.s.RouterLines(q).Lines; len(lines) != 1 || lines[0].Account != "a" || lines[0].NAS != "nas" {
+				t.Errorf("%s, %+v gets %+v", when, q, lines)
+			}
+		}
+	}
+	r.login("s")
+	listed("after its login")
+	r.acct(command.Start, "s", r.now, 0, 0)
+	listed("after its Start")
+	r.acct(command.Stop, "s", r.now, 0, 0)
+	listed("after its Stop")
+}
+
 func TestAnUndatedRequestThatWaitedForItsAccountIsChargedOnce(t *testing.T) {
 	report := func(r *region, status command.Status, seconds int64, megabytes uint64) {
 		r.apply(&command.Accounting{NAS: "nas", SessionID: "s", Login: "u", Status: status, Event: r.now, Seconds: seconds,

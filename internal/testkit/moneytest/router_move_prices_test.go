@@ -62,10 +62,14 @@ func (w *routerWorld) wantPricedAsOne(lines []*movingLine) {
 	approver.approveAll()
 	w.site.advance(object{"by": "3days"}) // until no late report is expected
 	for _, p := range sessionPrices {
-		w.post("/v1/rerate", object{"offering": p.name, "version": 1, "corrected": 2, "undercharge": "waive",
-			"from": april(9, 0, 0).Format(time.RFC3339), "to": april(13, 0, 0).Format(time.RFC3339)}, nil)
+		var proposed struct{ Proposal struct{ ID string } }
+		w.post("/v1/rerate", object{"offering": p.name, "account": p.name, "version": 1, "corrected": 2, "undercharge": "waive",
+			"to": april(13, 0, 0).Format(time.RFC3339), "propose": true, "reason": "wrong prices"}, &proposed)
+		approver.approveAll()
+		var report struct{ Skipped map[string]int }
+		w.post("/v1/rerate", object{"run": proposed.Proposal.ID}, &report)
+		w.want("what the re-rating of "+p.name+" skips", report.Skipped, "map[]")
 	}
-	approver.approveAll()
 	w.site.must(approver.err)
 	wantCosts(1)
 }
