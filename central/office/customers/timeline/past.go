@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"meridian/central/base/store"
 	"meridian/central/database/db"
@@ -72,6 +73,23 @@ type pastService struct {
 func readPast(
 	ctx context.Context, tx store.Tx, env *feature.Env, ids []string, expected []journal.Entry,
 ) (map[string][]*Period, error) {
+	services, periods, err := readPeriods(ctx, tx, env, ids, expected)
+	if err != nil {
+		return nil, err
+	}
+	if err := readPastDocuments(ctx, tx, services, time.Time{}); err != nil {
+		return nil, err
+	}
+	for id, s := range services {
+		s.attachDocuments(periods[id])
+	}
+	return periods, nil
+}
+
+// readPeriods returns the services and their periods, without documents.
+func readPeriods(
+	ctx context.Context, tx store.Tx, env *feature.Env, ids []string, expected []journal.Entry,
+) (map[string]*pastService, map[string][]*Period, error) {
 	services, err := db.Rows[pastService](ctx, tx, "read the origins of services", `SELECT s.id, s.account, s.offering,
 			s.cut_over, s.since, s.paid_until, coalesce((SELECT max(a.customer)
 				FROM published.orders AS o JOIN published.accounts AS a ON a.id = o.account
@@ -81,7 +99,7 @@ func readPast(
 				WHERE d.subscription = s.id AND d.region = s.home), '[]')::JSONB AS discounts
 		FROM published.subscriptions AS s WHERE s.id = ANY($1::TEXT[])`, ids)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	byID := make(map[string]*pastService, len(services))
 	for i := range services {
@@ -89,7 +107,7 @@ func readPast(
 	}
 	entries, err := env.DB.Ledger(tx).ServiceOf(ctx, ids)
 	if err != nil {
-		return nil, fmt.Errorf("read the fees of services: %w", err)
+		return nil, nil, fmt.Errorf("read the fees of services: %w", err)
 	}
 	for i := range entries {
 		if s := byID[entries[i].Subscription]; s != nil {
@@ -101,21 +119,17 @@ func readPast(
 		s.charged, s.elsewhere = feed.PeriodsOf(append(s.entries, expected...))
 	}
 	if err := readFirstPlans(ctx, tx, byID); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	plans, err := readPastPlans(ctx, tx, services)
 	if err != nil {
-		return nil, err
-	}
-	if err := readPastDocuments(ctx, tx, byID); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	out := make(map[string][]*Period, len(services))
 	for id, s := range byID {
 		if out[id], err = s.periods(plans); err != nil {
-			return nil, fmt.Errorf("read the periods of service %s: %w", id, err)
+			return nil, nil, fmt.Errorf("read the periods of service %s: %w", id, err)
 		}
-		s.attachDocuments(out[id])
 	}
-	return out, nil
+	return byID, out, nil
 }

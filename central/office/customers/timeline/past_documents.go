@@ -35,7 +35,8 @@ type pastOutage struct {
 	Invoices       []string
 }
 
-func readPastDocuments(ctx context.Context, tx store.Tx, services map[string]*pastService) error {
+// readPastDocuments reads the services' outages, and their lines on the documents that were issued since an instant.
+func readPastDocuments(ctx context.Context, tx store.Tx, services map[string]*pastService, since time.Time) error {
 	var accounts, ids []string
 	for id, s := range services {
 		accounts, ids = append(accounts, s.Account), append(ids, id)
@@ -44,7 +45,7 @@ func readPastDocuments(ctx context.Context, tx store.Tx, services map[string]*pa
 	lines, err := db.Rows[pastLine](ctx, tx, "read the lines of fees", `SELECT subscription, invoice, number, n, offering,
 			component, unit, issue_date, period_from, period_to, exact, net, tax, net_price, corrects, corrects_line,
 			created_at
-		FROM published.fee_lines`+ofServices+` ORDER BY created_at, number, n`, accounts, ids)
+		FROM published.fee_lines`+ofServices+` AND issued_at >= $3 ORDER BY created_at, number, n`, accounts, ids, since)
 	if err != nil {
 		return err
 	}

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/base/observe"
 	"meridian/central/base/store"
 	"meridian/central/core/orders"
 	"meridian/central/database/db"
@@ -40,7 +39,7 @@ type origins struct {
 
 func readOrigins(ctx context.Context, tx store.Tx, env *feature.Env, customer string, subscriptions []string) (*origins, error) {
 	o := &origins{subscriptions: subscriptions, authors: map[string]string{}, causes: map[string]string{}}
-	history, err := events.Since(ctx, tx, []string{customer}, time.Time{}, observe.OrderPlaced, saleCreated, saleCancelled)
+	history, err := events.OfOrders(ctx, tx, customer)
 	if err != nil {
 		return nil, err
 	}

@@ -80,13 +80,19 @@ func read(ctx context.Context, tx store.Tx, env *feature.Env, in timelineRequest
 }
 
 func (t *ServiceTimeline) readPast(ctx context.Context, tx store.Tx, env *feature.Env, most int, who *origins) error {
-	past, err := timeline.Past(ctx, tx, env, who.subscriptions)
-	if err != nil {
-		return err
+	shown := func(periods []*timeline.Period) int {
+		if len(join(periods)) < len(periods) { // their invoice lines decide which of them are joined
+			return len(periods)
+		}
+		return most
 	}
 	var groups [][]*timeline.Period
 	for _, id := range who.subscriptions {
-		groups = append(groups, join(past[id])...)
+		past, err := timeline.Recent(ctx, tx, env, id, shown)
+		if err != nil {
+			return err
+		}
+		groups = append(groups, join(past)...)
 	}
 	t.Earlier = max(len(groups)-most, 0)
 	for _, group := range groups[t.Earlier:] {
