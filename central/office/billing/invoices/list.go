@@ -36,7 +36,7 @@ func (f *invoiceFilter) conditions(user access.Principal, today time.Time) (*db.
 	if c.Filter(`i.id = ?`, f.id); f.id == "" {
 		c.And(`i.` + DocumentSQL)
 	}
-	c.Filter(`i.corrects = ?`, f.corrects)
+	c.Filter(`i.corrects = ? AND i.corrects <> ''`, f.corrects)
 	c.Filter(`i.id IN (SELECT invoice FROM invoice_shares WHERE account = ?)`, f.Account)
 	c.Filter(`i.customer = ?`, f.buyer)
 	if c.Filter(`i.kind = ?`, f.Kind); f.Kind != "" && Kind(f.Kind) != KindInvoice {

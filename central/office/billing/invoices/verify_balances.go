@@ -18,14 +18,17 @@ import (
 const expectedBalances = `SELECT account, sum(amount)::INT8 AS amount FROM (
 	SELECT account, amount FROM (` + fundRows + `) AS f
 	UNION ALL SELECT account, -greatest(total, 0) - carry FROM invoice_shares WHERE account = ANY($1::TEXT[]) AND issued_at IS NOT NULL AND kind <> 'pro_forma'
-	UNION ALL SELECT c.account, -c.amount FROM daily_charges AS c
-		WHERE c.account = ANY($1::TEXT[]) AND c.invoice = '' AND c.currency = (SELECT a.currency FROM accounts AS a WHERE a.id = c.account)
-	UNION ALL SELECT account, amount FROM centre_movements WHERE account = ANY($1::TEXT[])
-		AND kind IN ('manual_charge', 'exit_fee', 'manual_credit')
-	UNION ALL SELECT account, amount FROM adjustments WHERE account = ANY($1::TEXT[]) AND invoice <> ''
+	` + unbilledRows + `
 	UNION ALL SELECT account, -amount FROM invoice_allocations WHERE account = ANY($1::TEXT[])
 	UNION ALL SELECT account, greatest(total, 0) - open FROM invoice_shares WHERE account = ANY($1::TEXT[]) AND issued_at IS NOT NULL AND kind <> 'pro_forma'
 	) AS u GROUP BY account ORDER BY account`
+
+// unbilledRows has the charges and credits of the accounts $1 that are on no document.
+const unbilledRows = `UNION ALL SELECT c.account, -c.amount FROM daily_charges AS c
+		WHERE c.account = ANY($1::TEXT[]) AND c.invoice = '' AND c.currency = (SELECT a.currency FROM accounts AS a WHERE a.id = c.account)
+	UNION ALL SELECT account, amount FROM centre_movements WHERE account = ANY($1::TEXT[])
+		AND kind IN ('manual_charge', 'exit_fee', 'manual_credit')
+	UNION ALL SELECT account, amount FROM adjustments WHERE account = ANY($1::TEXT[]) AND invoice <> ''`
 
 // balanceCheck compares the identity with the general ledger, for each account that has a document.
 func balanceCheck(database *cockroach.DB) func(context.Context, store.Tx, *verify.Finding) error {
@@ -61,7 +64,8 @@ func balanceCheck(database *cockroach.DB) func(context.Context, store.Tx, *verif
 	}
 }
 
-const invoicedAccounts = `SELECT DISTINCT account FROM invoice_shares WHERE account > $1 ORDER BY account LIMIT $2`
+const invoicedAccounts = `SELECT id FROM accounts AS a
+	WHERE id > $1 AND EXISTS (SELECT 1 FROM invoice_shares WHERE account = a.id OFFSET 0) ORDER BY id LIMIT $2`
 
 // compareBalance fails the check on a difference, unless the general ledger has entries that the projection lacks.
 func compareBalance(ctx context.Context, tx store.Tx, f *verify.Finding, account string, expected, actual money.Amount) (skipped bool, err error) {

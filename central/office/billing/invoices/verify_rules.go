@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"meridian/central/base/store"
 	"meridian/central/core/buckets"
@@ -28,18 +29,23 @@ type Excess struct {
 
 const allAccounts = `SELECT id FROM accounts WHERE id > $1 ORDER BY id LIMIT $2`
 
-// Excesses checks one batch of accounts after a given one, as I6 and I8 do. It returns the batch's last account, which is
-// empty at the end.
-func Excesses(ctx context.Context, tx store.Tx, after string) (found []Excess, last string, _ error) {
-	accounts, err := db.Values[string](ctx, tx, "list accounts", allAccounts, after, verifyBatch)
-	if err != nil || len(accounts) == 0 {
-		return nil, "", err
-	}
-	if found, err = overReduced(ctx, tx, accounts); err != nil {
-		return nil, "", err
+// Excesses checks some accounts, as I6 and I8 do.
+func Excesses(ctx context.Context, tx store.Tx, accounts []string) ([]Excess, error) {
+	found, err := overReduced(ctx, tx, accounts)
+	if err != nil {
+		return nil, err
 	}
 	paid, err := overPaid(ctx, tx, accounts)
-	return append(found, paid...), accounts[len(accounts)-1], err
+	return append(found, paid...), err
+}
+
+// ChangedAccounts lists the accounts that have had a document, a write-off or a payout since an instant. Besides a
+// region's refund, only these can cause an Excess.
+func ChangedAccounts(ctx context.Context, tx store.Tx, since time.Time) ([]string, error) {
+	return db.Values[string](ctx, tx, "list accounts with new documents", `SELECT a.id FROM accounts AS a
+		WHERE EXISTS (SELECT 1 FROM invoice_shares WHERE account = a.id AND issued_at >= $1 OFFSET 0)
+			OR EXISTS (SELECT 1 FROM centre_movements WHERE account = a.id AND at_us >= $2 OFFSET 0)`,
+		since, since.UnixMicro())
 }
 
 // overReduced finds the invoices of which more was given back than they charged.

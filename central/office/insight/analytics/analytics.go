@@ -87,6 +87,13 @@ func (p period) has(day string) bool {
 	return day >= p.From.Format(time.DateOnly) && day < p.To.Format(time.DateOnly)
 }
 
+func (p period) days() (days []time.Time) {
+	for day := p.From; day.Before(p.To); day = day.AddDate(0, 0, 1) {
+		days = append(days, day)
+	}
+	return days
+}
+
 type warehouseExportRequest struct {
 	From string `doc:"The first day to write even if it is unchanged." json:"from,omitempty"`
 	To   string `doc:"The day after the last. Give both days, or none." json:"to,omitempty"`

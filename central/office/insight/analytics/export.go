@@ -15,6 +15,7 @@ import (
 	"meridian/central/base/store"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/jobs"
+	"meridian/central/office/kit/settings"
 	"meridian/central/office/platform/projection"
 )
 
@@ -122,7 +123,7 @@ func (e *exporter) exportTable(ctx context.Context, tx store.Tx, t table, stagin
 		if err := out.open(staging); err != nil { // a view without rows has a file too
 			return err
 		}
-		if err := e.copyRows(ctx, tx, out, `'', ''`, ``); err != nil {
+		if err := e.copyRows(ctx, tx, out, `'', ''`, `analytics.`+t.name); err != nil {
 			return err
 		}
 		return out.replaceFile()
@@ -137,7 +138,7 @@ func (e *exporter) exportTable(ctx context.Context, tx store.Tx, t table, stagin
 	if t.layout != snapshot {
 		return e.exportChanged(ctx, tx, out)
 	}
-	if err := e.copyRows(ctx, tx, out, `$1::TEXT, region`, ` ORDER BY region`, e.day); err != nil {
+	if err := e.copyRows(ctx, tx, out, `$1::TEXT, region`, `analytics.`+t.name+` ORDER BY region`, e.day); err != nil {
 		return err
 	}
 	return out.replaceDay(e.day, "")
@@ -153,9 +154,9 @@ func (e *exporter) exportChanged(ctx context.Context, tx store.Tx, out *partitio
 	if out.layout == byMonth {
 		atOnce = 1
 	}
-	rest := ` WHERE ` + key + ` = ANY($1::DATE[]) ORDER BY ` + key + `, coalesce(region, '')`
+	rows := out.ofDays() + ` ORDER BY ` + key + `, coalesce(region, '')`
 	for days := range slices.Chunk(slices.Sorted(maps.Keys(stale)), atOnce) {
-		if err := e.copyRows(ctx, tx, out, key+`::TEXT, coalesce(region, '')`, rest, days); err != nil {
+		if err := e.copyRows(ctx, tx, out, key+`::TEXT, coalesce(region, '')`, rows, days); err != nil {
 			return err
 		}
 		for _, day := range days {
@@ -169,10 +170,6 @@ func (e *exporter) exportChanged(ctx context.Context, tx store.Tx, out *partitio
 
 // staleDays returns the days to write, with their checksums. A day that has lost all its rows has an empty one.
 func (e *exporter) staleDays(ctx context.Context, tx store.Tx, out *partitions) (map[string]string, error) {
-	stale, err := out.checksums(ctx, tx)
-	if err != nil {
-		return nil, err
-	}
 	written, err := out.written()
 	if err != nil {
 		return nil, err
@@ -183,25 +180,40 @@ func (e *exporter) staleDays(ctx context.Context, tx store.Tx, out *partitions) 
 			return nil, err
 		}
 	}
-	for day, checksum := range written {
-		present, hasRows := stale[day]
-		switch {
-		case day <= keptSince.Format(time.DateOnly): // the files may be the only copy
-			delete(stale, day)
-		case !hasRows:
-			stale[day] = ""
-		case present == checksum && !e.forced.has(day):
-			delete(stale, day)
+	differing := func(sums map[string]string) map[string]string {
+		stale := maps.Clone(sums)
+		for day, checksum := range written {
+			present, hasRows := stale[day]
+			switch {
+			case day <= keptSince.Format(time.DateOnly): // the files may be the only copy
+				delete(stale, day)
+			case !hasRows:
+				stale[day] = ""
+			case present == checksum && !e.forced.has(day):
+				delete(stale, day)
+			}
 		}
+		return stale
 	}
-	return stale, nil
+	sums, err := e.readChecksums(ctx, tx, out.table, func(known map[string]string) []string {
+		return slices.AppendSeq(out.layout.folders(e.forced.days()), maps.Keys(differing(known)))
+	})
+	if err != nil {
+		return nil, err
+	}
+	if out.changes != nil {
+		err = e.DB.Do(ctx, "analytics.checksums", func(ctx context.Context, tx store.Tx) error {
+			return settings.Save(ctx, tx, out.checksumsRow(), sums)
+		})
+	}
+	return differing(sums.Sums), err
 }
 
-// copyRows stages the rows that rest selects. folder is the SQL of their day and region.
-func (e *exporter) copyRows(ctx context.Context, tx store.Tx, out *partitions, folder, rest string, args ...any) error {
+// copyRows stages some rows, in order. folder is the SQL of their day and region.
+func (e *exporter) copyRows(ctx context.Context, tx store.Tx, out *partitions, folder, rows string, args ...any) error {
 	err := db.Each(ctx, tx, "export "+out.name, func(row []*string) error {
 		e.rows.Add(1)
 		return out.write(*row[0], *row[1], row[2:])
-	}, `SELECT ARRAY[`+folder+`, `+out.cells()+`] FROM analytics.`+out.name+rest, args...)
+	}, `SELECT ARRAY[`+folder+`, `+out.cells()+`] FROM `+rows, args...)
 	return errors.Join(err, out.close())
 }

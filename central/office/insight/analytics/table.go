@@ -3,7 +3,6 @@ package analytics
 import (
 	"context"
 	"fmt"
-	"hash/crc32"
 	"slices"
 	"strings"
 
@@ -57,22 +56,4 @@ func (t table) cells() string {
 			return name + `::TEXT`
 		}
 	}), ", ")
-}
-
-// checksums returns a checksum of each day's or month's columns and rows, in any order. It reads the whole view, and so
-// finds every kind of change: a late entry, a payment of an old invoice, a move, a merge or a restore.
-func (t table) checksums(ctx context.Context, tx store.Tx) (map[string]string, error) {
-	key := t.layout.key()
-	hash := `('x' || substr(md5(ARRAY[region, ` + t.cells() + `]::TEXT), 1, 15))::BIT(60)::INT8`
-	days, err := db.Rows[struct{ Folder, Sum string }](ctx, tx, "compare "+t.name,
-		`SELECT `+key+`::TEXT AS folder, sum(`+hash+`)::TEXT AS sum FROM analytics.`+t.name+` GROUP BY `+key)
-	if err != nil {
-		return nil, err
-	}
-	columns := crc32.ChecksumIEEE(fmt.Append(nil, t.stored))
-	sums := map[string]string{}
-	for _, d := range days {
-		sums[d.Folder] = fmt.Sprintf("%08x-%s\n", columns, d.Sum)
-	}
-	return sums, nil
 }

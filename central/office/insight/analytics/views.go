@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
+
+	"meridian/central/database/db"
 )
 
 // layout says how the export divides a view into folders.
@@ -24,15 +27,26 @@ func (l layout) key() string {
 	return "day"
 }
 
+// folders returns the date of the folder that has each day.
+func (l layout) folders(days []time.Time) []string {
+	return db.Column(days, func(day time.Time) string {
+		if l == byMonth {
+			day = day.AddDate(0, 0, 1-day.Day())
+		}
+		return day.Format(time.DateOnly)
+	})
+}
+
 // view describes a view of the schema, whose SQL is a migration. The descriptions become comments in the database, from
 // which `make docs` writes docs/reference/views.md.
 type view struct {
 	name, about string
 	columns     comments // those that commonColumns lacks, or that mean something else here
 	layout      layout
-	blank       string // the released text columns whose NULL is an empty text in the files
-	erasable    bool   // an erasure has its file written again; it needs the layout single
-	expires     bool   // its rows are deleted after the retention of sessions
+	blank       string   // the released text columns whose NULL is an empty text in the files
+	erasable    bool     // an erasure has its file written again; it needs the layout single
+	expires     bool     // its rows are deleted after the retention of sessions
+	changes     *changes // nil if each export compares all its days
 }
 
 type comments map[string]string
@@ -91,7 +105,7 @@ func commonColumns() comments {
 
 func monthViews() []view {
 	return []view{
-		{name: "service_months", layout: byMonth,
+		{name: "service_months", layout: byMonth, changes: monthChanges(),
 			about: "One row for each service and month, with imported history. An account's own charges have a row " +
 				"without a service, and hotspot cards have rows without a customer.",
 			columns: comments{
@@ -109,7 +123,7 @@ func monthViews() []view {
 				"left_on":            "The day on which the service left, if it did in this month.",
 				"leaving_reason":     "Why it left, if that is known.",
 			}},
-		{name: "plan_months", layout: byMonth,
+		{name: "plan_months", layout: byMonth, changes: monthChanges(),
 			about: "The rows of service_months, split by plan. A service that changed its plan has a row for each."},
 	}
 }
@@ -174,7 +188,7 @@ func baseViews() []view {
 
 func moneyViews() []view {
 	return []view{
-		{name: "charges", blank: "customer subscription offering component invoice",
+		{name: "charges", changes: chargeChanges(), blank: "customer subscription offering component invoice",
 			about: "One row for each day, service and price component, and for each manual charge or credit. " +
 				"Credit and debit notes are not here. For revenue, use service_months.",
 			columns: comments{
@@ -187,7 +201,7 @@ func moneyViews() []view {
 				"discount": "The discount that was deducted from the amount.",
 				"invoice":  "The invoice's id. NULL until it is billed.",
 			}},
-		{name: "invoices", blank: "invoice entity",
+		{name: "invoices", changes: invoiceChanges(), blank: "invoice entity",
 			about: "One row for each issued invoice or note, and for each other open item. Other items were never " +
 				"invoiced, so their net and total are 0. Their amount is in claimed.",
 			columns: comments{
@@ -209,7 +223,7 @@ func moneyViews() []view {
 				"settled_on": "The day on which the last of it was paid, credited or written off, and not before its date. " +
 					"NULL while it is open, and on credit notes and imported documents.",
 			}},
-		{name: "payments", blank: "payment channel",
+		{name: "payments", changes: paymentChanges(), blank: "payment channel",
 			about: "One row for each payment or reversal. Opening balances, transfers and payouts are left out.",
 			columns: comments{
 				"payment":    "The payment's id, also on its reversal. NULL if it was imported.",
@@ -238,7 +252,8 @@ func moneyViews() []view {
 
 func networkViews() []view {
 	return []view{
-		{name: "sessions", expires: true, blank: "subscription account customer service end_cause",
+		{name: "sessions", changes: sessionChanges(), expires: true,
+			blank: "subscription account customer service end_cause",
 			about: "One row for each network session. For the volume of a day or month, use traffic.",
 			columns: comments{
 				"day":        "The day of its start in UTC.",
@@ -250,7 +265,8 @@ func networkViews() []view {
 				"seconds":    "Its length.",
 				"end_cause":  "Acct-Terminate-Cause, such as lost_carrier. NULL without a recorded end.",
 			}},
-		{name: "traffic", about: "One row for each service and day with usage. Imported usage is in sessions.",
+		{name: "traffic", changes: trafficChanges(),
+			about:   "One row for each service and day with usage. Imported usage is in sessions.",
 			columns: comments{"day": "The day of the usage, in the plan's time zone.", "seconds": "The time online."}},
 		{name: "lost_time",
 			about: "One row for each time that a service was down in a resolved outage. Time in two outages counts once.",

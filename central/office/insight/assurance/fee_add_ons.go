@@ -143,12 +143,12 @@ func (c *feeCheck) withoutPlan(h *history, f *verify.Fee, since *int64) func(end
 		case end > f.Until || now == served || f.PausedAt(late):
 		case now == ended: // the day on which the plan ends is used, and a fee that is not refundable stays
 			free, over = orphan || refunds && state(start) == ended, true
-		case over || late > c.now || c.stateAt(h, late) == ended:
+		case over || !c.passed(late) || c.stateAt(h, late) == ended:
 		case now == stopped:
 			free = !f.Offering.WholePeriods
 		case f.Offering.IntoDebt == tariff.DebtAlways, f.Offering.WholePeriods:
 		default: // a renewal that is only on its way to the centre looks unpaid too
-			free = state(f.At) == unpaid && end <= c.now
+			free = state(f.At) == unpaid && c.passed(end)
 		}
 		if free && *since == 0 {
 			*since = start

@@ -146,7 +146,11 @@ func (all versions) periodDays(f *verify.Fee) int64 {
 // oldAllowances finds the usage that was charged although its period included it, at the period's mean price.
 func (c *feeCheck) oldAllowances(h *history) {
 	for _, f := range h.review.Fees {
-		if len(h.usage) == 0 || !h.lacksAllowance(f) {
+		if !h.lacksAllowance(f) {
+			continue
+		}
+		c.waits = c.waits || f.Until+secondsPerDay > c.now // more usage may come
+		if len(h.usage) == 0 {
 			continue
 		}
 		covered, priced, price := h.usedIn(f)

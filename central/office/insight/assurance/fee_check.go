@@ -51,6 +51,13 @@ type feeCheck struct {
 	listed   money.Amount // of the account's refunds, what the rule RefundedTooMuch reports
 
 	found []finding
+	waits bool // a later run can find more in the same entries
+}
+
+// passed reports whether an instant has come.
+func (c *feeCheck) passed(at int64) bool {
+	c.waits = c.waits || at > c.now
+	return at <= c.now
 }
 
 // findings has one finding for each subscription, cause and direction. An undercharge is negative.

@@ -133,7 +133,7 @@ func (c *feeCheck) beyondTerms(h *history, r verify.Reduction) money.Amount {
 		}
 		return r.Amount - allowed
 	}
-	if !h.Terminated && c.now < f.To+int64(month.Seconds()) {
+	if !h.Terminated && !c.passed(f.To+int64(month.Seconds())) {
 		return 0
 	}
 	loss := r.Amount

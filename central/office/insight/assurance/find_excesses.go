@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/base/store"
 	"meridian/central/office/billing/invoices"
 	"meridian/internal/pure/money"
 )
@@ -37,26 +36,10 @@ func (s *scan) tooMuch(ctx context.Context, payouts bool) ([]finding, error) {
 	return found, err
 }
 
-// readExcesses checks all accounts, once in a run.
-func (s *scan) readExcesses(ctx context.Context) error {
-	if s.excesses != nil {
-		return nil
+// readExcesses checks the accounts of the scope, once in a run.
+func (s *scan) readExcesses(ctx context.Context) (err error) {
+	if s.excesses == nil {
+		s.excesses, err = readBatches(ctx, s, changedAccounts, invoices.Excesses)
 	}
-	type batch struct {
-		found []invoices.Excess
-		last  string
-	}
-	all := []invoices.Excess{}
-	for after, first := "", true; first || after != ""; first = false {
-		b, err := store.Read(ctx, s.Reports, "assurance.excesses", func(ctx context.Context, tx store.Tx) (b batch, err error) {
-			b.found, b.last, err = invoices.Excesses(ctx, tx, after)
-			return b, err
-		})
-		if err != nil {
-			return err
-		}
-		all, after = append(all, b.found...), b.last
-	}
-	s.excesses = all
-	return nil
+	return err
 }

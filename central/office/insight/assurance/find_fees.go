@@ -50,33 +50,48 @@ func (s *scan) readWrongFees(ctx context.Context) error {
 	for _, e := range s.excesses {
 		listed[e.Account] += e.Stray
 	}
-	accounts, err := query[struct{ Account string }](ctx, s, `SELECT account FROM published.subscriptions WHERE offering = ANY($1::TEXT[])
-		UNION SELECT s.account FROM published.subscriptions AS s WHERE s.offering = ANY($2::TEXT[]) AND `+paysUsage+`
-		UNION SELECT account FROM published.orders WHERE action = 'change_offering' AND status = 'executed' ORDER BY account`,
-		s.versions.atRisk(), s.versions.including())
-	if err != nil {
-		return err
-	}
 	all := []finding{}
+	err := s.eachBatch(ctx, changedAccounts, func(accounts []string) error {
+		found, err := s.checkFees(ctx, accounts, listed)
+		all = append(all, found...)
+		return err
+	})
+	if err == nil {
+		s.fees = all
+	}
+	return err
+}
+
+func (s *scan) checkFees(ctx context.Context, among []string, listed map[string]money.Amount) (all []finding, _ error) {
+	accounts, err := query[struct{ Account string }](ctx, s, `SELECT s.account FROM published.subscriptions AS s
+			WHERE s.account = ANY($3::TEXT[]) AND (s.offering = ANY($1::TEXT[]) OR s.offering = ANY($2::TEXT[]) AND `+paysUsage+`)
+		UNION SELECT account FROM published.orders
+			WHERE account = ANY($3::TEXT[]) AND action = 'change_offering' AND status = 'executed' ORDER BY account`,
+		s.versions.atRisk(), s.versions.including(), among)
+	if err != nil {
+		return nil, err
+	}
 	for batch := range slices.Chunk(db.Column(accounts,
 		func(a struct{ Account string }) string { return a.Account }), feeBatch) {
 		byAccount, err := s.readHistories(ctx, batch)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		for _, account := range batch {
 			for _, h := range byAccount[account] {
 				if err := s.readUsage(ctx, h); err != nil {
-					return err
+					return nil, err
 				}
 			}
 			c := feeCheck{versions: s.versions, services: byAccount[account], now: s.now.Unix(), listed: listed[account]}
 			all = append(all, c.findings()...)
+			if c.waits {
+				s.progress.Waiting = append(s.progress.Waiting, account)
+			}
 			delete(byAccount, account) // with its usage records
 		}
 	}
-	s.fees = all
-	return nil
+	return all, nil
 }
 
 // history is what happened to a subscription.

@@ -17,7 +17,7 @@ func (s *scan) onlineNotBilled(ctx context.Context) ([]finding, error) {
 			WHERE d.subscription = l.id AND d.day > $1 AND d.bytes_in + d.bytes_out > 0
 			AND d.day::TIMESTAMPTZ - $2::INTERVAL > greatest(u.paid_until, u.unpaid_since,
 				to_timestamp(l.created_at::FLOAT8 * 0.000001), (SELECT max(c.period_end) FROM daily_charges AS c
-				WHERE c.account = l.account AND c.subscription = l.id AND c.kind = 'fee'))) AS t
+				WHERE c.subscription = l.id AND c.kind = 'fee'))) AS t
 		WHERE l.prepaid AND NOT (l.switched AND coalesce(u.unpaid, false))
 		AND (u.paid_until IS NULL OR u.paid_until < $3) AND t.count > 0`, s.ago(month), grace, s.ago(grace))
 }
@@ -28,7 +28,7 @@ func (s *scan) billedNeverOnline(ctx context.Context) ([]finding, error) {
 		WHERE d.subscription = l.id) AS since FROM lines AS l
 		WHERE l.service = 'internet' AND NOT l.add_on AND NOT l.terminated AND l.created_at < $1
 			AND NOT EXISTS (SELECT 1 FROM daily_traffic AS d WHERE d.subscription = l.id AND d.day >= $2)
-			AND EXISTS (SELECT 1 FROM daily_charges AS c WHERE c.account = l.account AND c.subscription = l.id
+			AND EXISTS (SELECT 1 FROM daily_charges AS c WHERE c.subscription = l.id
 			AND c.kind = 'fee' AND c.amount > 0 AND c.period_end > $3)`,
 		from.UnixMicro(), from, s.ago(month))
 }
@@ -68,7 +68,7 @@ func (s *scan) endlessFreePeriod(ctx context.Context) ([]finding, error) {
 	from := s.ago(check.EndlessAfter)
 	return s.ofLines(ctx, nil, `SELECT `+lineColumns+` FROM lines AS l JOIN published.subscription_status AS u ON u.subscription = l.id
 		WHERE l.prepaid AND NOT l.terminated AND (u.paid_until > $1 OR u.paid_until > $2 AND l.created_at < $3)
-			AND NOT EXISTS (SELECT 1 FROM daily_charges AS c WHERE c.account = l.account AND c.subscription = l.id
+			AND NOT EXISTS (SELECT 1 FROM daily_charges AS c WHERE c.subscription = l.id
 			AND c.kind = 'fee' AND c.amount > 0 AND c.period_end > $4)`,
 		s.now.Add(check.EndlessAfter+month), s.now, from.UnixMicro(), from)
 }

@@ -21,7 +21,7 @@ const (
 // beyondSpeeds finds the sessions that were charged for more bytes than their line can carry.
 func (s *scan) beyondSpeeds(ctx context.Context) ([]finding, error) {
 	const suspect = `n.bytes_in + n.bytes_out > $2::INT8 AND ` + chargedDay + `
-		AND c.amount > 0 AND 2 * c.quantity > $2::INT8)`
+		AND c.amount > 0 AND 2 * c.quantity > $2::INT8 OFFSET 0)`
 	return s.overchargedSessions(ctx, suspect, leastBeyond, func(e *journal.Entry) int64 {
 		o := s.versions.numbered(e.Usage.Offering, e.Usage.OfferingVersion)
 		return bytesBeyond(e.Usage, lineSpeed(o, e.Usage.Service)) - falselyWrapped(e)

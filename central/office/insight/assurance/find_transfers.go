@@ -56,7 +56,9 @@ func (s *scan) misdirectedTransfers(ctx context.Context) ([]finding, error) {
 }
 
 func (s *scan) doubledTransfers(ctx context.Context) ([]finding, error) {
-	all, err := readPages(ctx, s, intake.FindDoubled)
+	all, err := readBatches(ctx, s, payers, func(ctx context.Context, tx store.Tx, ids []string) ([]intake.Doubled, error) {
+		return intake.FindDoubled(ctx, tx, s.Env, ids)
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -17,7 +17,7 @@ const counterWrap = 1 << 32
 // whole number of wraps, or have a day with a price for half a wrap.
 func (s *scan) falseWraps(ctx context.Context) ([]finding, error) {
 	const suspect = `greatest(n.bytes_in, n.bytes_out) >= $2::INT8 AND ` + chargedDay + `
-		AND (c.amount > 0 AND 2 * c.quantity >= $2::INT8 OR greatest(n.bytes_in, n.bytes_out) % $2::INT8 = 0))`
+		AND (c.amount > 0 AND 2 * c.quantity >= $2::INT8 OR greatest(n.bytes_in, n.bytes_out) % $2::INT8 = 0) OFFSET 0)`
 	return s.overchargedSessions(ctx, suspect, counterWrap, falselyWrapped)
 }
 
@@ -26,18 +26,40 @@ const chargedDay = `EXISTS (SELECT 1 FROM daily_charges AS c
 	WHERE c.account = n.account AND c.subscription = n.subscription AND c.kind = 'usage' AND c.unit = 'bytes'
 		AND c.day BETWEEN (n.started_at - INTERVAL '24 hours')::DATE AND (n.last_seen + INTERVAL '24 hours')::DATE`
 
+type suspectSession struct {
+	Subscription, Account, Customer, Region, NAS, SessionID string
+	Currency                                                money.Currency
+	StartedAt                                               time.Time
+}
+
+// suspectSessions returns the sessions of the scope that meet a condition.
+func (s *scan) suspectSessions(ctx context.Context, suspect string, size int64) (all []suspectSession, _ error) {
+	from, batches := `network_sessions`, [][]any{nil}
+	if s.scope != nil {
+		batches = s.scope.sessionBatches()
+		from = `unnest($3::TEXT[], $4::TIMESTAMPTZ[]) AS t (id, since),
+			LATERAL (SELECT subscription, account, region, nas, session_id, started_at, last_seen, bytes_in, bytes_out
+				FROM network_sessions WHERE subscription = t.id AND started_at >= t.since OFFSET 0)`
+	}
+	for _, batch := range batches {
+		found, err := query[suspectSession](ctx, s, `SELECT n.subscription, n.account, n.region, n.nas, n.session_id,
+				n.started_at, a.customer, a.currency
+			FROM `+from+` AS n JOIN published.accounts AS a ON a.id = n.account
+			WHERE n.session_id NOT LIKE $1 AND `+suspect, append([]any{journal.FlowsPrefix + "%", size}, batch...)...)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, found...)
+	}
+	return all, nil
+}
+
 // overchargedSessions prices the bytes that are too many in the records of some sessions. suspect is the condition on
 // such a session n, in which $2 is size.
 func (s *scan) overchargedSessions(
 	ctx context.Context, suspect string, size int64, tooMany func(*journal.Entry) int64,
 ) (found []finding, _ error) {
-	sessions, err := query[struct {
-		Subscription, Account, Customer, Region, NAS, SessionID string
-		Currency                                                money.Currency
-		StartedAt                                               time.Time
-	}](ctx, s, `SELECT n.subscription, n.account, n.region, n.nas, n.session_id, n.started_at, a.customer, a.currency
-		FROM network_sessions AS n JOIN published.accounts AS a ON a.id = n.account
-		WHERE n.session_id NOT LIKE $1 AND `+suspect, journal.FlowsPrefix+"%", size)
+	sessions, err := s.suspectSessions(ctx, suspect, size)
 	if err != nil {
 		return nil, err
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"meridian/central/database/db"
 	"meridian/internal/pure/contract"
@@ -15,8 +16,10 @@ import (
 // plan is an offering's newest version. Subscribers may be on an older one, so the limits are the most generous of all.
 type plan struct {
 	tariff.Offering
-	fee      money.Amount // for a month
-	prepaid  bool         // a fee is due in advance
+	fee      money.Amount  // for a month
+	prepaid  bool          // a fee is due in advance
+	fees     int64         // how many recurring fees it has
+	lag      time.Duration // after a period's end, no further fee is due for at least so long
 	sessions int64
 	down     int64 // bits a second; MaxInt64 for no limit
 }
@@ -29,11 +32,12 @@ func (s *scan) readPlans(ctx context.Context) error {
 		}
 		for i := range page {
 			if page[i].Offering.ID != p.ID {
-				p = &plan{prepaid: true}
+				p = &plan{prepaid: true, lag: 12 * month}
 				s.plans = append(s.plans, p)
 			}
 			p.add(&page[i].Offering)
 			s.versions.add(&page[i])
+			s.progress.Versions++
 		}
 	}
 }
@@ -42,7 +46,13 @@ func (p *plan) add(o *tariff.Offering) {
 	p.Offering, p.fee = *o, 0
 	for _, r := range o.Recurring {
 		p.fee += rounded(contract.MonthlyPrice(&r), o.Currency)
+		if r.Due == tariff.Arrears {
+			p.lag = min(p.lag, time.Duration(r.Every.NominalDays())*day*9/10) // months differ
+		} else {
+			p.lag = 0
+		}
 	}
+	p.fees = max(p.fees, int64(len(o.Recurring)))
 	p.prepaid = p.prepaid && slices.ContainsFunc(o.Recurring, func(r tariff.Recurring) bool { return r.Price > 0 && r.Due != tariff.Arrears })
 	for _, profile := range append([]tariff.NamedProfile{{Profile: o.Profile}}, o.Profiles...) {
 		p.sessions, p.down = max(p.sessions, int64(profile.SessionLimit)), max(p.down, profile.DownBps)

@@ -43,6 +43,9 @@ type scan struct {
 	now   time.Time
 	plans []*plan
 
+	progress progress
+	scope    *scope // nil for everything
+
 	versions versions
 	excesses []invoices.Excess // nil until a rule has read them
 	fees     []finding         // likewise; an undercharge is negative
@@ -63,6 +66,10 @@ func (s *service) run(ctx context.Context, r *jobs.Run) error {
 	if err := sc.readPlans(ctx); err != nil {
 		return err
 	}
+	if err := long.Do(ctx, r, sc.readScope); err != nil {
+		return err
+	}
+	fromStart := r.Done == 0 // otherwise some rules have not seen what has changed since the first attempt
 	for i := r.Done; i < int64(len(all)); i++ {
 		var found []finding
 		var problem string
@@ -74,7 +81,11 @@ func (s *service) run(ctx context.Context, r *jobs.Run) error {
 		}
 		if err := r.Commit(ctx, func(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) error {
 			p.Done, p.Total = i+1, int64(len(all))
-			return sc.record(ctx, tx, all[i].name, found, problem)
+			err := sc.record(ctx, tx, all[i].name, found, problem)
+			if err == nil && fromStart && p.Done == p.Total {
+				err = sc.saveProgress(ctx, tx)
+			}
+			return err
 		}); err != nil {
 			return err
 		}

@@ -225,7 +225,7 @@ func (s *Service) compareMonths(
 	if err := s.addDeferrals(ctx, tx, p, known); err != nil {
 		return nil, err
 	}
-	sql, args := known.bind(`SELECT account, sum(sign) > 0 AS fresh, '` + serviceMonthsTable().name + `' AS target,
+	sql, args := known.bind(`SELECT account, month, sum(sign) > 0 AS fresh, '` + serviceMonthsTable().name + `' AS target,
 			to_jsonb(` + textArray(each(namesIn(monthColumns), `%s::TEXT`)) + `)::TEXT AS cells
 		FROM (SELECT ` + monthColumns + `, 1 AS sign FROM (` + p.selectMonths() + `) AS r
 			UNION ALL SELECT ` + monthColumns + `, -1 FROM rollup_months WHERE ` + inScope + ` AND month >= @since) AS u

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"meridian/central/base/store"
 	"meridian/central/database/db"
@@ -17,6 +18,7 @@ const partRows = 2000
 // differingRow is a monthly row to insert, or else to delete. Its cells are JSON.
 type differingRow struct {
 	Account, Cells string
+	Month          time.Time // zero unless the row is of rollup_months
 	Fresh          bool
 	Target         string // the table
 }
@@ -142,7 +144,8 @@ func (b *monthsBatch) exchangeIn(ctx context.Context, tx store.Tx, t monthsTable
 			return err
 		}
 	}
-	return nil
+	months := db.Column(part.rows, func(r differingRow) time.Time { return r.Month })
+	return rollup.NoteWritten(ctx, tx, b.state.Name, slices.DeleteFunc(months, time.Time.IsZero))
 }
 
 // selectCells reads the first columns of the JSON rows in a parameter.

@@ -39,21 +39,26 @@ func query(t *testing.T, conn *pgx.Conn, sql string) (out string) {
 	return out
 }
 
+// usageAt returns an hour's session that cost 2.50.
+func usageAt(account, service string, start time.Time) (record, charge journal.Entry) {
+	end := start.Add(time.Hour)
+	record = journal.Entry{Kind: journal.KindUsage, At: end.UnixMicro(), Account: account, Subscription: service, Cut: 1,
+		Session: journal.SessionKey{NAS: "bng-1", ID: "s1", Start: start.Unix()}}
+	charge = record
+	charge.Kind, charge.Bucket, charge.Unit, charge.Amount, charge.Ref = journal.KindCharge, account+"/cash", "EUR", 2_500_000, "metered@1/usage"
+	record.Usage = &journal.UsageRecord{Number: 1, From: start.Unix(), To: end.Unix(), Seconds: 3600,
+		CumulativeSeconds: 3600, OutOctets: 2.5e9, CumulativeOut: 2.5e9,
+		Service: "internet", FramedIP: "10.0.0.7", TerminateCause: 2, Offering: "metered", OfferingVersion: 1,
+		Slices: []rating.Slice{{Rule: charge.Ref, Quantity: 2.5e9, Amount: 2_500_000}}}
+	return record, charge
+}
+
 // furnish gives the north a customer who paid 10, got 4 reversed and used 2.50, and the south one who owes an invoice of 7.
 func furnish(c *testkit.World, start time.Time) {
 	north, south := c.Subscriber("Ann Northway", "ann-login", "north", ""), c.Subscriber("Bob Southway", "bob-login", "south", "")
 	var paid struct{ ID string }
 	c.Post("/v1/deposits", map[string]string{"account": north.Account, "amount": "10", "method": "bank", "channel": "kiosk", "channel_payment_id": "1"}, &paid)
-	end := start.Add(time.Hour)
-	record := journal.Entry{Kind: journal.KindUsage, At: end.UnixMicro(), Account: north.Account, Subscription: north.Subscription, Cut: 1,
-		Session: journal.SessionKey{NAS: "bng-1", ID: "s1", Start: start.Unix()}}
-	charge := record
-	charge.Kind, charge.Bucket, charge.Unit, charge.Amount, charge.Ref = journal.KindCharge, north.Account+"/cash", "EUR", 2_500_000, "metered@1/usage"
-	record.Usage = &journal.UsageRecord{Number: 1, From: start.Unix(), To: end.Unix(), Seconds: 3600,
-		CumulativeSeconds: 3600, OutOctets: 2.5e9, CumulativeOut: 2.5e9,
-		Service: "internet", FramedIP: "10.0.0.7", TerminateCause: 2, Offering: "metered", OfferingVersion: 1,
-		Slices: []rating.Slice{{Rule: charge.Ref, Quantity: 2.5e9, Amount: 2_500_000}}}
-	beginLedger(c, "north", start).Ingest(record, charge)
+	beginLedger(c, "north", start).Ingest(usageAt(north.Account, north.Subscription, start))
 	c.Post("/v1/chargebacks", map[string]string{"payment": paid.ID, "amount": "4", "reason": "returned"}, nil)
 	c.Post("/v1/accounts/"+south.Account+"/adjustments", `{"kind":"manual_charge","amount":"7","reason":"cable"}`, nil)
 	c.Await("the charge is invoiced", func() bool {
@@ -197,8 +202,7 @@ func checkChangedDays(t *testing.T, c *testkit.World, dir string, start time.Tim
 		info, _ := os.Stat(filepath.Join(dir, view, "day="+day.Format(time.DateOnly), "region=north", "data.parquet"))
 		return info
 	}
-	before, longAgo := file("sessions", start), start.AddDate(-2, 0, 0)
-	c.Exec(`UPDATE daily_charges SET day = $1::DATE`, longAgo)
+	before := file("sessions", start)
 	c.Exec(`INSERT INTO value_dates (payment, claim, received, booked, at)
 		SELECT id, '', $1::DATE, $1::DATE, now() FROM payments`, start)
 	c.Want("payment", c.Text(`SELECT string_agg(kind, ' ') FROM analytics.payments WHERE report_day = $1::DATE`, start))
@@ -206,15 +210,68 @@ func checkChangedDays(t *testing.T, c *testkit.World, dir string, start time.Tim
 	if !os.SameFile(before, file("sessions", start)) {
 		t.Error("a day without changes was written again")
 	}
-	if file("charges", start) != nil || file("charges", longAgo) == nil {
-		t.Error("the files do not follow a charge to a day two years ago")
-	}
+	checkOldDays(t, c, dir, start, export)
+	before = file("sessions", start)
 	c.Exec(`INSERT INTO session_retention (id, kept_since) VALUES (1, $1)`, start.Add(2*time.Hour))
 	c.Exec(`DELETE FROM network_sessions`)
 	export()
 	if !os.SameFile(before, file("sessions", start)) {
 		t.Error("expired sessions have lost their file")
 	}
+}
+
+// checkOldDays changes rows of two old months, because an export compares one of them anyway.
+func checkOldDays(t *testing.T, c *testkit.World, dir string, start time.Time, export func()) {
+	account := c.Text(`SELECT account FROM subscriptions WHERE home = 'north'`)
+	service, days := c.Text(`SELECT id FROM subscriptions WHERE home = 'north'`), []time.Time{start.AddDate(-2, 0, 0), start.AddDate(-1, 0, 0)}
+	sums := func() string {
+		return strings.Join(c.Texts(`SELECT name || (value::JSONB ->> 'sums') FROM analytics_state
+			WHERE name LIKE 'checksums %' ORDER BY name`), "\n")
+	}
+	// expect wants new files of the old days, and the checksums that a comparison of everything gives.
+	expect := func(what, region string, change func(), views ...string) {
+		old := map[string]os.FileInfo{}
+		for _, view := range views {
+			for _, day := range days {
+				path := filepath.Join(dir, view, "day="+day.Format(time.DateOnly), "region="+region, "data.parquet")
+				old[path], _ = os.Stat(path)
+			}
+		}
+		change()
+		export()
+		for path, was := range old {
+			if now, err := os.Stat(path); err != nil || was != nil && os.SameFile(was, now) && was.ModTime().Equal(now.ModTime()) {
+				t.Errorf("after %s, %s was not written: %v", what, path, err)
+			}
+		}
+		kept := sums()
+		c.Exec(`DELETE FROM analytics_state WHERE name LIKE 'checksums %'`)
+		export()
+		c.Equal("the checksums after "+what, kept, sums())
+	}
+	expect("late usage", "north", func() {
+		for _, day := range days {
+			record, charge := usageAt(account, service, day)
+			record.At, charge.At = time.Now().UnixMicro(), time.Now().UnixMicro()
+			c.Settle("north", record, charge)
+		}
+	}, "charges", "sessions", "traffic")
+	expect("an invoice of old charges", "north", func() {
+		c.Post("/v1/accounts/"+account+"/adjustments", `{"kind":"manual_charge","amount":"9","reason":"cable"}`, nil)
+		c.Post("/v1/accounts/"+account+"/invoices", `{}`, nil)
+	}, "charges")
+	c.Exec(`UPDATE invoices SET region = 'north', created_at = $1::DATE,
+		issue_date = CASE WHEN account = $3 THEN $1::DATE ELSE $2::DATE END`, days[0], days[1], account)
+	c.Exec(`DELETE FROM analytics_state WHERE name LIKE 'checksums %'`)
+	export()
+	expect("late payments", "north", func() {
+		for _, debtor := range c.Texts(`SELECT account FROM invoices`) {
+			c.Post("/v1/deposits", map[string]string{"account": debtor, "amount": "50", "method": "bank"}, nil)
+		}
+	}, "invoices")
+	expect("a merge", "north", func() {
+		c.Exec(`UPDATE accounts SET customer = (SELECT customer FROM accounts WHERE id <> $1) WHERE id = $1`, account)
+	}, "charges", "sessions", "traffic")
 }
 
 func checkExport(t *testing.T, c *testkit.World, dir string, start time.Time) {

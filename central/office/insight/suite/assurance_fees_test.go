@@ -225,6 +225,7 @@ func (w *assuranceWorld) checkWrongFees() {
 	w.alter(`UPDATE offerings SET published_at = $1`, in2025("01-01").UnixMicro())
 	want := w.chargeAtLevel7()
 	w.chargeAtLevel8()
+	w.run() // the next run looks only at what has changed
 	beginLedger(w.World, w.region, in2025("01-01"))
 	slices.SortStableFunc(w.entries, func(a, b journal.Entry) int { return cmp.Compare(a.At, b.At) })
 	w.Settle(w.region, w.entries...)
@@ -242,4 +243,11 @@ func (w *assuranceWorld) checkWrongFees() {
 	}
 	slices.Sort(got)
 	w.Equal("the wrong fees", strings.Join(got, "\n"), strings.Join(want, "\n"))
+	w.alter(`UPDATE invoice_shares SET issued_at = issued_at - INTERVAL '2 hours'`)
+	w.alter(`UPDATE centre_movements SET at_us = at_us - 7200000000`)
+	for _, c := range w.run() {
+		if !c.Found && slices.Contains([]string{"refunded-too-much", "overcharged-fees", "undercharged-fees"}, c.Rule) {
+			w.T.Errorf("a run with nothing new no longer finds %s of %s", c.Rule, c.Subject)
+		}
+	}
 }

@@ -25,14 +25,15 @@ func TestAssuranceListsChargesForFalseWraps(t *testing.T) {
 		}
 		w.charge(e, money.Amount(e.Usage.OutOctets/1000)) //nolint:gosec // small
 	}
+	w.run() // later runs look only at what has changed
 	w.settle()
-	found := map[string]string{}
-	for _, c := range w.run() {
-		if c.Rule == "false-wrap" {
-			found[c.Subject] = c.Amount
+	for _, when := range []string{"with new sessions", "with nothing new"} {
+		found := map[string]string{}
+		for _, c := range w.run() {
+			if c.Rule == "false-wrap" && c.Found {
+				found[c.Subject] = c.Amount
+			}
 		}
-	}
-	if got := fmt.Sprint(found); got != "map[reset:4.19 zeros:4.19]" {
-		t.Errorf("the cases are %s", got)
+		w.Equal("the findings "+when, fmt.Sprint(found), "map[reset:4.19 zeros:4.19]")
 	}
 }

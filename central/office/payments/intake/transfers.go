@@ -174,14 +174,8 @@ func (s *Service) refuseRepeats(ctx context.Context, tx store.Tx, entered []paym
 // Doubled is a transfer that was entered, and credited by a statement too.
 type Doubled struct{ Entered, OnStatement Transfer }
 
-// FindDoubled looks at some of the accounts whose ids follow after. It returns the last of them, or "" at the end.
-func FindDoubled(ctx context.Context, tx store.Tx, env *feature.Env, after string) (found []Doubled, last string, _ error) {
-	const batch = 200
-	accounts, err := db.Values[string](ctx, tx, "find accounts with statements", `SELECT DISTINCT account FROM published.payments
-		WHERE account > $1 AND key LIKE $2 ORDER BY account LIMIT $3`, after, statementKeys+"%", batch)
-	if err != nil || len(accounts) == 0 {
-		return nil, "", err
-	}
+// FindDoubled looks at all transfers of some accounts.
+func FindDoubled(ctx context.Context, tx store.Tx, env *feature.Env, accounts []string) (found []Doubled, _ error) {
 	all, err := Transfers(ctx, tx, env, accounts, time.Unix(0, 0))
 	unpaired := map[string][]Transfer{} // the statements' transfers, by account
 	for _, t := range all {
@@ -197,7 +191,7 @@ func FindDoubled(ctx context.Context, tx store.Tx, env *feature.Env, after strin
 			unpaired[t.Account] = slices.Delete(lines, at, at+1)
 		}
 	}
-	return found, accounts[len(accounts)-1], err
+	return found, err
 }
 
 // wasHeld reports whether releases up to 0.5.0 held a statement's transfer too, so that a person has confirmed it. They

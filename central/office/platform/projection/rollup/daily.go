@@ -155,6 +155,9 @@ func (d *Daily) Roll(ctx context.Context, scanner, database store.Runner, day ti
 			d.Name, day, rows); err != nil {
 			return err
 		}
+		if err := NoteWritten(ctx, tx, d.Name, []time.Time{day}); err != nil {
+			return err
+		}
 		if d.Name == corerows.UsageChanged || d.Name == corerows.TrafficChanged { // their notes name no account
 			if err := corerows.NoteDays(ctx, tx, []time.Time{day}, corerows.MonthsStale); err != nil {
 				return err

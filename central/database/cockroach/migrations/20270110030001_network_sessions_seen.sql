@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS network_sessions_seen ON network_sessions (last_seen)

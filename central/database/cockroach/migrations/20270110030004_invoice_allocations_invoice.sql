@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS invoice_allocations_invoice ON invoice_allocations (invoice)

@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS rollup_writes_version ON rollup_writes (name, version)

@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS daily_charges_refunds ON daily_charges (account) WHERE kind IN ('fee_refund', 'correction')
