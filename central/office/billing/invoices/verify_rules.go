@@ -31,6 +31,14 @@ const allAccounts = `SELECT id FROM accounts WHERE id > $1 ORDER BY id LIMIT $2`
 
 // Excesses checks some accounts, as I6 and I8 do.
 func Excesses(ctx context.Context, tx store.Tx, accounts []string) ([]Excess, error) {
+	accounts, err := db.Values[string](ctx, tx, "list accounts that were given something back", `
+		SELECT account FROM invoice_shares WHERE account = ANY($1::TEXT[]) AND (kind <> 'invoice' OR total < 0)
+		UNION SELECT account FROM daily_charges WHERE account = ANY($1::TEXT[]) AND kind IN ('fee_refund', 'correction')
+		UNION SELECT account FROM centre_movements WHERE account = ANY($1::TEXT[]) AND kind IN ('write_off', 'payout')`,
+		accounts)
+	if err != nil || len(accounts) == 0 {
+		return nil, err
+	}
 	found, err := overReduced(ctx, tx, accounts)
 	if err != nil {
 		return nil, err

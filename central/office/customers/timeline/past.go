@@ -21,6 +21,14 @@ func Past(ctx context.Context, tx store.Tx, env *feature.Env, subscriptions []st
 	return readPast(ctx, tx, env, subscriptions, nil)
 }
 
+// PastWithoutDocuments is Past without the periods' invoice lines and credits.
+func PastWithoutDocuments(
+	ctx context.Context, tx store.Tx, env *feature.Env, subscriptions []string,
+) (map[string][]*Period, error) {
+	_, periods, err := readPeriods(ctx, tx, env, subscriptions, nil)
+	return periods, err
+}
+
 // PastAfter returns one service's periods as they will be once its region has made some more charges and refunds.
 // plan is the version that makes them.
 func PastAfter(
