@@ -63,6 +63,8 @@ type Sequencer struct {
 	stats  Stats
 
 	visited atomic.Int64 // regions of the last step
+	left    atomic.Bool  // the last step may have left changes without a number
+	paced   time.Time    // see pace
 
 	wake    chan struct{}
 	cancel  context.CancelFunc
@@ -145,6 +147,7 @@ func (s *Sequencer) Step(ctx context.Context) (int, error) {
 	s.step.Lock()
 	defer s.step.Unlock()
 	s.stats.Steps.Add(1)
+	s.left.Store(len(s.ahead) > 0) // a wake-up may have been used for this step, which does not look
 	if len(s.ahead) == 0 {
 		if err := s.look(ctx); err != nil {
 			return 0, err
@@ -161,6 +164,9 @@ func (s *Sequencer) Step(ctx context.Context) (int, error) {
 			return total, fmt.Errorf("number the feed of region %s: %w", w.region, err)
 		}
 		total += n
+		if n < len(w.changes) || s.Waits(w.region) {
+			s.left.Store(true)
+		}
 		s.numbered(&w, n)
 		w.first = max(w.first-n, 0)
 		if w.last, w.changes = w.last+uint64(n), w.changes[n:]; n > 0 && len(w.changes) > 0 {
@@ -186,6 +192,7 @@ func (s *Sequencer) look(ctx context.Context) error {
 	octets := 0
 	for _, region := range slices.Concat(regions[at:], regions[:at]) {
 		if s.next = region; octets >= readAheadOctets {
+			s.left.Store(true)
 			return nil
 		}
 		w, err := store.Read(ctx, s.runner, "feed.pending", func(ctx context.Context, tx store.Tx) (waiting, error) {
@@ -289,6 +296,10 @@ func (s *Sequencer) run(ctx context.Context) {
 		if quiet%strayPolls == 0 {
 			n, err = s.Step(ctx)
 			s.rest(ctx, n)
+			if !s.left.Load() {
+				s.pace(ctx, n)
+				n = 0 // later changes come with their own wake-up
+			}
 		} else {
 			n, err = s.announce(ctx)
 		}
@@ -333,6 +344,24 @@ func (s *Sequencer) rest(ctx context.Context, numbered int) {
 		case <-ctx.Done():
 		case <-time.After(min(time.Duration(regions)*perRegion, longest)):
 		}
+	}
+}
+
+// pace lets the changes of a steady stream share their steps, because a step costs more statements than the payment that
+// has asked for it. The first steps of a stream do not wait.
+func (s *Sequencer) pace(ctx context.Context, numbered int) {
+	const perStep, burst = 40 * time.Millisecond, time.Second
+	if numbered == 0 {
+		return
+	}
+	now := time.Now() //meridian:wallclock
+	if earliest := now.Add(-burst); s.paced.Before(earliest) {
+		s.paced = earliest
+	}
+	s.paced = s.paced.Add(perStep)
+	select {
+	case <-ctx.Done():
+	case <-time.After(s.paced.Sub(now)):
 	}
 }
 

@@ -140,3 +140,48 @@ func TestAQuietFeedIsLeftAlone(t *testing.T) {
 		}
 	})
 }
+
+// arriving is a queue to which changes come while the sequencer runs.
+type arriving struct {
+	counted
+	arrived atomic.Int64
+}
+
+func (s *arriving) Waiting(ctx context.Context) ([]string, error) {
+	for range s.arrived.Swap(0) {
+		s.pending[Urgent] = append(s.pending[Urgent], Change{Region: "north", Kind: feed.KindNAS})
+	}
+	return s.counted.Waiting(ctx)
+}
+
+func TestAStreamOfChangesSharesItsSteps(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		st := &arriving{}
+		st.pending = map[Class][]Change{}
+		s := NewSequencer(DefaultConfig(), direct{}, func(store.Tx) Store { return st }, slog.New(slog.DiscardHandler))
+		s.Watched()
+		s.Start(t.Context())
+		defer s.Close()
+		synctest.Wait()
+		send := func(changes int, apart time.Duration) (steps int64) {
+			before := st.looked.Load()
+			for range changes {
+				time.Sleep(apart)
+				st.arrived.Add(1)
+				s.Wake()
+				synctest.Wait()
+			}
+			return st.looked.Load() - before
+		}
+		if steps := send(10, time.Millisecond); steps != 10 || s.Stats().Rows.Load() != 10 {
+			t.Errorf("%d of 10 changes were numbered at once, in %d steps", s.Stats().Rows.Load(), steps)
+		}
+		if steps := send(1000, 5*time.Millisecond); steps > 150 {
+			t.Errorf("a stream of 1000 changes took %d steps", steps)
+		}
+		time.Sleep(time.Second)
+		if got := s.Stats().Rows.Load(); got != 1010 {
+			t.Errorf("%d of 1010 changes have numbers", got)
+		}
+	})
+}
