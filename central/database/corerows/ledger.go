@@ -37,11 +37,12 @@ func ArchivedSince(ctx context.Context, tx store.Tx, regions []string, at time.T
 		append([]string{}, regions...), at.UnixMicro())
 }
 
-// LastEntry returns the newest entry of some kinds in a region's present epoch, or nil if it has none.
+// LastEntry returns the newest entry of some kinds in a region's present epoch, or nil if it has none. It finds only
+// watermarks and the epoch's first entry, which have an index.
 func LastEntry(ctx context.Context, tx store.Tx, region string, kinds ...int16) ([]byte, error) {
 	return db.Value[[]byte](ctx, tx, "read a region's last entry", `SELECT (SELECT raw FROM ledger_entries
 		WHERE region = $1 AND epoch = (SELECT epoch FROM regions WHERE name = $1) AND kind = ANY($2::INT2[])
-		ORDER BY seq DESC LIMIT 1)`, region, kinds)
+		AND kind IN (1, 27) ORDER BY seq DESC LIMIT 1)`, region, kinds)
 }
 
 // InSuspense returns those of the accounts of whose cash an ended epoch has a part: see buckets.State.InSuspense.
