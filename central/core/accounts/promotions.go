@@ -133,14 +133,6 @@ func unknownCode(code string) error {
 	return fault.Bad(PromoCodeField, code, "this plan has no such promo code", "check the code, or order without it")
 }
 
-// ReservePromotionTx chooses a sale's promotion again, and reserves its expected discounts from the budget.
-func (s *Service) ReservePromotionTx(ctx context.Context, tx store.Tx, in Sale) (promotion string, _ error) {
-	if err := s.ReleasePromotionTx(ctx, tx, in.ID); err != nil {
-		return "", err
-	}
-	return s.SellPromotionTx(ctx, tx, in, in.Subscription, "")
-}
-
 // ReleasePromotionTx returns what a sale has reserved to the budget.
 func (s *Service) ReleasePromotionTx(ctx context.Context, tx store.Tx, sale string) error {
 	st, err := s.Promotions(tx)

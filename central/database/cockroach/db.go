@@ -58,6 +58,8 @@ type DB struct {
 	history history.Tracker
 	commits commits
 
+	precedence precedence
+
 	severalHosts bool
 	slots        chan int16 // that no transaction has; see newSlots
 

@@ -83,7 +83,7 @@ func (t regionStore) SaveOpening(ctx context.Context, o regions.Opening) error {
 }
 
 func (t ledgerStore) ServiceOf(ctx context.Context, subscriptions []string) ([]journal.Entry, error) {
-	return reused(ctx, t.tx, &t.keptRows, "fees and allowances of subscriptions",
+	return rows(ctx, t.tx, "fees and allowances of subscriptions",
 		func(r pgx.CollectableRow) (e journal.Entry, err error) {
 			var raw []byte
 			if err := r.Scan(&raw); err != nil {

@@ -54,14 +54,27 @@ func scanVersion(r pgx.CollectableRow) (v catalog.Version, err error) {
 	return v, err
 }
 
+// read runs a query for versions. The rows of a batch share its result: see package readahead.
+func (t catalogStore) read(ctx context.Context, what, sql string, args ...any) ([]catalog.Version, error) {
+	read := func() ([]catalog.Version, error) {
+		return rowsOf(ctx, t.tx, "offerings", what, scanVersion, sql, args...)
+	}
+	key := keyOf(sql, args)
+	if key == "" || t.Pipelining() {
+		return read()
+	}
+	found, err := readahead.Once(ctx, t.tx, key, read)
+	return slices.Clone(found), err
+}
+
 func (t catalogStore) Latest(ctx context.Context, ids []string) ([]catalog.Version, error) {
-	return reused(ctx, t.tx, &t.keptCatalog, "latest offerings", scanVersion, selectVersions+`
+	return t.read(ctx, "latest offerings", selectVersions+`
 		WHERE o.id = ANY($1::TEXT[]) AND NOT EXISTS (SELECT 1 FROM offerings AS n WHERE n.id = o.id AND n.version > o.version)
 		ORDER BY o.id`, ids)
 }
 
 func (t catalogStore) Versions(ctx context.Context, afterID string, afterVersion uint32, limit int) ([]catalog.Version, error) {
-	return reused(ctx, t.tx, &t.keptCatalog, "offerings", scanVersion, selectVersions+`
+	return t.read(ctx, "offerings", selectVersions+`
 		WHERE (o.id, o.version) > ($1, $2) ORDER BY o.id, o.version LIMIT $3`, afterID, int32(afterVersion), limit)
 }
 
@@ -158,7 +171,8 @@ func scanOrder(r pgx.CollectableRow) (o orders.Order, err error) {
 }
 
 func (t orderStore) Get(ctx context.Context, ids []string) ([]orders.Order, error) {
-	return rows(ctx, t.tx, "orders", scanOrder, `SELECT `+orderColumns+` FROM orders WHERE id = ANY($1::TEXT[]) ORDER BY id`, ids)
+	return rowsOf(ctx, t.tx, "orders", "orders", scanOrder,
+		`SELECT `+orderColumns+` FROM orders WHERE id = ANY($1::TEXT[]) ORDER BY id`, ids)
 }
 
 func (t orderStore) SetAnswers(ctx context.Context, in []orders.Answer) error {

@@ -212,7 +212,7 @@ func (t accountStore) RemovedNAS(ctx context.Context, id string) ([]accounts.NAS
 
 func (t accountStore) Customers(ctx context.Context, ids []string) ([]accounts.Customer, error) {
 	read := func(ids []string) ([]accounts.Customer, error) {
-		return reused(ctx, t.tx, &t.keptRows, "customers", func(r pgx.CollectableRow) (c accounts.Customer, err error) {
+		return rowsOf(ctx, t.tx, "customers", "customers", func(r pgx.CollectableRow) (c accounts.Customer, err error) {
 			return c, r.Scan(&c.ID, &c.Kind, &c.Name, &c.CreatedAt, &c.Segment)
 		}, `SELECT id, kind, name, created_at, segment FROM customers WHERE id = ANY($1::TEXT[]) ORDER BY id`, ids)
 	}
@@ -222,7 +222,7 @@ func (t accountStore) Customers(ctx context.Context, ids []string) ([]accounts.C
 
 func (t accountStore) Accounts(ctx context.Context, ids []string) ([]accounts.Account, error) {
 	read := func(ids []string) ([]accounts.Account, error) {
-		return reused(ctx, t.tx, &t.keptRows, "accounts", scanAccount,
+		return rowsOf(ctx, t.tx, "accounts", "accounts", scanAccount,
 			`SELECT id, customer, currency, created_at, overdue_since FROM accounts WHERE id = ANY($1::TEXT[]) ORDER BY id`, ids)
 	}
 	return readahead.Rows(ctx, t.tx, "accounts", readahead.Account, ids, read,
@@ -246,7 +246,7 @@ func scanSubscription(r pgx.CollectableRow) (s accounts.Subscription, err error)
 
 func (t accountStore) Subscriptions(ctx context.Context, ids []string) ([]accounts.Subscription, error) {
 	read := func(ids []string) ([]accounts.Subscription, error) {
-		return reused(ctx, t.tx, &t.keptRows, "subscriptions", scanSubscription,
+		return rowsOf(ctx, t.tx, "subscriptions", "subscriptions", scanSubscription,
 			`SELECT `+subscriptionColumns+` FROM subscriptions WHERE id = ANY($1::TEXT[]) ORDER BY id`, ids)
 	}
 	return readahead.Rows(ctx, t.tx, "subscriptions", readahead.Subscription, ids, read,
@@ -258,7 +258,7 @@ func (t accountStore) SubscriptionsOf(ctx context.Context, account string) ([]ac
 		if len(ids) > 1 {
 			return t.SubscriptionsOfAll(ctx, ids)
 		}
-		return reused(ctx, t.tx, &t.keptRows, "subscriptions of an account", scanSubscription,
+		return rowsOf(ctx, t.tx, "subscriptions", "subscriptions of an account", scanSubscription,
 			`SELECT `+subscriptionColumns+` FROM subscriptions WHERE account = $1 ORDER BY id`, ids[0])
 	}
 	return readahead.Rows(ctx, t.tx, "subscriptions of an account", readahead.Account, []string{account}, read,

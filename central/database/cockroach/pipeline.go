@@ -57,10 +57,16 @@ func (t *tx) laterN(ctx context.Context, n int, missing error, what, sql string,
 
 // ask queues a query. Its rows are in out after the next wait.
 func ask[T any](t *tx, out *[]T, what string, scan func(pgx.CollectableRow) (T, error), sql string, args ...any) {
-	t.queue = append(t.queue, queued{what: what, sql: sql, args: args, read: func(r pgx.Rows) (err error) {
+	if _, err := t.recall(queryInto(out, what, scan, sql, args), ""); err != nil {
+		t.failed = err
+	}
+}
+
+func queryInto[T any](out *[]T, what string, scan func(pgx.CollectableRow) (T, error), sql string, args []any) queued {
+	return queued{what: what, sql: sql, args: args, read: func(r pgx.Rows) (err error) {
 		*out, err = pgx.CollectRows(r, scan)
 		return err
-	}})
+	}}
 }
 
 // wait returns when the queue has been sent and answered. Any error ends the transaction.
@@ -85,6 +91,7 @@ func (t *tx) call(ctx context.Context) error {
 		t.begun = true
 		return nil
 	}
+	t.kept = memory{} // the transaction may be over
 	t.stale = !t.begun && t.conn.IsClosed()
 	t.begun = true
 	what := queue[at].what
@@ -103,7 +110,6 @@ func (t *tx) call(ctx context.Context) error {
 
 // send runs statements in one round trip. With an error it returns the first one that did not succeed.
 func (t *tx) send(ctx context.Context, queue []queued) (at int, err error) {
-	t.forgetAfter(queue)
 	t.sent, t.writes = t.sent+len(queue), t.writes+countWrites(queue)
 	var batch pgx.Batch
 	for _, q := range queue {
@@ -118,6 +124,7 @@ func (t *tx) send(ctx context.Context, queue []queued) (at int, err error) {
 		}
 	}()
 	for at = range queue {
+		t.kept.forget(queue[at].sql)
 		if err := queue[at].result(results); err != nil {
 			return at, err
 		}

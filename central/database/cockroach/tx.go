@@ -37,7 +37,8 @@ type tx struct {
 	slot     int16    // no other running transaction of this server has it
 	freeKeys []string // the last look for payments' keys that found none
 
-	keptRows, keptCatalog results
+	kept     memory
+	recalled int // queries that kept has answered
 
 	sent, writes int // statements, and those of them that may have written
 }
@@ -88,12 +89,7 @@ func (t *tx) execN(ctx context.Context, n int, missing error, what, sql string, 
 // rows reads all rows of a query before it returns: a connection has one open
 // result at a time on both servers.
 func rows[T any](ctx context.Context, t *tx, what string, scan func(pgx.CollectableRow) (T, error), sql string, args ...any) ([]T, error) {
-	var out []T
-	ask(t, &out, what, scan, sql, args...)
-	if err := t.call(ctx); err != nil {
-		return nil, err
-	}
-	return out, nil
+	return rowsOf(ctx, t, "", what, scan, sql, args...)
 }
 
 // row reads the one row of a query, or store.ErrNotFound.
@@ -135,13 +131,15 @@ func (db *DB) run(ctx context.Context, op string, write bool, begin string, fn f
 	db.stats.Transactions.Add(1)
 	var last *tx
 	attempts := 0
+	turn := contender{shared: &db.precedence}
+	defer turn.finish()
 	err := crdb.ExecuteCtx(crdb.WithMaxRetries(ctx, db.cfg.MaxRetries), func(ctx context.Context, _ ...any) error {
 		attempts++
 		if attempts > 1 {
 			db.stats.Retries.Add(1)
-			if err := pause(ctx, attempts); err != nil {
-				return err
-			}
+		}
+		if err := turn.before(ctx, attempts, write); err != nil {
+			return err
 		}
 		last = &tx{db: db, write: write, queue: []queued{{what: "begin", sql: begin}}}
 		return db.attempt(ctx, op, attempts, last, fn)

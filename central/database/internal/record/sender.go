@@ -10,7 +10,7 @@ import (
 
 var (
 	// carriers are the files that pass on the statements and transactions of others.
-	carriers = regexp.MustCompile(`^central/(database/cockroach/(tx|pipeline|office|portions|reports)\.go|` +
+	carriers = regexp.MustCompile(`^central/(database/cockroach/(tx|pipeline|office|portions|reports|reuse|reuse_rows)\.go|` +
 		`database/internal/record/(record|sender)\.go|(base/store|database/db)/\w+\.go)$`)
 
 	// migrating matches the functions that run any migrations, a test's too. Migrate gives them the product's.

@@ -24,7 +24,6 @@ func (s *service) carryOutDue(ctx context.Context) error {
 
 // sendUntil sends the orders that a query finds for an instant. One that breaks a rule by then returns to the clerks.
 func (s *service) sendUntil(ctx context.Context, query string, until time.Time) error {
-	ctx = store.ReuseReads(ctx)
 	due, err := store.Read(ctx, s.DB, "sales.due", func(ctx context.Context, tx store.Tx) ([]string, error) {
 		return db.Values[string](ctx, tx, "list due orders", query, until)
 	})

@@ -59,12 +59,17 @@ func (s *service) sell(ctx context.Context, tx store.Tx, o *record, in OfferRequ
 		}
 	}
 	o.Offering, o.PromoCode = in.Offering, in.PromoCode
-	if o.trial || o.move != nil && !offering.HasOffers() { // a move is a new order, so it has no promotion to release
+	if o.trial || o.move != nil && !offering.HasOffers() {
 		return nil
 	}
-	sold, err := s.Core.Accounts.ReservePromotionTx(ctx, tx, accounts.Sale{
+	if o.Version > 0 || o.Promotion != "" { // a new order has reserved nothing
+		if err := s.Core.Accounts.ReleasePromotionTx(ctx, tx, o.ID); err != nil {
+			return err
+		}
+	}
+	sold, err := s.Core.Accounts.SellPromotionTx(ctx, tx, accounts.Sale{
 		ID: o.ID, Offering: &offering, Code: in.PromoCode, Customer: o.Customer, Account: o.Account, Subscription: o.Subscription, Home: o.Region,
-	})
+	}, o.Subscription, "")
 	if err == nil && in.Promotion != "" && sold != in.Promotion {
 		return fault.New(fault.Conflict, "promotion", in.Promotion, "the promotion is no longer on offer", "check the new cost, and confirm again")
 	}

@@ -27,7 +27,6 @@ func (s *service) preview(ctx context.Context, job *jobs.Run) error {
 	if err != nil {
 		return err
 	}
-	ctx = store.ReuseReads(ctx)
 	ctx = store.WithSnapshot(ctx) // it commits only to its own rows, under the change's lock
 	err = w.commit(ctx, func(context.Context, store.Tx, *jobs.Progress) error { return nil })
 	for err == nil && !w.progress.Finished {

@@ -22,7 +22,6 @@ import (
 var errRefused = errors.New("a row was refused")
 
 func (s *service) run(ctx context.Context, job *jobs.Run) error {
-	ctx = store.ReuseReads(ctx)
 	w, err := s.newWorker(job)
 	for err == nil && !w.progress.Finished {
 		began := time.Now() //meridian:wallclock

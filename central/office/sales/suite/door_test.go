@@ -24,7 +24,7 @@ func planChangeOf(subscription, plan string) change.Request {
 // plans previews some requests, and counts the statements.
 func (w massWorld) plans(requests ...change.Request) (plans []*change.Plan, statements int64) {
 	var m cockroach.Meter
-	ctx := store.ReuseReads(cockroach.WithMeter(w.T.Context(), &m))
+	ctx := cockroach.WithMeter(w.T.Context(), &m)
 	testkit.Must(w.T, w.Env.DB.View(ctx, "test", func(ctx context.Context, tx store.Tx) (err error) {
 		plans, err = w.Env.Door.Preview(ctx, tx, requests)
 		return err

@@ -19,7 +19,7 @@ func (s *service) forecastAll(ctx context.Context, job *jobs.Run) error {
 	if err := job.Decode(&r.ID); err != nil {
 		return err
 	}
-	ctx = store.WithSnapshot(store.ReuseReads(ctx)) // it writes only its own rows, under the forecast's lock
+	ctx = store.WithSnapshot(ctx) // it writes only its own rows, under the forecast's lock
 	err := r.commit(ctx, func(ctx context.Context, tx store.Tx, p *jobs.Progress) (err error) {
 		if r.engine, err = s.newEngine(ctx, tx, r.Terms); err == nil {
 			p.Total, err = corerows.CountSubscribers(ctx, tx, r.Terms.Plans)
