@@ -1,6 +1,10 @@
 package store
 
-import "context"
+import (
+	"context"
+	"sync"
+	"time"
+)
 
 // Turns bounds how many batches of one kind a server writes at once, so that they leave connections for the API.
 // Serializable batches run one at a time, because they would only abort each other.
@@ -15,6 +19,21 @@ func (t *Turns) Do(ctx context.Context, snapshot bool, write func(context.Contex
 		return holding(WithSnapshot(ctx), t.all, write)
 	}
 	return holding(ctx, t.serializable, func(ctx context.Context) error { return holding(ctx, t.all, write) })
+}
+
+// Between calls write while no serializable batch runs, for other work that would abort those batches. Neither side
+// depends on the other: after waiting for patience, each continues beside it.
+func (t *Turns) Between(ctx context.Context, patience time.Duration, write func() error) error {
+	select {
+	case t.serializable <- struct{}{}:
+		end := sync.OnceFunc(func() { <-t.serializable })
+		defer end()
+		defer time.AfterFunc(patience, end).Stop()
+	case <-time.After(patience):
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	return write()
 }
 
 func holding(ctx context.Context, turns chan struct{}, do func(context.Context) error) error {

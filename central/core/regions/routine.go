@@ -3,6 +3,7 @@ package regions
 import (
 	"context"
 	"slices"
+	"time"
 
 	"meridian/central/base/store"
 	"meridian/central/core/ledger"
@@ -27,6 +28,13 @@ func (a *arrived) routine() bool {
 			return true
 		}
 	})
+}
+
+// BetweenResults calls write while this server stores no results of orders. A transaction that places many orders reads
+// what the results write, and writes what they read, so side by side the two would keep aborting each other.
+func (s *Service) BetweenResults(ctx context.Context, write func() error) error {
+	const patience = 2 * time.Second
+	return s.batches.Between(ctx, patience, write)
 }
 
 // batchRunner writes when it is a batch's turn.

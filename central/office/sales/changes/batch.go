@@ -7,12 +7,47 @@ import (
 
 	"meridian/central/base/readahead"
 	"meridian/central/base/store"
+	"meridian/central/core/accounts"
 	"meridian/central/core/buckets"
 	"meridian/central/database/db"
 	"meridian/internal/pure/money"
 )
 
 // The reads that serve all services of a batch. See package readahead.
+
+// readTogether begins a batch for some services. enter begins the work on one of them, by its index.
+func (s *service) readTogether(
+	ctx context.Context, tx store.Tx, ids []string,
+) (_ context.Context, enter func(int), _ error) {
+	if len(ids) <= 1 { // a single service may be a row of its caller's batch
+		return ctx, func(int) {}, nil
+	}
+	people := s.DB.Accounts(tx)
+	subs, err := people.Subscriptions(ctx, ids)
+	if err != nil {
+		return nil, nil, fmt.Errorf("read %d subscriptions: %w", len(ids), err)
+	}
+	owners, err := people.Accounts(ctx, db.Column(subs, func(sub accounts.Subscription) string { return sub.Account }))
+	if err != nil {
+		return nil, nil, fmt.Errorf("read the accounts of %d subscriptions: %w", len(subs), err)
+	}
+	customers := make(map[string]string, len(owners))
+	for i := range owners {
+		customers[owners[i].ID] = owners[i].Customer
+	}
+	known := make(map[string]readahead.Row, len(subs))
+	for i := range subs {
+		known[subs[i].ID] = readahead.Row{customers[subs[i].Account], subs[i].Account, subs[i].ID}
+	}
+	var rows []readahead.Row // a service that is named twice is not alone, so it reads what it has written
+	for _, id := range ids {
+		if row, ok := known[id]; ok {
+			rows = append(rows, row)
+		}
+	}
+	ctx, batch := readahead.Begin(ctx, tx, rows)
+	return ctx, func(i int) { batch.Enter(known[ids[i]]) }, nil
+}
 
 // knownUnheld reports whether a service of a batch is known to have no running order.
 func knownUnheld(ctx context.Context, tx store.Tx, subscription string) (bool, error) {

@@ -2,14 +2,11 @@ package changes
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"meridian/central/api"
 	"meridian/central/base/fault"
-	"meridian/central/base/readahead"
 	"meridian/central/base/store"
-	"meridian/central/core/accounts"
 	"meridian/central/core/orders"
 	"meridian/central/database/db"
 	"meridian/central/office/kit/change"
@@ -21,24 +18,14 @@ type Flows struct{ s *service }
 
 // Preview applies the rules to each request. Those for different customers are read together.
 func (f *Flows) Preview(ctx context.Context, tx store.Tx, requests []change.Request) ([]*change.Plan, error) {
-	var batch *readahead.Batch
-	var rows map[string]readahead.Row
-	if len(requests) > 1 { // a single request may be a row of its caller's batch
-		list, err := f.s.rowsOf(ctx, tx, requests)
-		if err != nil {
-			return nil, err
-		}
-		ctx, batch = readahead.Begin(ctx, tx, list)
-		rows = make(map[string]readahead.Row, len(list))
-		for _, row := range list {
-			rows[row[readahead.Subscription]] = row
-		}
+	ids := db.Column(requests, func(r change.Request) string { return r.Subscription })
+	ctx, enter, err := f.s.readTogether(ctx, tx, ids)
+	if err != nil {
+		return nil, err
 	}
 	plans := make([]*change.Plan, len(requests))
 	for i := range requests {
-		if batch != nil {
-			batch.Enter(rows[requests[i].Subscription])
-		}
+		enter(i)
 		plans[i] = &change.Plan{Request: requests[i]}
 		err := f.s.plan(ctx, tx, plans[i])
 		if err != nil && len(fault.List(err)) == 0 {
@@ -47,26 +34,6 @@ func (f *Flows) Preview(ctx context.Context, tx store.Tx, requests []change.Requ
 		plans[i].Refusal = err
 	}
 	return plans, nil
-}
-
-// rowsOf returns the ids of the requests' services that exist.
-func (s *service) rowsOf(ctx context.Context, tx store.Tx, requests []change.Request) ([]readahead.Row, error) {
-	people := s.DB.Accounts(tx)
-	subs, err := people.Subscriptions(ctx, db.Column(requests, func(r change.Request) string { return r.Subscription }))
-	if err != nil {
-		return nil, fmt.Errorf("read %d subscriptions: %w", len(requests), err)
-	}
-	owners, err := people.Accounts(ctx, db.Column(subs, func(sub accounts.Subscription) string { return sub.Account }))
-	if err != nil {
-		return nil, fmt.Errorf("read the accounts of %d subscriptions: %w", len(subs), err)
-	}
-	customers := make(map[string]string, len(owners))
-	for i := range owners {
-		customers[owners[i].ID] = owners[i].Customer
-	}
-	return db.Column(subs, func(sub accounts.Subscription) readahead.Row {
-		return readahead.Row{customers[sub.Account], sub.Account, sub.ID}
-	}), nil
 }
 
 func (s *service) plan(ctx context.Context, tx store.Tx, p *change.Plan) error {

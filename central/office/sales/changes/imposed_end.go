@@ -141,12 +141,20 @@ func (s *service) watchMoves(ctx context.Context, tx store.Tx, changes []observe
 	if err != nil {
 		return fmt.Errorf("read %d plan changes: %w", len(ids), err)
 	}
+	var moved []*observe.Change
 	for i := range commands {
 		command, result := &commands[i], results[commands[i].ID]
 		mayRepeat := result.Kind == observe.OrderRefused && command.Expires != 0
-		if command.Cause.Rules().SetUp || mayRepeat {
-			continue
+		if !command.Cause.Rules().SetUp && !mayRepeat {
+			moved = append(moved, result)
 		}
+	}
+	ctx, enter, err := s.readTogether(ctx, tx, db.Column(moved, func(c *observe.Change) string { return c.Subscription }))
+	if err != nil {
+		return err
+	}
+	for i, result := range moved {
+		enter(i)
 		if err := s.moveAnswered(ctx, tx, result); err != nil {
 			return err
 		}

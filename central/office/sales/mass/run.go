@@ -47,7 +47,7 @@ func (w *worker) runNext(ctx context.Context) error {
 			return err
 		}
 	}
-	return w.commit(ctx, func(ctx context.Context, tx store.Tx, p *jobs.Progress) error {
+	return w.commitRows(ctx, func(ctx context.Context, tx store.Tx, p *jobs.Progress) error {
 		if w.State == Cancelling {
 			return w.cancelNext(ctx, tx, p)
 		}

@@ -68,6 +68,18 @@ func (w *worker) commit(ctx context.Context, step func(context.Context, store.Tx
 	return err
 }
 
+// sendsBatches reports whether the change sends its regions many orders in each transaction. It is false until the first
+// step has read the change.
+func (w *worker) sendsBatches() bool { return w.action != nil && w.action.readsAhead }
+
+// commitRows is commit for a step that places rows. Batches of orders take turns with the regions' results.
+func (w *worker) commitRows(ctx context.Context, step func(context.Context, store.Tx, *jobs.Progress) error) error {
+	if !w.sendsBatches() {
+		return w.commit(ctx, step)
+	}
+	return w.Core.Regions.BetweenResults(ctx, func() error { return w.commit(ctx, step) })
+}
+
 func (w *worker) take(ctx context.Context, tx store.Tx, c *change) (err error) {
 	w.change, w.action = *c, ActionNamed(c.Terms.Action)
 	w.user, err = w.Core.Access.PrincipalByIDTx(ctx, tx, c.Actor)
@@ -122,9 +134,10 @@ func refusal(err error) *fault.Error {
 
 func offline(f *fault.Error) bool { return f.Code == fault.Unavailable && f.Field == "region" }
 
-// rest leaves the database a fifth of the time, so that a mass change slows down when the database is busy.
+// rest leaves a fifth of the time to others who write the same rows, such as the counter of sales orders. Orders that
+// are sent at once take no number, and already wait for the regions' results.
 func (w *worker) rest(ctx context.Context, began time.Time) {
-	if w.Sandbox != nil {
+	if w.Sandbox != nil || w.sendsBatches() && w.Terms.When == Now {
 		return
 	}
 	select {

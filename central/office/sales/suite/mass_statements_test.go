@@ -1,10 +1,12 @@
 package suite_test
 
 import (
+	"context"
 	"fmt"
 	"testing"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/core/accounts/imports"
 	"meridian/central/database/testdb"
 	"meridian/central/office/sales/mass"
@@ -56,10 +58,30 @@ func TestMassPlanChangesReadForTheBatch(t *testing.T) {
 	w.runShared(size, m, mass.Sent)
 	w.Want("100", w.Number(`SELECT count(*) FROM mass_rows AS r JOIN orders AS o ON o.id = r.command
 		AND o.subscription = r.subscription AND o.action = 'change_offering' AND o.cause = 'operator'`))
-	w.answer()
+	w.atMost(size, "storing the results", []string{"regions.ingest"}, w.answer)
 	m = w.preview(body{"action": "change_plan", "offering": "home", "when": day, "list": "subscriptions", "all": true})
 	w.runShared(size, m, mass.Scheduled)
 	w.wantOwnSalesOrders(m, size)
+}
+
+func TestOnePlanChangeRepeatsNoRead(t *testing.T) {
+	t.Parallel()
+	const maxStatements = 36 // with BEGIN and COMMIT
+	w := massWorld{testkit.StartAt(t, nextMarch())}
+	w.publishFlat("near", "21", "")
+	line := w.Sell(testkit.Sale{Login: "anna", Deposit: "90"})
+	attempts := 0
+	testkit.Must(t, w.Env.DB.Do(t.Context(), "test.change", func(ctx context.Context, tx store.Tx) error {
+		attempts++
+		_, err := w.Env.Door.Submit(ctx, tx, planChangeOf(line.Subscription, "near"))
+		return err
+	}))
+	w.Equal("orders", w.Number(`SELECT count(*) FROM orders WHERE action = 'change_offering'`), int64(1))
+	sent := w.Env.DB.Statements()["test.change"]
+	t.Logf("%d statements in %d attempts", sent, attempts)
+	if sent == 0 || sent > maxStatements*attempts {
+		t.Errorf("a plan change may take %d statements", maxStatements)
+	}
 }
 
 // runShared runs a mass change whose rows must share their statements. Each of its two transactions sends at most
