@@ -60,6 +60,9 @@ func TestOtherSessionsOfADeviceAreChargedInFull(t *testing.T) {
 	const stopped = onFirst + "stop" + device + "id=a time=80 out=100MB;"
 	playScripts(t, []script{
 		{"a redial", "generic coa", stopped + "login" + device + "; start" + device + "id=b; sleep 90; stop" + device + "id=b time=90 out=150MB" + both},
+		{"a redial whose Start is late, after a short session", "generic coa",
+			"login" + device + "; start" + device + "id=a; sleep 4; stop" + device + "id=a time=4 out=10MB; login" + device +
+				"; sleep 4; start" + device + "id=b; sleep 90; stop" + device + "id=b time=94 out=240MB" + both},
 		{"a redial whose Start is lost", "generic coa", stopped + "sleep 90; stop" + device + "id=b time=90 out=150MB" + both},
 		{"a NAS that counts more time than has passed", "generic coa",
 			"login" + device + "; start" + device + "id=a; stop" + device + "id=a time=10 out=100MB; sleep 1; login" +

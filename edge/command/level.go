@@ -94,6 +94,7 @@ const (
 	LevelMoves     = 10 // a move waits only for live sessions, and an account can move with its NAS, sessions and addresses
 	LevelIntoDebt  = 10 // a region knows each account's debt, and a plan can charge its fees into debt
 	LevelLarge     = 10 // a renewal on an account with many services visits only those that have something to do
+	LevelLateStart = 10 // the time between a login and its Start is no sign of a carried session
 )
 
 // LevelOf is the level that a region must have before the command is proposed.

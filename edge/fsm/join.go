@@ -133,6 +133,7 @@ func (s *State) joinLine(sub *Subscription, own *Session, login *Reservation, c 
 			}
 		}
 	}
+	s.noteLateStart(&n, candidates)
 	return command.Result{}, false
 }
 
@@ -267,6 +268,7 @@ func (s *State) carriesTime(sess *Session, old *leg, n *newcomer, sameID bool) b
 		if since = n.own.Key.Start; abs(event-since-(s.arrived(n.c)-n.own.Seen)) > clockTolerance { // its dates were corrected
 			event, since = s.arrived(n.c), n.own.Seen
 		}
+		since -= s.startDelay(n.c)
 	case sameID && session.SameStart(n.start, old.start):
 		return true
 	case had <= 0:

@@ -40,7 +40,7 @@ func (s *State) recordDue(t *timer) bool {
 		s.repairDue(t.id)
 	case "carried":
 		s.baselineDue(t.id)
-	case "moving", "tenure", "remains", "dropped", "shared", "recorded":
+	case "moving", "tenure", "remains", "dropped", "shared", "recorded", "late":
 		s.dropRecord(t.id)
 	default:
 		s.moneyDue(t.id)
