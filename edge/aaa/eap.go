@@ -19,7 +19,10 @@ import (
 // device chooses freely, so this Class decides who pays.
 const classEAP = ";eap"
 
-var errStale = errors.New("the replica may be out of date")
+var (
+	errStale     = errors.New("the replica may be out of date")
+	errElsewhere = errors.New("the other region of a moving NAS may have the login")
+)
 
 // accessEAP takes an EAP conversation one request further.
 func (h *Handler) accessEAP(req *radius.Request, w *radius.Responder) {
@@ -59,6 +62,8 @@ func (h *Handler) stepEAP(req *radius.Request, w *radius.Responder, policy *eap.
 		h.rejectInner(renamed(req, reply.User), w, &reply)
 	case errors.Is(reply.Err, errStale):
 		h.dropAuth(w, DropStale)
+	case errors.Is(reply.Err, errElsewhere):
+		h.dropForOtherRegion(w)
 	case errors.Is(reply.Err, eap.ErrUndecided):
 		h.notOpened(w, reply.Err)
 	case errors.Is(reply.Err, eap.ErrBusy):
@@ -93,13 +98,15 @@ func (h *Handler) checkInner(req *radius.Request, c eap.Credential) (verdict eap
 			verdict.SendKey, verdict.ReceiveKey = a.Keys(c.MSCHAP2.Response)
 		}
 	}
-	switch {
+	switch refusal, _ := eapCause(verdict.Why); {
 	case verdict.Accepted:
 		var b attr.Builder
 		b.Bytes(attr.Class, []byte(v.found.Subscription))
 		verdict.Attributes, err = b.List()
 	case err == nil && h.stale(req.Received): // another node may know a new password
 		err = errStale
+	case err == nil && h.otherRegionMayServe(req, refusal):
+		err = errElsewhere
 	}
 	return verdict, err
 }
@@ -121,7 +128,7 @@ func (h *Handler) admitInner(req *radius.Request, w *radius.Responder, reply *ea
 		why = RejectPassword
 	}
 	if why != verified {
-		h.refuse(req, w, why, h.stale(req.Received))
+		h.refuseStranger(req, w, why)
 		return
 	}
 	var b attr.Builder

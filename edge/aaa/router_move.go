@@ -9,15 +9,22 @@ import (
 // A NAS asks its next server after a silence, but not after a refusal. A wrong password gets the same silence, or a
 // refusal would show that its login exists.
 func (h *Handler) leavesToOtherRegion(req *radius.Request, w *radius.Responder, why Reject) (shared bool) {
-	if why != RejectUnknown && why != RejectMoving && why != RejectPassword && why != RejectNoHash {
-		return false
-	}
-	h.log.View(func(s *fsm.State) { shared = s.LeavesUnknownAt(req.Client.ID) })
-	if shared {
-		h.counters.authLeft.Add(1)
-		w.Drop(radius.DropElsewhere)
+	if shared = h.otherRegionMayServe(req, why); shared {
+		h.dropForOtherRegion(w)
 	}
 	return shared
+}
+
+func (h *Handler) otherRegionMayServe(req *radius.Request, why Reject) (shared bool) {
+	if why == RejectUnknown || why == RejectMoving || why == RejectPassword || why == RejectNoHash {
+		h.log.View(func(s *fsm.State) { shared = s.LeavesUnknownAt(req.Client.ID) })
+	}
+	return shared
+}
+
+func (h *Handler) dropForOtherRegion(w *radius.Responder) {
+	h.counters.authLeft.Add(1)
+	w.Drop(radius.DropElsewhere)
 }
 
 // refuseStranger answers a login that has not proven who it is. Only the login log says that it is moving.

@@ -1,8 +1,13 @@
 package aaa
 
 import (
+	"context"
 	"errors"
+	"fmt"
+	"os/exec"
+	"strings"
 	"testing"
+	"time"
 
 	"meridian/edge/command"
 	"meridian/internal/pure/feed"
@@ -42,5 +47,31 @@ func TestAMoveShowsAStrangerNoLogin(t *testing.T) {
 	n.set(func(r *region) { r.answer = &command.Result{Code: command.Refused, Reason: command.ReasonUnknown} })
 	if _, err := n.login(radtest.Login{User: "here"}); !errors.Is(err, errUnanswered) {
 		t.Errorf("a login whose account leaves before the log takes it: %v", err)
+	}
+}
+
+//meridian:deep
+func TestEAPAtAMovingNASIsLeftToTheOtherRegion(t *testing.T) {
+	t.Parallel()
+	s := newEAPSite(t)
+	ref := feed.SettingRef{Kind: routermove.Kind, Region: s.state.Region, Key: "local"}
+	s.feed(ref.Row(`{"from":"` + s.state.Region + `","to":"elsewhere"}`))
+	s.expect("alice", accepted, peer("eap=PEAP"))
+
+	s.write("peer.conf", []byte(peer("eap=PEAP", `identity="nobody"`)))
+	port := fmt.Sprint(s.server.AuthAddr().Port())
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	client := exec.CommandContext(ctx, "eapol_test", "-c", "peer.conf", "-a", "127.0.0.1", "-p", port, "-s", secret)
+	client.Dir = s.dir
+	go func() {
+		for ctx.Err() == nil && s.handler.counters.authLeft.Load() == 0 {
+			time.Sleep(10 * time.Millisecond)
+		}
+		stop() // it would wait for its own timeout
+	}()
+	out, _ := client.CombinedOutput() // it fails in either case
+	if s.handler.counters.authLeft.Load() == 0 || strings.Contains(string(out), "(Access-Reject)") {
+		t.Errorf("an unknown login is not left unanswered: %s", out[max(0, len(out)-700):])
 	}
 }
