@@ -49,7 +49,7 @@ func (t *tx) recall(q queued, table string) (known bool, _ error) {
 	key := keyOf(q.sql, q.args)
 	if key == "" || t.failed != nil {
 		t.queue = append(t.queue, q)
-		return false, nil
+		return false, nil //nolint:nilerr // sending the queue reports t.failed
 	}
 	for i := range t.queue {
 		t.kept.forget(t.queue[i].sql)
