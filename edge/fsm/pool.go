@@ -194,10 +194,8 @@ func (s *State) withAddresses(c *command.Reserve, res command.Result) command.Re
 			continue
 		}
 		reason := command.ReasonSessionLimit
-		if s.awaitsPool(c.NAS) {
-			reason = command.ReasonMoving
-		} else if !s.tiesUpTooMany(sub, o, space, c) {
-			given[f], reason = s.freeAddress(p, pool.Family(f)), command.ReasonPoolFull
+		if !s.tiesUpTooMany(sub, o, space, c) {
+			given[f], reason = s.freeAddress(p, pool.Family(f), p.cursors[f], s.forLogins(p)), command.ReasonPoolFull
 		}
 		if !given[f].IsValid() {
 			if r := s.reservations[c.Key]; r != nil {
@@ -303,30 +301,33 @@ func (s *State) isFixed(p netip.Prefix) bool {
 	})
 }
 
+// addressTest says which free addresses a search may return.
+type addressTest func(netip.Prefix) bool
+
 // freeAddress goes round the pool, so an address is given to somebody else as late as possible. After a search in vain
 // there is none for the rest of the second, or a full pool would keep the region searching.
-func (s *State) freeAddress(p *addressPool, f pool.Family) (found netip.Prefix) {
-	position, failed, _ := strings.Cut(s.records[p.cursors[f]], " ")
+func (s *State) freeAddress(p *addressPool, f pool.Family, cursor string, suits addressTest) (found netip.Prefix) {
+	position, failed, _ := strings.Cut(s.records[cursor], " ")
 	now := strconv.FormatInt(s.seconds(), 10)
 	if failed == now {
 		return found
 	}
 	at, _ := strconv.Atoi(position) // 0 at first
-	found, at = s.searchPool(p, f, at)
+	found, at = s.searchPool(p, f, at, suits)
 	if position = strconv.Itoa(at); !found.IsValid() {
 		position += " " + now
 	}
-	s.putRecord(p.cursors[f], position)
+	s.putRecord(cursor, position)
 	return found
 }
 
-// searchPool returns the first free address from a position on, and the position after it.
-func (s *State) searchPool(p *addressPool, f pool.Family, at int) (found netip.Prefix, next int) {
+// searchPool returns the first free address that suits from a position on, and the position after it.
+func (s *State) searchPool(p *addressPool, f pool.Family, at int, suits addressTest) (found netip.Prefix, next int) {
 	size := p.spaces[f].Size()
 	for n := min(size, poolSearch); n > 0 && !found.IsValid(); n-- {
 		prefix := p.spaces[f].At(at % size)
 		at = (at + 1) % size
-		if h := s.pools.holders[prefix]; (h == nil || !s.addressTaken(p, h)) && !s.isFixed(prefix) {
+		if h := s.pools.holders[prefix]; (h == nil || !s.addressTaken(p, h)) && !s.isFixed(prefix) && suits(prefix) {
 			found = prefix
 		}
 	}

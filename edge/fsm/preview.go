@@ -137,7 +137,7 @@ func (s *State) previewAddresses(sub *Subscription, o *version, c *command.Reser
 		}
 		position, _, _ := strings.Cut(s.records[p.cursors[f]], " ")
 		at, _ := strconv.Atoi(position) // 0 at first
-		if given[f], _ = s.searchPool(p, pool.Family(f), at); !given[f].IsValid() {
+		if given[f], _ = s.searchPool(p, pool.Family(f), at, s.forLogins(p)); !given[f].IsValid() {
 			return "", command.ReasonPoolFull
 		}
 	}

@@ -3,17 +3,15 @@ package fsm
 import (
 	"cmp"
 	"encoding/json"
-	"net/netip"
 	"slices"
 	"strings"
 
 	"meridian/edge/command"
-	"meridian/internal/pure/region/pool"
 	"meridian/internal/pure/region/routermove"
 )
 
 // While a NAS moves, two regions serve it. Each answers only for the accounts that it has, so that the NAS asks the
-// other one. Both have its pools, but only the old region gives out free addresses.
+// other one.
 
 // routerMove returns the latest move of a NAS, or nil.
 func (s *State) routerMove(nas string) *routermove.Move { return s.routerMoves[nas] }
@@ -63,85 +61,6 @@ func (s *State) endsByMove(sub *Subscription, sess *Session) bool {
 	return way != nil && !s.carries(way, sess)
 }
 
-// awaitsPool reports whether the free addresses of a NAS's pools are still another region's.
-func (s *State) awaitsPool(nas string) bool {
-	return s.sharesNAS(nas) && s.routerMove(nas).To == s.Region
-}
-
-// poolLeavesFor returns the region to which a pool is moving, or "".
-func (s *State) poolLeavesFor(p *addressPool) string {
-	for _, m := range s.routerMoves { // a pool is part of one move at most
-		if !m.Done && m.From == s.Region && slices.Contains(m.Pools, p.name) {
-			return m.To
-		}
-	}
-	return ""
-}
-
-// movedKey is the key of a holder whose account has left with its NAS. The address is taken until the pool has left too.
-const movedKey = "\tmoved"
-
-// carriedAddress is a holder on its way to the next home.
-type carriedAddress struct {
-	Prefix       netip.Prefix `json:"prefix"`
-	Subscription string       `json:"subscription"`
-	Key          string       `json:"key,omitempty"`
-	Device       string       `json:"device,omitempty"`
-	Until        int64        `json:"until"`
-}
-
-// packAddresses lists the addresses of moving pools that a subscription has, or had last. If it has none, it gets one
-// for its next login.
-func (s *State) packAddresses(sub *Subscription, way *move) (list []carriedAddress) {
-	if !s.hasPools() {
-		return nil
-	}
-	for _, h := range s.pools.held[sub.ID] {
-		if p, _ := s.poolOf(h.prefix); p == nil || s.poolLeavesFor(p) != way.to {
-			continue
-		}
-		x := carriedAddress{h.prefix, sub.ID, h.key, h.device, h.until}
-		for _, sess := range sub.open() {
-			if mayUse(sess, h) {
-				x.Until = max(x.Until, s.staleAt(sess)+addressInUse)
-			}
-		}
-		list = append(list, x)
-	}
-	o := s.inForce(sub, s.seconds())
-	if o == nil {
-		return list
-	}
-	for _, p := range s.poolsOnTheWay(sub, o, way) {
-		for f, space := range p.spaces {
-			has := slices.ContainsFunc(list, func(x carriedAddress) bool { return space.Has(x.Prefix) })
-			if has || len(space) == 0 || s.hasFixed(sub, o, pool.Family(f)) {
-				continue
-			}
-			if free := s.freeAddress(p, pool.Family(f)); free.IsValid() {
-				s.saveHolder(&holder{prefix: free, subscription: sub.ID, key: movedKey})
-				list = append(list, carriedAddress{Prefix: free, Subscription: sub.ID})
-			}
-		}
-	}
-	return list
-}
-
-// poolsOnTheWay lists the pools that serve a subscription at the NAS with which it moves: at that of its last session,
-// or else at all of them.
-func (s *State) poolsOnTheWay(sub *Subscription, o *version, way *move) (list []*addressPool) {
-	routers := sortedKeys(s.routerMoves)
-	if last := s.lastSession(sub); last != nil {
-		routers = []string{last.nas()}
-	}
-	for _, nas := range routers {
-		if p := s.poolFor(sub, o, nas); p != nil && s.goesWith(way, nas) && !slices.Contains(list, p) {
-			list = append(list, p)
-		}
-	}
-	return list
-}
-
 // lastSession is the session of a line that began last, or nil.
 func (s *State) lastSession(sub *Subscription) (last *Session) {
 	for _, sess := range slices.Concat(sub.open(), s.closed[sub.ID]) {
@@ -155,54 +74,12 @@ func (s *State) lastSession(sub *Subscription) (last *Session) {
 	return last
 }
 
-// keepForNextHome keeps the addresses of a subscription that leaves, also its fixed ones, from the lines that are still here.
-func (s *State) keepForNextHome(sub *Subscription, carried []carriedAddress) {
-	if !s.hasPools() {
-		return
-	}
-	prefixes := s.fixedOf(sub)
-	for _, x := range carried {
-		prefixes = append(prefixes, x.Prefix)
-	}
-	for _, prefix := range prefixes {
-		if p, _ := s.poolOf(prefix); p != nil {
-			s.saveHolder(&holder{prefix: prefix, subscription: sub.ID, key: movedKey})
-		}
-	}
-}
-
-func (s *State) takeAddresses(list []carriedAddress) {
-	if !s.hasPools() {
-		return
-	}
-	for _, x := range list {
-		if p, _ := s.poolOf(x.Prefix); p != nil {
-			s.saveHolder(&holder{x.Prefix, x.Subscription, x.Key, x.Until, x.Device})
-		}
-	}
-}
-
-// routerMoveChanged follows the setting of a NAS. When the pools become this region's, the lines that stayed behind
-// keep their addresses: their reports renew that.
-func (s *State) routerMoveChanged(nas string) {
-	m := s.routerMove(nas)
-	if m == nil || s.Level < command.LevelMoves || !s.hasPools() {
-		return
-	}
-	for _, prefix := range m.Held {
-		p, _ := s.poolOf(prefix)
-		if h := s.pools.holders[prefix]; p != nil && (h == nil || !s.addressTaken(p, h)) {
-			s.saveHolder(&holder{prefix: prefix, until: s.seconds() + s.Policy.StaleAfter + addressInUse})
-		}
-	}
-}
-
 // RouterLines answers routermove.Query.
 func (s *State) RouterLines(q routermove.Question) routermove.Answer {
 	var out routermove.Answer
 	if q.Status {
 		out.Shared, out.Online = s.sharesNAS(q.NAS), s.OnlineAt(q.NAS)
-		out.Listens = s.awaitsPool(q.NAS) && !s.routerMove(q.NAS).Heard
+		out.Listens = out.Shared && s.routerMove(q.NAS).To == s.Region && !s.routerMove(q.NAS).Heard
 		return out
 	}
 	for _, account := range q.Accounts {

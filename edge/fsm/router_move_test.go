@@ -2,7 +2,6 @@ package fsm
 
 import (
 	"encoding/json"
-	"net/netip"
 	"testing"
 
 	"meridian/edge/command"
@@ -90,18 +89,23 @@ func (r *region) setRouterMove(m routermove.Move) {
 	r.feed(feed.KindOperator, ref.ID(), ref.Row(string(text)))
 }
 
-// moveWithRouter returns the region south, where the account has arrived with 25.00. Each pool has three addresses.
+// moveWithRouter returns the region south, where the account has arrived with 25.00.
 func (r *region) moveWithRouter() (south *region) {
-	m := routermove.Move{From: "north", To: "south", NAS: []string{"nas"}, Pools: []string{"main"}}
-	r.setRouterMove(m)
-	order := routermove.OrderID("go")
-	r.feed(feed.KindOrder, order, &feed.Order{ID: order, Subscription: "sub", Action: feed.ActionMove, To: "south"})
-	row := feed.Subscription{ID: "sub", Account: "a", Login: "u", Offering: "volume", Moving: "south"}
-	r.feed(feed.KindSubscription, "sub", &row)
-	r.pass(2)
+	south = r.beginRouterMove(pool.Pool{NAS: []string{"nas"}, IPv4: []string{"10.0.0.1-10.0.0.3"}})
+	south.want("a report before the arrival", south.acct(command.Interim, "s", t0, 60, 1).Code, command.Refused)
+	south.grant(25*eur, 0, 0)
+	r.moveAccount(south, feed.Subscription{ID: "sub", Account: "a", Login: "u", Offering: "volume"})
 	r.want("disconnects", r.disconnects(), 0)
 	r.reloaded()
+	south.reloaded()
+	return south
+}
 
+// beginRouterMove returns the region south, which has the router and its pool too.
+func (r *region) beginRouterMove(main pool.Pool) (south *region) {
+	names := []string{"main"}
+	m := routermove.Move{From: "north", To: "south", NAS: []string{"nas"}, Pools: names, NewPools: names}
+	r.setRouterMove(m)
 	south = &region{t: r.t, s: New(), version: map[string]uint64{}, now: r.now}
 	south.ok(&command.Configure{Region: "south", Policy: command.DefaultPolicy(), Level: command.Level})
 	south.ok(&command.OpenEpoch{Epoch: 1})
@@ -110,16 +114,23 @@ func (r *region) moveWithRouter() (south *region) {
 	south.feed(feed.KindOffering, feed.OfferingKey("volume", 1), perGigabyte())
 	south.feed(feed.KindNAS, "nas", &feed.NAS{ID: "nas", Address: "127.0.2.1", Vendor: "generic"})
 	south.setRouterMove(m)
-	south.setPool("main", threeAddresses)
-	south.want("a report before the arrival", south.acct(command.Interim, "s", t0, 60, 1).Code, command.Refused)
-	south.grant(25*eur, 0, 0)
-	row.Moving = ""
-	south.feed(feed.KindHome, "sub", &feed.Home{Subscription: row, Epoch: 1, From: "north", Order: order, State: lastOf(r, journal.KindReleased).State})
-	south.reloaded()
+	south.setPool("main", main)
 	return south
 }
 
-var threeAddresses = pool.Pool{NAS: []string{"nas"}, IPv4: []string{"10.0.0.1-10.0.0.3"}}
+// moveAccount moves the account of one subscription with its router.
+func (r *region) moveAccount(south *region, row feed.Subscription) {
+	order := routermove.OrderID(row.ID)
+	r.feed(feed.KindOrder, order, &feed.Order{ID: order, Subscription: row.ID, Action: feed.ActionMove, To: "south"})
+	leaving := row
+	leaving.Moving = "south"
+	r.feed(feed.KindSubscription, row.ID, &leaving)
+	r.pass(2)
+	south.tick(r.now - south.now)
+	released := lastOf(r, journal.KindReleased)
+	r.want("the released subscription", released.Subscription, row.ID)
+	south.feed(feed.KindHome, row.ID, &feed.Home{Subscription: row, Epoch: 1, From: "north", Order: order, State: released.State})
+}
 
 // A megabyte costs 0.005.
 func TestASessionThatMovesWithItsRouterIsChargedOnce(t *testing.T) {
@@ -224,42 +235,4 @@ func TestARequestThatOutlastsItsRouterIsNotAcknowledged(t *testing.T) {
 	north.feed(feed.KindOperator, ref.ID(), ref.Row(""))
 	north.reloaded()
 	north.want("a Stop", north.acct(command.Stop, "s", north.now, 1, 1_000_000).Code, command.Refused)
-}
-
-func TestAMovingPoolGivesNoAddressTwice(t *testing.T) {
-	for name, online := range map[string]bool{"a line that is online": true, "a line that never had an address": false} {
-		t.Run(name, func(t *testing.T) {
-			others := func(r *region) {
-				r.feed(feed.KindOffering, feed.OfferingKey("flat", 1), flat())
-				r.feed(feed.KindLease, "b/cash", &feed.Lease{Bucket: "b/cash", Account: "b", Unit: "EUR", Epoch: 1, Granted: int64(100 * eur)})
-				for _, id := range []string{"x", "y", "z"} {
-					r.feed(feed.KindSubscription, id, &feed.Subscription{ID: id, Account: "b", Login: id, Offering: "flat"})
-				}
-				r.tick(1)
-			}
-			north := newRegion(t, 25*eur, perGigabyte())
-			north.setPool("main", threeAddresses)
-			others(north)
-			start := north.now
-			if online {
-				north.want("its address", north.poolLogin("u", "s").Addresses, "10.0.0.1/32,,")
-				north.poolReport(command.Start, "u", "s", "10.0.0.1", start)
-			}
-			south := north.moveWithRouter()
-			north.tick(2 * addressInUse)
-			north.want("x in north", north.poolLogin("x", "x").Addresses, "10.0.0.2/32,,")
-			north.want("y in north", north.poolLogin("y", "y").Addresses, "10.0.0.3/32,,")
-			north.want("z in north", north.poolLogin("z", "z").Reason, command.ReasonPoolFull)
-
-			others(south)
-			south.want("x in south during the move", south.poolLogin("x", "x").Reason, command.ReasonMoving)
-			if online {
-				south.poolReport(command.Stop, "u", "s", "10.0.0.1", start)
-			}
-			south.want("the line's next login", south.poolLogin("u", "next").Addresses, "10.0.0.1/32,,")
-			south.setRouterMove(routermove.Move{From: "north", To: "south", Done: true, Held: []netip.Prefix{netip.MustParsePrefix("10.0.0.2/32")}})
-			south.want("x in south after it", south.poolLogin("x", "x").Addresses, "10.0.0.3/32,,")
-			south.want("y in south", south.poolLogin("y", "y").Reason, command.ReasonPoolFull)
-		})
-	}
 }
