@@ -33,6 +33,8 @@ func (h *Handler) accessEAP(req *radius.Request, w *radius.Responder) {
 		h.dropAuth(w, DropSealed)
 	case h.cfg.Full != nil && h.cfg.Full():
 		h.dropAuth(w, DropMemory)
+	case h.realms.redirected.has(req):
+		h.dropForOtherRegion(w)
 	default:
 		go h.stepEAP(req, w, offer.policy) // a TLS handshake would hold up a worker
 	}
@@ -63,6 +65,7 @@ func (h *Handler) stepEAP(req *radius.Request, w *radius.Responder, policy *eap.
 	case errors.Is(reply.Err, errStale):
 		h.dropAuth(w, DropStale)
 	case errors.Is(reply.Err, errElsewhere):
+		h.realms.redirected.add(req)
 		h.dropForOtherRegion(w)
 	case errors.Is(reply.Err, eap.ErrUndecided):
 		h.notOpened(w, reply.Err)

@@ -28,6 +28,8 @@ type realms struct {
 	crl    *eap.CRLFile
 	snap   atomic.Pointer[realmSnapshot]
 
+	redirected redirectedDevices
+
 	certificates *settings.Cache[realm.Certificate]
 	options      *settings.Cache[realm.TLSOptions]
 	clientCAs    *settings.Cache[realm.ClientCA]

@@ -13,6 +13,7 @@ import (
 	"meridian/internal/pure/feed"
 	"meridian/internal/pure/region/routermove"
 	"meridian/internal/pure/tariff"
+	"meridian/radius"
 	"meridian/radius/radtest"
 	"meridian/radius/vendor"
 )
@@ -60,18 +61,44 @@ func TestEAPAtAMovingNASIsLeftToTheOtherRegion(t *testing.T) {
 
 	s.write("peer.conf", []byte(peer("eap=PEAP", `identity="nobody"`)))
 	port := fmt.Sprint(s.server.AuthAddr().Port())
-	ctx, stop := context.WithCancel(t.Context())
-	defer stop()
-	client := exec.CommandContext(ctx, "eapol_test", "-c", "peer.conf", "-a", "127.0.0.1", "-p", port, "-s", secret)
-	client.Dir = s.dir
-	go func() {
-		for ctx.Err() == nil && s.handler.counters.authLeft.Load() == 0 {
-			time.Sleep(10 * time.Millisecond)
+	untilUnanswered := func() string {
+		ctx, stop := context.WithCancel(t.Context())
+		defer stop()
+		client := exec.CommandContext(ctx, "stdbuf", "-oL", "eapol_test", "-c", "peer.conf", "-a", "127.0.0.1", "-p", port, "-s", secret)
+		client.Dir = s.dir
+		before := s.handler.counters.authLeft.Load()
+		go func() {
+			for ctx.Err() == nil && s.handler.counters.authLeft.Load() == before {
+				time.Sleep(10 * time.Millisecond)
+			}
+			stop() // it would wait for its own timeout
+		}()
+		out, _ := client.CombinedOutput() // it fails in either case
+		if s.handler.counters.authLeft.Load() == before || strings.Contains(string(out), "(Access-Reject)") {
+			t.Errorf("an unknown login is not left unanswered: %s", out[max(0, len(out)-700):])
 		}
-		stop() // it would wait for its own timeout
-	}()
-	out, _ := client.CombinedOutput() // it fails in either case
-	if s.handler.counters.authLeft.Load() == 0 || strings.Contains(string(out), "(Access-Reject)") {
-		t.Errorf("an unknown login is not left unanswered: %s", out[max(0, len(out)-700):])
+		return string(out)
+	}
+	if !strings.Contains(untilUnanswered(), "(Access-Challenge)") {
+		t.Error("the first conversation did not begin here")
+	}
+	if strings.Contains(untilUnanswered(), "(Access-Challenge)") {
+		t.Error("the device's next conversation begins here again, and not at the next server")
+	}
+	s.expect("alice", accepted, peer("eap=PEAP"))
+}
+
+func TestADeviceIsSentToTheNextServerOnce(t *testing.T) {
+	var devices redirectedDevices
+	at := func(seconds int64) *radius.Request {
+		return &radius.Request{Client: &radius.Client{ID: nasID}, Received: time.Unix(1_800_000_000+seconds, 0)}
+	}
+	devices.add(at(0))
+	if next, repeated, later := devices.has(at(60)), devices.has(at(75)), devices.has(at(90)); !next || !repeated || later {
+		t.Errorf("unanswered: the next login %v, its repetition %v, a later login %v", next, repeated, later)
+	}
+	devices.add(at(100))
+	if devices.has(at(1000)) || len(devices.until) > 0 {
+		t.Error("a device that did not come back is kept")
 	}
 }
