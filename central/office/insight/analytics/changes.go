@@ -17,7 +17,7 @@ import (
 // changes says how an export finds the old days of a large view whose rows may have changed. It always compares the
 // days since the last export.
 type changes struct {
-	rollUps []string // that are told of each changed day
+	rollUps []string // that must compute a changed day again
 	// more returns further days, given the time and the ledgers' entries since the last export. It may be nil.
 	more func(ctx context.Context, tx store.Tx, since time.Time, entries []projection.Span) ([]time.Time, error)
 	// own returns a SELECT of some columns from at least Meridian's own rows of the days $1. It is nil if an index has

@@ -76,7 +76,7 @@ func hashOf(texts string) string {
 }
 
 // monthInTurn returns the days of one past month, another on each day. Comparing it finds the changes that leave no
-// trace, such as those made by hand.
+// trace, such as direct edits in the database.
 func monthInTurn(c *checksums, today time.Time) []time.Time {
 	const layout = "2006-01"
 	months := map[string]bool{}
