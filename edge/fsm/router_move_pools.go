@@ -37,14 +37,25 @@ func staysWhileFree(prefix netip.Prefix) bool {
 	return crc32.ChecksumIEEE(prefix.Addr().AsSlice())%4 == 0
 }
 
-// isSpare reports whether a free address may leave with any subscription, because none will take it along as its own.
-func (s *State) isSpare(prefix netip.Prefix) bool {
-	if h := s.pools.holders[prefix]; h != nil {
-		if sub := s.subscriptions.get(h.subscription); sub != nil && !sub.Terminated {
-			return false
+// spareAddress returns a free address that may leave. Only in need is it one that a service here had last.
+func (s *State) spareAddress(p *addressPool, f pool.Family, needed bool) netip.Prefix {
+	holder := func(prefix netip.Prefix) (sub *Subscription, leaves bool) {
+		if h := s.pools.holders[prefix]; h != nil {
+			return s.subscriptions.get(h.subscription), h.key == movedKey
 		}
+		return nil, false
 	}
-	return !staysWhileFree(prefix)
+	found := s.freeAddress(p, f, p.cursors[f]+"/unused", func(prefix netip.Prefix) bool {
+		sub, _ := holder(prefix)
+		return !staysWhileFree(prefix) && (sub == nil || sub.Terminated)
+	})
+	if found.IsValid() || !needed {
+		return found
+	}
+	return s.freeAddress(p, f, p.cursors[f]+"/needed", func(prefix netip.Prefix) bool {
+		_, leaves := holder(prefix)
+		return !staysWhileFree(prefix) && !leaves
+	})
 }
 
 // poolLeavesFor returns the region to which a pool is moving, or "".
@@ -69,8 +80,8 @@ type carriedAddress struct {
 	Until        int64        `json:"until"`
 }
 
-// packAddresses lists the addresses of moving pools that a subscription has, or had last. So the free addresses
-// move at the pace of the lines. Unless a free one is among them, it also takes a spare one for a further login.
+// packAddresses lists the addresses of moving pools that a subscription has, or had last. Unless a free one is among
+// them, it also takes a spare one for its next login.
 func (s *State) packAddresses(sub *Subscription, way *move) (list []carriedAddress) {
 	if !s.hasPools() {
 		return nil
@@ -95,6 +106,9 @@ func (s *State) packAddresses(sub *Subscription, way *move) (list []carriedAddre
 		}
 		list = append(list, x)
 	}
+	for _, prefix := range idle { // or another service of the account might take it too
+		s.saveHolder(&holder{prefix: prefix, subscription: sub.ID, key: movedKey})
+	}
 	o := s.inForce(sub, s.seconds())
 	if o == nil {
 		return list
@@ -104,11 +118,12 @@ func (s *State) packAddresses(sub *Subscription, way *move) (list []carriedAddre
 			if len(space) == 0 || slices.ContainsFunc(idle, space.Has) || s.hasFixed(sub, o, pool.Family(f)) {
 				continue
 			}
-			spare := carriedAddress{Prefix: s.freeAddress(p, pool.Family(f), p.cursors[f]+"/spare", s.isSpare)}
+			has := slices.ContainsFunc(list, func(x carriedAddress) bool { return space.Has(x.Prefix) })
+			spare := carriedAddress{Prefix: s.spareAddress(p, pool.Family(f), !has)}
 			if !spare.Prefix.IsValid() {
 				continue
 			}
-			if !slices.ContainsFunc(list, func(x carriedAddress) bool { return space.Has(x.Prefix) }) {
+			if !has {
 				spare.Subscription = sub.ID // otherwise a redial might get it in place of the line's own
 			}
 			s.saveHolder(&holder{prefix: spare.Prefix, subscription: sub.ID, key: movedKey})

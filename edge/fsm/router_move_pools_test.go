@@ -93,11 +93,11 @@ func (w *movingPool) wait(seconds int64) {
 }
 
 func TestAPoolWithFewerAddressesThanServicesServesAllWhileItMoves(t *testing.T) {
-	for name, used := range map[string]bool{"every address has had a holder": true, "a new pool": false} {
+	for name, step := range map[string]int{"a new pool": 0, "a used pool": 7, "the first to move have no address": 1} {
 		t.Run(name, func(t *testing.T) {
 			w := newMovingPool(t)
-			for n := 0; used && n < poolServices; n++ {
-				i := n * 7 % poolServices
+			for n := 0; step > 0 && n < poolServices; n++ {
+				i := n * step % poolServices
 				w.north.want("a login before the move", w.dial(i), true)
 				w.hangUp(i)
 				w.wait(addressEnded + 1)
