@@ -1,7 +1,6 @@
 package timeline
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -237,16 +236,11 @@ func (l *loader) readLedger(ctx context.Context, needed func(*tariff.Offering) b
 		return nil
 	}
 	shared := slices.DeleteFunc(slices.Clone(l.ids), func(id string) bool { return !l.all[id].anyVersion(limitsAccount) })
-	entries, err := l.env.DB.Ledger(l.tx).ServiceOf(ctx, distinct(slices.Concat(ids, shared)))
-	if err != nil {
-		return fmt.Errorf("read the fees of %d subscriptions: %w", len(ids), err)
-	}
-	for i := range entries {
-		id := entries[i].Subscription
-		l.entries[id] = append(l.entries[id], entries[i])
+	var err error
+	if l.entries, err = readFees(ctx, l.tx, l.env, distinct(slices.Concat(ids, shared))); err != nil {
+		return err
 	}
 	for id, list := range l.entries {
-		slices.SortStableFunc(list, func(a, b journal.Entry) int { return cmp.Compare(a.At, b.At) })
 		l.all[id].learnVersion(list)
 	}
 	for _, id := range shared {

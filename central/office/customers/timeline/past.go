@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"meridian/central/base/store"
@@ -113,17 +112,12 @@ func readPeriods(
 	for i := range services {
 		byID[services[i].ID] = &services[i]
 	}
-	entries, err := env.DB.Ledger(tx).ServiceOf(ctx, ids)
+	fees, err := readFees(ctx, tx, env, ids)
 	if err != nil {
-		return nil, nil, fmt.Errorf("read the fees of services: %w", err)
+		return nil, nil, err
 	}
-	for i := range entries {
-		if s := byID[entries[i].Subscription]; s != nil {
-			s.entries = append(s.entries, entries[i])
-		}
-	}
-	for _, s := range byID {
-		slices.SortStableFunc(s.entries, func(a, b journal.Entry) int { return cmp.Compare(a.At, b.At) })
+	for id, s := range byID {
+		s.entries = fees[id]
 		s.charged, s.elsewhere = feed.PeriodsOf(append(s.entries, expected...))
 	}
 	if err := readFirstPlans(ctx, tx, byID); err != nil {

@@ -1,16 +1,13 @@
 package timeline
 
 import (
-	"cmp"
 	"context"
-	"fmt"
 	"slices"
 
 	"meridian/central/base/store"
 	"meridian/central/office/kit/feature"
 	"meridian/internal/pure/contract"
 	"meridian/internal/pure/feed"
-	"meridian/internal/pure/journal"
 	"meridian/internal/pure/tariff"
 )
 
@@ -22,12 +19,11 @@ func PastAndAccrued(
 	if !slices.ContainsFunc(plan.Recurring, func(r tariff.Recurring) bool { return r.Due == tariff.Arrears }) {
 		return PastAfter(ctx, tx, env, subscription, plan, nil)
 	}
-	entries, err := env.DB.Ledger(tx).ServiceOf(ctx, []string{subscription})
+	fees, err := readFees(ctx, tx, env, []string{subscription})
 	if err != nil {
-		return nil, fmt.Errorf("read the fees of service %s: %w", subscription, err)
+		return nil, err
 	}
-	slices.SortStableFunc(entries, func(a, b journal.Entry) int { return cmp.Compare(a.At, b.At) })
-	accrued, err := accruedCharges(plan, x, feed.FeesOf(entries))
+	accrued, err := accruedCharges(plan, x, feed.FeesOf(fees[subscription]))
 	if err != nil {
 		return nil, err
 	}

@@ -15,6 +15,7 @@ import (
 // pastLine is the line of a fee on an invoice, or the line of a credit note that reduces one.
 type pastLine struct {
 	Subscription, Invoice, Number   string
+	Customer                        string
 	N                               int
 	Offering, Component, Unit       string
 	IssueDate, PeriodFrom, PeriodTo time.Time
@@ -35,7 +36,7 @@ type pastOutage struct {
 	Invoices       []string
 }
 
-// readPastDocuments reads the services' outages, and their lines on the documents that were issued since an instant.
+// readPastDocuments reads the services' outages, and their documents' lines that reach a date or a later one.
 func readPastDocuments(ctx context.Context, tx store.Tx, services map[string]*pastService, since time.Time) error {
 	var accounts, ids []string
 	for id, s := range services {
@@ -44,8 +45,9 @@ func readPastDocuments(ctx context.Context, tx store.Tx, services map[string]*pa
 	const ofServices = ` WHERE account = ANY($1::TEXT[]) AND subscription = ANY($2::TEXT[])`
 	lines, err := db.Rows[pastLine](ctx, tx, "read the lines of fees", `SELECT subscription, invoice, number, n, offering,
 			component, unit, issue_date, period_from, period_to, exact, net, tax, net_price, corrects, corrects_line,
-			created_at
-		FROM published.fee_lines`+ofServices+` AND issued_at >= $3 ORDER BY created_at, number, n`, accounts, ids, since)
+			created_at, customer
+		FROM published.service_fee_lines`+ofServices+` AND period_to >= $3::DATE
+		ORDER BY created_at, number, n`, accounts, ids, since)
 	if err != nil {
 		return err
 	}
@@ -96,7 +98,7 @@ func (s *pastService) attachLines(p *Period, part tariff.Portion) {
 			l.explained, part.Amount = l.explained+amount, part.Amount-amount
 			p.Lines = append(p.Lines, PeriodLine{
 				Part: part.Name, Amount: amount, Invoice: l.Invoice, Number: l.Number, N: l.N, IssuedOn: l.IssueDate,
-				First: l.PeriodFrom, Last: l.PeriodTo, NetPrice: l.NetPrice,
+				First: l.PeriodFrom, Last: l.PeriodTo, NetPrice: l.NetPrice, Customer: l.Customer,
 				Net:   fractionOf(l.Net, int64(amount), int64(l.Exact)),
 				Gross: fractionOf(l.Net+l.Tax, int64(amount), int64(l.Exact)),
 			})
@@ -171,7 +173,7 @@ func (s *pastService) attachCredit(periods []*Period, note *pastLine) {
 	nets, grosses := Apportion(-note.Net, weights), Apportion(-note.Net-note.Tax, weights)
 	for k, part := range Apportion(amount, weights) {
 		r := Reduction{Day: note.IssueDate, Amount: part, Net: nets[k], Lost: lost, issued: note.CreatedAt}
-		r.Note, r.Number, r.Part = note.Invoice, note.Number, note.Component
+		r.Note, r.Number, r.Customer, r.Part = note.Invoice, note.Number, note.Customer, note.Component
 		r.line, r.gross = periods[k].correctedBy(note), grosses[k]
 		periods[k].addCredit(r, days)
 	}

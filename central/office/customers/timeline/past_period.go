@@ -69,6 +69,7 @@ type PeriodLine struct {
 
 	// The rest is zero until it is invoiced.
 	Invoice, Number string
+	Customer        string       // who has received the invoice
 	N               int          // from 1
 	IssuedOn        time.Time    // a date
 	First, Last     time.Time    // the dates that the line prints
@@ -98,6 +99,7 @@ type Reduction struct {
 
 	// These are set for credits. A pending one has only Lost.
 	Note, Number string       // the credit note
+	Customer     string       // who has received it
 	Part         string       // as in PeriodLine
 	Net          money.Amount // Amount without tax
 	Lost         uptime.Spans // the time without service, if it compensates for an outage

@@ -9,9 +9,6 @@ import (
 	"meridian/central/office/kit/feature"
 )
 
-// issuedEarly is more than an invoice's time can be before the booking of its fee, when clocks differ.
-const issuedEarly = 7 * 24 * time.Hour
-
 // Recent is Past for a caller that shows only the newest periods. shown returns how many those are. Older periods may
 // lack their invoice lines and credits, whose documents are then not read.
 func Recent(
@@ -19,20 +16,15 @@ func Recent(
 ) ([]*Period, error) {
 	services, all, err := readPeriods(ctx, tx, env, []string{subscription}, nil)
 	s, periods := services[subscription], all[subscription]
-	if err != nil || s == nil {
+	if err != nil || len(periods) == 0 {
 		return nil, err
 	}
 	if first := cleanStart(periods, len(periods)-shown(periods)); first > 0 {
-		since := periods[first].From
-		for _, p := range periods[first:] {
-			if booked := time.Unix(p.entry.BookedAt, 0); booked.Before(since) {
-				since = booked
-			}
-		}
-		if err := readPastDocuments(ctx, tx, services, since.Add(-issuedEarly)); err != nil {
+		p := periods[first]
+		if err := readPastDocuments(ctx, tx, services, p.Date(p.From)); err != nil {
 			return nil, err
 		}
-		if s.dropDocumentsBefore(periods[first]) {
+		if s.divideAt(p) {
 			s.attachDocuments(periods[first:])
 			return periods, nil
 		}
@@ -59,10 +51,9 @@ func cleanStart(periods []*Period, latest int) int {
 	return 0
 }
 
-// dropDocumentsBefore removes the lines and outages of the time before a period. It reports whether they divide there.
-func (s *pastService) dropDocumentsBefore(p *Period) (clean bool) {
+// divideAt removes the outages before a period. It reports whether no line and no outage crosses the period's start.
+func (s *pastService) divideAt(p *Period) (clean bool) {
 	day, start := p.Date(p.From), p.From.Unix()
-	s.lines = slices.DeleteFunc(s.lines, func(l pastLine) bool { return l.PeriodTo.Before(day) })
 	s.outages = slices.DeleteFunc(s.outages, func(o pastOutage) bool { return o.Lost.Hull().To <= start })
 	return !slices.ContainsFunc(s.lines, func(l pastLine) bool { return l.PeriodFrom.Before(day) }) &&
 		!slices.ContainsFunc(s.outages, func(o pastOutage) bool { return o.Lost.Hull().From < start })

@@ -57,7 +57,7 @@ func (s *scan) unexplained(ctx context.Context) ([]finding, error) {
 	}
 	batches, err := s.customersToExplain(ctx)
 	for i := 0; i < len(batches) && err == nil; i++ {
-		query := listprice.Query{First: first, Last: first.AddDate(0, 2, -1), Customers: batches[i], IgnoreCredits: true}
+		query := listprice.Query{First: first, Last: first.AddDate(0, 2, -1), Customers: batches[i]}
 		err = listprice.Read(ctx, s.Env, query, add)
 	}
 	return slices.Collect(maps.Values(found)), err

@@ -3,14 +3,12 @@ package view
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"time"
 
 	"meridian/central/api"
 	"meridian/central/base/store"
 	"meridian/central/core/access"
-	"meridian/central/database/db"
 	"meridian/central/office/customers/offerings/naming"
 	"meridian/central/office/customers/timeline"
 	"meridian/central/office/kit/change"
@@ -37,7 +35,7 @@ func Register(env *feature.Env) {
 		Summary:    "Get a service's charged periods, its scheduled changes and its next bills",
 		Permission: access.CustomersRead, Scope: api.ByRef, Refs: api.Refs{"id": api.SubscriptionRef}}
 	readtx.Get(env, op, func(ctx context.Context, tx store.Tx, _ *api.Call, in timelineRequest) (ServiceTimeline, error) {
-		return read(ctx, tx, env, in)
+		return read(timeline.KeepFees(ctx), tx, env, in)
 	})
 }
 
@@ -107,24 +105,7 @@ func (t *ServiceTimeline) readPast(ctx context.Context, tx store.Tx, env *featur
 			t.Pauses = append(t.Pauses, p)
 		}
 	}
-	return t.readBuyers(ctx, tx)
-}
-
-func (t *ServiceTimeline) readBuyers(ctx context.Context, tx store.Tx) error {
-	byID := map[string][]*TimelineDocument{}
-	t.eachDocuments(func(list *[]TimelineDocument) {
-		for i, d := range *list {
-			byID[d.Invoice] = append(byID[d.Invoice], &(*list)[i])
-		}
-	})
-	rows, err := db.Rows[struct{ ID, Customer string }](ctx, tx, "read the buyers of invoices",
-		`SELECT id, customer FROM published.invoices WHERE id = ANY($1::TEXT[])`, slices.Sorted(maps.Keys(byID)))
-	for _, row := range rows {
-		for _, d := range byID[row.ID] {
-			d.Customer = row.Customer
-		}
-	}
-	return err
+	return nil
 }
 
 // join groups the short periods of a fee that follow each other within one month and one invoice line.
@@ -149,7 +130,7 @@ func follows(p, last *timeline.Period) bool {
 func linesOf(p *timeline.Period) (out []TimelineDocument) {
 	for i := range p.Lines {
 		if l := &p.Lines[i]; l.Invoice != "" {
-			out = append(out, TimelineDocument{Invoice: l.Invoice, Number: l.Number, Line: l.N})
+			out = append(out, TimelineDocument{Invoice: l.Invoice, Number: l.Number, Line: l.N, Customer: l.Customer})
 		}
 	}
 	return out
@@ -185,7 +166,7 @@ func returnsOf(group []*timeline.Period) (out []TimelineReturn) {
 				x.Kind = "outage"
 			}
 			if r.Note != "" {
-				x.Notes = []TimelineDocument{{Invoice: r.Note, Number: r.Number}}
+				x.Notes = []TimelineDocument{{Invoice: r.Note, Number: r.Number, Customer: r.Customer}}
 			}
 			out, last = append(out, x), r
 		}

@@ -69,7 +69,6 @@ type Query struct {
 	First, Last        time.Time // dates
 	Regions, Customers []string
 	Accounts           []string
-	IgnoreCredits      bool // reads no documents; no Unexplained row depends on them
 }
 
 // Read loads the services in batches, and passes their rows to use in parts. Each batch has its own snapshot of the

@@ -92,7 +92,7 @@ func eachService(ctx context.Context, env *feature.Env, q *Query, visit func(*ba
 	read := func(condition string, args ...any) ([]service, error) {
 		args = append([]any{endedSince(q.First).UnixMicro(), q.Regions, q.Customers}, args...)
 		b, err := store.Read(ctx, env.DB, "reports.list_price", func(ctx context.Context, tx store.Tx) (*batch, error) {
-			return readBatch(ctx, tx, env, selectServices+condition, args, q.IgnoreCredits)
+			return readBatch(ctx, tx, env, selectServices+condition, args)
 		})
 		if err != nil {
 			return nil, err
@@ -126,9 +126,7 @@ func eachService(ctx context.Context, env *feature.Env, q *Query, visit func(*ba
 	return nil
 }
 
-func readBatch(
-	ctx context.Context, tx store.Tx, env *feature.Env, services string, args []any, ignoreCredits bool,
-) (_ *batch, err error) {
+func readBatch(ctx context.Context, tx store.Tx, env *feature.Env, services string, args []any) (_ *batch, err error) {
 	b := &batch{turns: map[string][]turn{}, prices: map[string]Names{}}
 	b.services, err = db.Rows[service](ctx, tx, "list services", services, args...)
 	if len(b.services) == 0 {
@@ -136,11 +134,7 @@ func readBatch(
 	}
 	ids := db.Column(b.services, func(s service) string { return s.ID })
 	accounts := db.Column(b.services, func(s service) string { return s.Account })
-	past := timeline.Past
-	if ignoreCredits {
-		past = timeline.PastWithoutDocuments
-	}
-	periods, err := past(ctx, tx, env, ids)
+	periods, err := timeline.PastWithoutDocuments(ctx, tx, env, ids)
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS invoice_lines_service ON invoice_lines (subscription, period_to) WHERE kind = 'fee'
