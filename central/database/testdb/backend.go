@@ -66,26 +66,38 @@ func forTests() []string {
 }
 
 // startPostgres runs a private PostgreSQL in a temporary directory.
-func startPostgres() (backend, error) {
+func startPostgres() (b backend, err error) {
 	dir, err := os.MkdirTemp("", "meridian-testdb-")
 	if err != nil {
 		return backend{}, fmt.Errorf("directory for the test server: %w", err)
 	}
+	ctx, runDir := context.Background(), os.Getenv(preparedVariable)
+	if runDir != "" {
+		err = copyPrepared(ctx, runDir, dir)
+	}
+	if err == nil {
+		b, err = runPostgres(ctx, dir)
+	}
+	if err != nil {
+		return backend{}, errors.Join(err, os.RemoveAll(dir))
+	}
+	stop := b.stop
+	b.prepared, b.stop = runDir != "", func() error { return errors.Join(stop(), os.RemoveAll(dir)) }
+	return b, nil
+}
+
+// runPostgres runs the server of a directory, and creates it if there is none.
+func runPostgres(ctx context.Context, dir string) (backend, error) {
 	cfg := embedded.DefaultConfig()
 	cfg.Dir, cfg.Prefer, cfg.NoSync = dir, embedded.Postgres, true
-	store, err := embedded.Start(context.Background(), cfg)
-	if err != nil {
-		err = errors.Join(err, os.RemoveAll(dir))
-		if errors.Is(err, embedded.ErrNotInstalled) {
-			return backend{}, fmt.Errorf("no database server: %s: %w", setup, err)
-		}
+	store, err := embedded.Start(ctx, cfg)
+	if errors.Is(err, embedded.ErrNotInstalled) {
+		return backend{}, fmt.Errorf("no database server: %s: %w", setup, err)
+	} else if err != nil {
 		return backend{}, fmt.Errorf("start a private PostgreSQL: %w", err)
 	}
-	b := backend{
-		adminURL: store.URL(),
-		stop:     func() error { return errors.Join(store.Close(), os.RemoveAll(dir)) },
-	}
-	if err := b.cheapenLogin(context.Background()); err != nil {
+	b := backend{adminURL: store.URL(), stop: store.Close}
+	if err := b.cheapenLogin(ctx); err != nil {
 		return backend{}, errors.Join(err, b.stop())
 	}
 	return b, nil

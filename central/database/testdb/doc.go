@@ -8,6 +8,7 @@
 //  2. TEST_POSTGRES_URL names a server: databases are created there, by a role
 //     that may do so, and dropped again;
 //  3. a PostgreSQL is installed: a private one, started by central/database/embedded.
+//     Under internal/testkit/testrun it is a copy of one that the run has migrated once.
 //
 // If there is none, the test fails and says what to run. It never skips: a
 // suite that passes without a database would prove nothing.

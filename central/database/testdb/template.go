@@ -2,7 +2,6 @@ package testdb
 
 import (
 	"context"
-	"errors"
 	"net/url"
 	"strings"
 
@@ -17,16 +16,22 @@ func (p *pool) migrated(ctx context.Context) (u used, err error) {
 		return u, err
 	}
 	source := "template0"
-	if !srv.cockroach {
+	if srv.prepared {
+		source = preparedTemplate
+	} else if !srv.cockroach {
 		p.templateOnce.Do(func() { p.template, p.templateErr = p.makeTemplate(ctx) })
-		address, err := url.Parse(p.template.url)
-		if err := errors.Join(p.templateErr, err); err != nil {
-			return u, err
+		if p.templateErr != nil {
+			return u, p.templateErr
 		}
-		source = strings.TrimPrefix(address.Path, "/")
+		source = p.template.name()
 	}
 	u.url, u.drop, err = p.copyOf(ctx, source)
 	return u, err
+}
+
+func (u used) name() string {
+	address, _ := url.Parse(u.url) // withDatabase has written it
+	return strings.TrimPrefix(address.Path, "/")
 }
 
 func (p *pool) makeTemplate(ctx context.Context) (u used, err error) {

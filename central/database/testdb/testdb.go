@@ -50,6 +50,7 @@ type pool struct {
 type backend struct {
 	adminURL  string
 	cockroach bool
+	prepared  bool // it has preparedTemplate
 	stop      func() error
 }
 

@@ -10,7 +10,7 @@
 // doc comment applies to that test. Above the package clause of a test file, it applies to the whole package.
 //
 //   - //meridian:deep moves a test or a package from the everyday suite to the deep one.
-//   - //meridian:simulation moves a package too, and runs it beside the tests that start clusters.
+//   - //meridian:simulation moves a package too, and runs it last, beside what is left of the other tests.
 //   - //meridian:everyday keeps one test of such a package in the everyday suite.
 //   - //meridian:norace keeps a package, or a deep test, out of -race. A package that is deep as a whole is never in it.
 //

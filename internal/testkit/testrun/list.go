@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"sync"
+	"sync/atomic"
 )
 
 // atOnce is how many packages the everyday suite tests at once, and how many tests start clusters at once. Tests wait
@@ -53,7 +55,36 @@ func listPackages(ctx context.Context, stderr io.Writer) ([]*testPackage, error)
 type schedule struct {
 	groups   [][]string
 	beside   bool // the first group runs beside the others
+	fill     bool // the last group begins as soon as the first has ended, or all the others have
 	required []testID
+}
+
+// each calls run for every group, and returns when all have ended.
+func (s schedule) each(run func(group []string)) {
+	groups, last := s.groups, func() {}
+	if s.fill {
+		var begun atomic.Bool
+		groups, last = groups[:len(groups)-1], func() {
+			if !begun.Swap(true) {
+				run(s.groups[len(s.groups)-1])
+			}
+		}
+	}
+	var lanes sync.WaitGroup
+	lane := func(groups [][]string) {
+		lanes.Go(func() {
+			for _, group := range groups {
+				run(group)
+			}
+			last()
+		})
+	}
+	if s.beside && len(groups) > 1 {
+		lane(groups[:1])
+		groups = groups[1:]
+	}
+	lane(groups)
+	lanes.Wait()
 }
 
 // choose returns the schedule of a suite or an area.
@@ -65,6 +96,7 @@ func (pl plan) choose(ctx context.Context, area string, listed []testID, stderr 
 	if err != nil {
 		return schedule{}, err
 	}
-	groups, beside, err := pl.groups(packages)
-	return schedule{groups, beside, pl.required(packages, listed)}, err
+	work, err := pl.groups(packages)
+	work.required = pl.required(packages, listed)
+	return work, err
 }

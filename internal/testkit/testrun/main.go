@@ -11,7 +11,6 @@ import (
 	"os/signal"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -58,7 +57,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer, strict bo
 		return exitUsage
 	}
 	required, err := readRequired(*requiredFile)
-	work := schedule{groups, *beside, required}
+	work := schedule{groups: groups, beside: *beside, required: required}
 	if err == nil && planned {
 		work, err = plan{deep: *suite == "deep", race: *race}.choose(ctx, *area, required, stderr)
 	}
@@ -73,10 +72,17 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer, strict bo
 		return exitFailed
 	}
 
+	database := databaseDir(sqlDir)
+	if err := errors.Join(os.RemoveAll(database), os.Mkdir(database, 0o700)); err != nil {
+		fmt.Fprintln(stderr, "testrun: make a directory for the tests' database:", err)
+		return exitFailed
+	}
+	defer func() { _ = os.RemoveAll(database) }() // the next run removes what is left
+
 	rep := newReport(stdout)
 	rep.expect(work.groups)
 	stopProgress := rep.showProgress(work.required)
-	failed := runAll(ctx, work.groups, work.beside, sqlDir, rep, stderr)
+	failed := runAll(ctx, work, sqlDir, rep, stderr)
 	stopProgress()
 	clean := rep.summary(*slowest, work.required)
 	if strict && !clean {
@@ -99,29 +105,18 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer, strict bo
 	return exitOK
 }
 
-// runAll runs the groups one after the other, or the first beside the others. It returns
-// whether one failed as a whole.
-func runAll(ctx context.Context, groups [][]string, beside bool, sqlDir string, rep *report, stderr io.Writer) bool {
+// runAll runs the groups of a schedule. It returns whether one failed as a whole.
+func runAll(ctx context.Context, work schedule, sqlDir string, rep *report, stderr io.Writer) bool {
 	var failed atomic.Bool
-	inOrder := func(groups [][]string) {
-		for _, group := range groups {
-			if ctx.Err() != nil {
-				return
-			}
-			if err := goTest(ctx, group, sqlDir, rep, stderr); err != nil {
-				failed.Store(true)
-				fmt.Fprintf(stderr, "testrun: go test: %v\n", err)
-			}
+	work.each(func(group []string) {
+		if ctx.Err() != nil {
+			return
 		}
-	}
-	var first sync.WaitGroup
-	rest := groups
-	if beside && len(groups) > 0 {
-		rest = groups[1:]
-		first.Go(func() { inOrder(groups[:1]) })
-	}
-	inOrder(rest)
-	first.Wait()
+		if err := goTest(ctx, group, sqlDir, rep, stderr); err != nil {
+			failed.Store(true)
+			fmt.Fprintf(stderr, "testrun: go test: %v\n", err)
+		}
+	})
 	return failed.Load()
 }
 
@@ -166,7 +161,7 @@ func namesPackage(group []string) bool {
 // tests are in the report too.
 func goTest(ctx context.Context, args []string, sqlDir string, rep *report, stderr io.Writer) error {
 	cmd := exec.CommandContext(ctx, "go", append([]string{"test", "-json"}, args...)...)
-	cmd.Env = append(os.Environ(), sqlVariable+"="+sqlDir)
+	cmd.Env = append(os.Environ(), sqlVariable+"="+sqlDir, databaseVariable+"="+databaseDir(sqlDir))
 	if slices.Contains(args, "-race") {
 		cmd.Env = append(cmd.Env, "CGO_ENABLED=1") // the race detector needs it
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -25,7 +26,7 @@ const (
 	clusters
 	raced
 	plain
-	// simulations only compute, and use the CPU that the clusters leave.
+	// simulations only compute, and take the place of the clusters or of the other groups, whichever end first.
 	simulations
 )
 
@@ -43,8 +44,8 @@ func (pl plan) groupOf(p *testPackage, test string) group {
 	return plain
 }
 
-// groups returns the arguments of each run of go test, and whether the first runs beside the others.
-func (pl plan) groups(packages []*testPackage) (runs [][]string, beside bool, _ error) {
+// groups returns the arguments of each run of go test, and which of them run at once.
+func (pl plan) groups(packages []*testPackage) (work schedule, _ error) {
 	// Large packages tend to take longest. They begin first, so that none is left alone at the end.
 	largestFirst := func(a, b *testPackage) int { return cmp.Compare(b.size, a.size) }
 	packages = slices.SortedStableFunc(slices.Values(packages), largestFirst)
@@ -61,12 +62,12 @@ func (pl plan) groups(packages []*testPackage) (runs [][]string, beside bool, _ 
 		}
 		filter, err := pl.filter(g, members)
 		if err != nil {
-			return nil, false, err
+			return work, err
 		}
-		runs = append(runs, slices.Concat(pl.flags(g), []string{filter}, paths(members)))
-		beside = beside || g == clusters
+		work.groups = append(work.groups, slices.Concat(pl.flags(g), []string{filter}, paths(members)))
+		work.beside, work.fill = work.beside || g == clusters, g == simulations
 	}
-	return runs, beside, nil
+	return work, nil
 }
 
 func (pl plan) flags(g group) []string {
@@ -78,6 +79,8 @@ func (pl plan) flags(g group) []string {
 	switch {
 	case g == clusters:
 		flags = append(flags, fmt.Sprint("-parallel=", atOnce()), "-p=1")
+	case g == simulations: // one sandbox does not keep a CPU busy
+		flags = append(flags, fmt.Sprint("-parallel=", 2*runtime.NumCPU()), "-p=2")
 	case pl.deep:
 		flags = append(flags, fmt.Sprint("-parallel=", atOnce()), "-p=2")
 	default:

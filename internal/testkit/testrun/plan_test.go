@@ -8,7 +8,10 @@ import (
 	"path/filepath"
 	"reflect"
 	"strings"
+	"sync"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 func declared(t *testing.T, path, source string) (*testPackage, error) {
@@ -51,12 +54,12 @@ func TestPlanPutsEachTestInOneSuite(t *testing.T) {
 		{plan{deep: true, race: true},
 			"-skip=^()$ m/long; -race -run=^(TestSlow)$ m/mixed; -run=^(TestHuge)$ m/mixed; -skip=^(TestFew)$ m/sim", deep},
 	} {
-		groups, _, err := c.plan.groups(examples(t))
+		work, err := c.plan.groups(examples(t))
 		if err != nil {
 			t.Fatal(err)
 		}
 		var runs, required []string
-		for _, group := range groups {
+		for _, group := range work.groups {
 			_, rest, _ := strings.Cut(strings.Join(group, " "), " -p=")
 			_, rest, _ = strings.Cut(rest, " ")
 			runs = append(runs, rest)
@@ -73,6 +76,31 @@ func TestPlanPutsEachTestInOneSuite(t *testing.T) {
 	}
 }
 
+func TestSimulationsBeginWhenEitherLaneHasEnded(t *testing.T) {
+	work, err := plan{deep: true, race: true}.groups(examples(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	work.groups = [][]string{{"clusters"}, {"raced"}, {"plain"}, {"simulations"}}
+	for clusters, want := range map[int]int{4: 4, 9: 5} {
+		synctest.Test(t, func(t *testing.T) {
+			minutes := map[string]int{"clusters": clusters, "raced": 2, "plain": 3, "simulations": 7}
+			var mu sync.Mutex
+			start, begun := time.Now(), map[string][]int{}
+			work.each(func(group []string) {
+				mu.Lock()
+				begun[group[0]] = append(begun[group[0]], int(time.Since(start).Minutes()))
+				mu.Unlock()
+				time.Sleep(time.Duration(minutes[group[0]]) * time.Minute)
+			})
+			all := map[string][]int{"clusters": {0}, "raced": {0}, "plain": {2}, "simulations": {want}}
+			if !reflect.DeepEqual(begun, all) {
+				t.Errorf("the groups begin at %v, want %v", begun, all)
+			}
+		})
+	}
+}
+
 func TestPlanRefusesWhatWouldLoseATest(t *testing.T) {
 	for _, source := range []string{
 		"package a\n\n//meridian:deep\n\nfunc TestA() {}\n",
@@ -85,7 +113,7 @@ func TestPlanRefusesWhatWouldLoseATest(t *testing.T) {
 		}
 	}
 	twin, _ := declared(t, "m/twin", "package a\n\nfunc TestSlow() {}\n")
-	if _, _, err := (plan{}).groups(append(examples(t), twin)); err == nil || !strings.Contains(err.Error(), "rename") {
+	if _, err := (plan{}).groups(append(examples(t), twin)); err == nil || !strings.Contains(err.Error(), "rename") {
 		t.Errorf("a name that is deep in one package only: %v", err)
 	}
 }

@@ -14,6 +14,12 @@ import (
 // sqlVariable names the directory in which central/database/cockroach records the SQL that it sends.
 const sqlVariable = "TEST_SQL_DIR"
 
+// databaseVariable names the directory in which central/database/testdb keeps a migrated server for the whole run.
+const databaseVariable = "TEST_DATABASE_DIR"
+
+// databaseDir goes by the directory of the SQL, so it also has the same name again after a clean run.
+func databaseDir(sqlDir string) string { return sqlDir + "-database" }
+
 // newSQLDir makes an empty directory for one run's SQL.
 //
 // go test reuses a result only if the variable has the same value. So a checkout gets the same name again after a clean
