@@ -49,7 +49,7 @@
     },
     async violations() {
       const tags = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"];
-      const { violations } = await axe.run({ runOnly: tags, resultTypes: ["violations"], preload: false });
+      const { violations } = await axe.run({ runOnly: tags, resultTypes: ["violations"], preload: false, selectors: false });
       const found = violations.flatMap((v) => v.nodes.map((n) => `${v.id}: ${n.html.slice(0, 200)}: ${n.failureSummary}`));
       const root = document.documentElement;
       if (root.scrollWidth > root.clientWidth) found.push("reflow: the page scrolls sideways");

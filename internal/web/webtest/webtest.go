@@ -70,6 +70,8 @@ func New(t testing.TB, base string) *Browser {
 		chromedp.Flag("accept-lang", "en"), chromedp.Flag("hide-scrollbars", true), chromedp.Flag("disable-component-update", true),
 		chromedp.Flag("no-proxy-server", true), chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.*, EXCLUDE localhost"))
 	options = append(options, fewProcesses()...)
+	// No script runs long enough to repay an optimising compiler.
+	options = append(options, chromedp.Flag("js-flags", "--no-turbofan --no-maglev"))
 	allocator, stopAllocator := chromedp.NewExecAllocator(context.Background(), options...)
 	ctx, stop := chromedp.NewContext(allocator)
 	var watching sync.WaitGroup
