@@ -157,7 +157,7 @@ soak: ## many simulated runs of each world, and for each mutation of the rules t
 	$(GO) test ./internal/testkit/moneytest -count=1 -v -timeout 600m -run '^TestRandomSequences$$' -days 365 -seeds $(SEEDS) -after $(AFTER)
 	$(GO) test ./internal/testkit/moneytest -count=1 -v -timeout 600m -run '^TestPairs$$' -all-variants
 	$(GO) test ./internal/testkit/moneytest -count=1 -timeout 600m -run '^TestLaws$$' -stories $(SEEDS) -after $(AFTER)
-	$(GO) test ./internal/testkit/moneytest -count=1 -timeout 60m -run ForecastOfMany -accounts 1000
+	$(GO) test ./internal/testkit/moneytest -count=1 -timeout 60m -run 'ForecastOfMany|APrepaidBranchKeeps' -accounts 1000 -branch-days 365
 	$(GO) test ./internal/testkit/sim/mutation -count=1 -v -timeout 60m -search 500
 
 MINUTES ?= 5

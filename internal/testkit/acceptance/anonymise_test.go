@@ -27,7 +27,7 @@ func TestAnonymisedSandboxHasNoCalledNumberOrPassword(t *testing.T) {
 	t.Parallel()
 	const archived, recent = "4930555017733", "4930555019911"
 	h := newHost(t)
-	h.serve("meridian up --dir billing")
+	h.serveNew()
 	h.env = "export MERIDIAN_DIR=billing"
 	h.write("plan.yaml", callsPlan)
 	h.write("people.csv", "name,login,password,offering,balance\nAnna,anna,anna-password,calls,50.00\n")

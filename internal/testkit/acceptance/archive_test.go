@@ -13,7 +13,7 @@ func TestDeepArchiveKeepsVerifyAndBackupsWhole(t *testing.T) {
 	t.Parallel()
 	h := newHost(t)
 	h.env = "export MERIDIAN_CENTRAL_ARCHIVE_DIR=archive"
-	h.serve("meridian up --dir billing --currency EUR --zone UTC")
+	h.serveNew("--currency EUR --zone UTC")
 	h.env += " MERIDIAN_DIR=billing"
 	h.write("plans.yaml", testkit.Offerings)
 	h.write("people.csv", "name,login,password,offering,balance\nAnna,anna,secret,metered,50.00\n")

@@ -11,7 +11,7 @@ import (
 func TestVerifyChecksTheAuditLog(t *testing.T) {
 	t.Parallel()
 	h := newHost(t)
-	up := h.serve("meridian up --dir billing")
+	up := h.serveNew()
 	h.run("echo my-radius-secret | meridian ctl --dir billing nas create --id nas1 --address 127.0.0.1 --vendor generic")
 	up.stop(t, patience)
 	dir := filepath.Join(h.dir, "billing")

@@ -18,7 +18,7 @@ import (
 func newBilling(t *testing.T) (*host, *process) {
 	t.Helper()
 	h := newHost(t)
-	up := h.serve("meridian up --dir billing")
+	up := h.serveNew()
 	h.env = "export MERIDIAN_DIR=billing"
 	h.write("passphrase", "correct horse\n")
 	h.write("subscribers.csv", "name,login,password,offering,balance\nAnna,anna,anna-password,starter,10.00\nBusy,busy,busy-password,starter,9000.00\n")
@@ -114,7 +114,7 @@ func TestRestoreRefusesTheNodeOfARegionThatHasGrown(t *testing.T) {
 	t.Parallel()
 	plug := newLAN(t)
 	h, second := plug(newHost(t), "192.0.2.1"), plug(newHost(t), "192.0.2.2")
-	up := h.serve("meridian up --dir billing --host 192.0.2.1")
+	up := h.serveNew("--host 192.0.2.1")
 	h.run("meridian backup --dir billing --to alone.backup --clear-text")
 	second.write("invitation", h.run("meridian ctl region invite main --dir billing"))
 	second.run("meridian join --dir node --no-start < invitation")
@@ -204,7 +204,7 @@ const oldBackup = "billing/backups/meridian-scheduled-20200101-000000.backup"
 func TestNodeThatAKilledBackupLeftPausedIsResumed(t *testing.T) {
 	t.Parallel()
 	h := newHost(t)
-	node := children(t, h.serve("meridian up --dir billing"))["node"]
+	node := children(t, h.serveNew())["node"]
 	if node == 0 {
 		t.Fatal("no process runs the node")
 	}

@@ -47,7 +47,7 @@ func (x *takeover) takeOver(old *mariadbtest.Server, system string) {
 func TestDeepBranchKeepsTheSamePeopleOnline(t *testing.T) {
 	t.Parallel()
 	x, old := &takeover{host: newHost(t)}, mariadbtest.Start(t)
-	x.up, x.env = x.serve("meridian up --dir billing --sandbox --zone Europe/Berlin --start '2026-12-27 14:30'"), "export MERIDIAN_DIR=billing"
+	x.up, x.env = x.serveNew("--sandbox --zone Europe/Berlin --start '2026-12-27 14:30'"), "export MERIDIAN_DIR=billing"
 	x.run("echo " + branchNASSecret + " | meridian ctl nas create --id router --address 127.0.0.1 --vendor mikrotik")
 	x.write("abills.key", sample.ABillSKey)
 	for _, system := range []string{"daloradius", "abills", "phpnuxbill"} {

@@ -15,7 +15,7 @@ import (
 func TestDeepBranchIsRehearsedInASandbox(t *testing.T) {
 	t.Parallel()
 	x := &takeover{host: newHost(t)}
-	x.serve("meridian up --dir billing --zone UTC")
+	x.serveNew("--zone UTC")
 	x.env = "export MERIDIAN_DIR=billing"
 	now := time.Now().UTC()
 	in := func(days int) string { return now.AddDate(0, 0, days).Format(time.RFC3339) }

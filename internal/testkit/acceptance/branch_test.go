@@ -158,7 +158,7 @@ func TestDeepBranchIsTakenOverAndRolledBack(t *testing.T) {
 	if time.Now().UTC().Hour() >= 18 { // no month may end during the test
 		x.zone = "Asia/Tokyo"
 	}
-	x.up, x.env = x.serve("meridian up --dir billing"), "export MERIDIAN_DIR=billing"
+	x.up, x.env = x.serveNew(), "export MERIDIAN_DIR=billing"
 	var planted struct{ Defects []sample.Defect }
 	x.read(fmt.Sprintf("meridian branch sample --system abills --subscribers %d --zone %s --nas 127.0.0.1 --out lake.sql --json", branchSize, x.zone), &planted)
 	old := mariadbtest.Start(t)

@@ -80,7 +80,7 @@ func (h *host) expose(port string) string {
 func TestCustomerCare(t *testing.T) {
 	t.Parallel()
 	d := &careDesk{host: newHost(t)}
-	up := d.serve("meridian up --dir billing")
+	up := d.serveNew()
 	d.env = "export MERIDIAN_DIR=billing"
 	d.write("plans.yaml", carePlans)
 	d.run("meridian ctl catalog publish plans.yaml; echo my-radius-secret | meridian ctl nas create --id bng-1 " +

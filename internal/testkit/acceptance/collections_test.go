@@ -68,7 +68,7 @@ func TestDeepAnOverdueInvoiceIsCollected(t *testing.T) {
 
 func newDebtorSite(t *testing.T) *debtorSite {
 	d := &debtorSite{host: newHost(t)}
-	d.serve("meridian up --dir billing")
+	d.serveNew()
 	d.env = "export MERIDIAN_DIR=billing"
 	d.api = testkit.NewClient(t, d.expose("8080"), readFile(t, d.dir, "billing", "keys", "admin.token"))
 	d.write("plans.yaml", carePlans)

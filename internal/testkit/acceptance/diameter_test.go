@@ -43,7 +43,7 @@ func newMobileSite(t *testing.T) *mobileSite {
 	s := &mobileSite{host: plug(newHost(t), "192.0.2.1"), ims: plug(newHost(t), "192.0.2.5"), pgw: plug(newHost(t), "192.0.2.6")}
 	s.smf = plug(newHost(t), "192.0.2.7")
 	s.env = "export MERIDIAN_DIR=billing"
-	s.nodes = append(s.nodes, s.serve("meridian up --dir billing --currency EUR --host 192.0.2.1 --radius 0.0.0.0"))
+	s.nodes = append(s.nodes, s.serveNew("--currency EUR --host 192.0.2.1 --radius 0.0.0.0"))
 	for n := 2; n <= 3; n++ {
 		h := plug(newHost(t), fmt.Sprint("192.0.2.", n))
 		h.write("invitation", s.run("meridian ctl region invite main"))

@@ -16,7 +16,7 @@ import (
 func TestDeepARefundedFeeIsNotCreditedAgain(t *testing.T) {
 	t.Parallel()
 	d := &careDesk{host: newHost(t)}
-	d.serve("meridian up --dir billing")
+	d.serveNew()
 	d.write("plans.yaml", strings.Replace(leaverPlan, "cancel: none", "cancel: full", 1))
 	d.run("meridian ctl catalog publish --dir billing plans.yaml")
 	d.api = testkit.NewClient(t, d.expose("8080"), readFile(t, d.dir, "billing", "keys", "admin.token"))

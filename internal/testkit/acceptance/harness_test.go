@@ -20,10 +20,13 @@ import (
 	"time"
 
 	"meridian/internal/pure/verify"
+	"meridian/internal/testkit/migrated"
 )
 
 // binary is the path of the meridian that TestMain built.
 var binary string
+
+var emptyDatabase migrated.Template
 
 func TestMain(m *testing.M) { os.Exit(build(m)) }
 
@@ -40,6 +43,7 @@ func build(m *testing.M) int {
 		fmt.Fprintf(os.Stderr, "acceptance: build meridian: %v\n%s", err, out)
 		return 1
 	}
+	emptyDatabase.Program, emptyDatabase.Dir = binary, dir
 	return m.Run()
 }
 

@@ -117,6 +117,13 @@ func (h *host) serve(command string) *process {
 	return p
 }
 
+// serveNew creates the installation billing and runs it. Its database is a copy of a migrated one.
+func (h *host) serveNew(flags ...string) *process {
+	h.t.Helper()
+	emptyDatabase.CopyTo(h.t, filepath.Join(h.dir, "billing"))
+	return h.serve("meridian up --dir billing " + strings.Join(flags, " "))
+}
+
 func (h *host) write(name, content string) {
 	h.t.Helper()
 	if err := os.WriteFile(filepath.Join(h.dir, name), []byte(content), 0o600); err != nil {

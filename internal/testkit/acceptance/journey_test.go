@@ -78,7 +78,7 @@ func TestBrowserCustomerJourney(t *testing.T) {
 func newJourney(t *testing.T) *journey {
 	j := &journey{careDesk: &careDesk{host: newHost(t)}}
 	j.portal = j.expose("8081")
-	j.serve("meridian up --dir billing").stop(t, patience)
+	j.serveNew().stop(t, patience)
 	j.run(`sed -i -e 's|^public_url:.*|public_url: ` + j.portal + `|' -e 's|^test_gateway:.*|test_gateway: true|' ` +
 		`-e 's|^\(  *http:\).*|\1 127.0.0.1:8081|' billing/centre.yaml`)
 	j.serve("meridian up --dir billing")

@@ -17,7 +17,7 @@ import (
 func TestDeepWhoWasBehindTheNAT(t *testing.T) {
 	t.Parallel()
 	h := newHost(t)
-	h.serve("meridian up --sandbox --dir billing --currency EUR --zone UTC")
+	h.serveNew("--sandbox --currency EUR --zone UTC")
 	h.env = "export MERIDIAN_DIR=billing"
 	h.write("plans.yaml", testkit.Offerings)
 	h.write("people.csv", "name,login,password,offering,balance,customer_id\nAnna,anna,secret,home,50.00,anna\n")

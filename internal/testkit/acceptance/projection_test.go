@@ -15,7 +15,7 @@ import (
 func TestAddressesAndUnpaidFeesReachTheCentre(t *testing.T) {
 	t.Parallel()
 	h := newHost(t)
-	h.serve("meridian up --dir billing --currency EUR --zone UTC")
+	h.serveNew("--currency EUR --zone UTC")
 	h.env = "export MERIDIAN_DIR=billing"
 	h.write("plans.yaml", testkit.Offerings)
 	h.write("people.csv", "name,login,password,offering,balance,customer_id,paid until\n"+

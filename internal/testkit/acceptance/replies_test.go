@@ -16,7 +16,7 @@ import (
 func TestBrowserRepliesAndWalledGarden(t *testing.T) {
 	t.Parallel()
 	d := &careDesk{host: newHost(t)}
-	d.serve("meridian up --dir billing")
+	d.serveNew()
 	d.env = "export MERIDIAN_DIR=billing"
 	d.write("plans.yaml", carePlans)
 	d.run("meridian ctl catalog publish plans.yaml; echo my-radius-secret | meridian ctl nas create --id bng-1 " +

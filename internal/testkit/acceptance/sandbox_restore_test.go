@@ -90,7 +90,7 @@ func invoiceCount(api *testkit.Client) (n int) {
 func TestRestoreAsSandbox(t *testing.T) {
 	t.Parallel()
 	h := newHost(t)
-	h.serve("meridian up --dir billing --zone Europe/Berlin")
+	h.serveNew("--zone Europe/Berlin")
 	h.env = "export MERIDIAN_DIR=billing"
 	h.write("invitation", h.run("meridian ctl region invite north"))
 	h.serve("meridian join --dir node --host 127.0.0.3 < invitation")

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
@@ -74,7 +75,9 @@ func openSandbox(h *host, flags string) *sandboxSite {
 
 // newRehearsal creates a sandbox with sandboxPlans, scheduled billing and a collections policy.
 func newRehearsal(t *testing.T, start string) *sandboxSite {
-	s := openSandbox(newHost(t), "--sandbox --zone Europe/Berlin --start '"+start+"'")
+	h := newHost(t)
+	emptyDatabase.CopyTo(t, filepath.Join(h.dir, "billing"))
+	s := openSandbox(h, "--sandbox --zone Europe/Berlin --start '"+start+"'")
 	s.write("plans.yaml", sandboxPlans)
 	s.run("meridian ctl catalog publish plans.yaml && meridian ctl billing settings --scheduled")
 	s.api.Post("/v1/collections/policies", `{"class":"standard","active":true,"steps":[{"days":1,"action":"remind"},

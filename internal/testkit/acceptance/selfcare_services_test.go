@@ -15,7 +15,7 @@ func TestDeepSelfCareServices(t *testing.T) {
 	t.Parallel()
 	type body = map[string]any
 	d := &careDesk{host: newHost(t)}
-	d.serve("meridian up --dir billing")
+	d.serveNew()
 	d.env = "export MERIDIAN_DIR=billing"
 	d.write("plans.yaml", readFile(t, "../../../cmd/meridian/demo/showcase/plans.yaml"))
 	d.run("meridian ctl catalog publish plans.yaml; echo my-radius-secret | meridian ctl nas create --id bng-1 --address 127.0.0.1 --vendor generic")

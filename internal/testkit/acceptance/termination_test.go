@@ -38,7 +38,7 @@ type leaverSite struct {
 func TestDeepTerminationSettlesAccounts(t *testing.T) {
 	t.Parallel()
 	d := &leaverSite{host: newHost(t)}
-	up := d.serve("meridian up --dir billing")
+	up := d.serveNew()
 	d.env = "export MERIDIAN_DIR=billing"
 	d.api = testkit.NewClient(t, d.expose("8080"), readFile(t, d.dir, "billing", "keys", "admin.token"))
 	d.write("plans.yaml", leaverPlan)

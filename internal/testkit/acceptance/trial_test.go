@@ -30,7 +30,7 @@ func wantLines(t *testing.T, output string, patterns ...string) {
 func TestTrialPassesBesideAnInstallation(t *testing.T) {
 	t.Parallel()
 	h := newHost(t)
-	h.serve("meridian up --dir billing --radius 0.0.0.0")
+	h.serveNew("--radius 0.0.0.0")
 	h.run("mkdir tmp")
 	trial := h.start("env TMPDIR=tmp MERIDIAN_EDGE_DIR=$PWD/own MERIDIAN_CENTRAL_HTTP=127.0.0.1:8080 meridian doctor --dir billing --trial")
 	if status := trial.wait(t, trialPatience); status != 0 {

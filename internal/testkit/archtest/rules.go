@@ -22,7 +22,8 @@ func importTable() []importRule {
 	rules := []importRule{
 		{"internal/pure/verify", []string{"internal/...", "!internal/pure/replay", "!internal/pure/why"},
 			"an auditor that shares the code it audits proves nothing"},
-		{"internal/testkit/moneytest", []string{"internal/testkit/loopback", "internal/testkit/oldisp", "internal/web/webtest"},
+		{"internal/testkit/moneytest", []string{
+			"internal/testkit/loopback", "internal/testkit/migrated", "internal/testkit/oldisp", "internal/web/webtest"},
 			"a model that shares the code it checks proves nothing"},
 		{"internal/testkit/oldisp", nil, "a model that shares the code it checks proves nothing"},
 		{"replication/...", []string{"replication/...", "proto/..."}, "replication moves bytes and knows no billing"},

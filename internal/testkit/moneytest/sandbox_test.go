@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"meridian/internal/testkit/loopback"
+	"meridian/internal/testkit/migrated"
 )
 
 // patience is how long a start or an advance may take on a busy machine.
@@ -23,23 +24,26 @@ const patience = 20 * time.Minute
 
 var binary = flag.String("binary", "", "the meridian `program` to test (default: build this tree)")
 
+var emptyDatabase migrated.Template
+
 func TestMain(m *testing.M) { os.Exit(buildAndRun(m)) }
 
 func buildAndRun(m *testing.M) int {
-	if flag.Parse(); *binary != "" {
-		return m.Run()
-	}
 	dir, err := os.MkdirTemp("", "meridian-moneytest-")
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "moneytest:", err)
 		return 1
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
-	*binary = filepath.Join(dir, "meridian")
-	if out, err := exec.Command("go", "build", "-buildvcs=false", "-o", *binary, "meridian/cmd/meridian").CombinedOutput(); err != nil {
-		fmt.Fprintf(os.Stderr, "moneytest: build meridian: %v\n%s", err, out)
-		return 1
+	if flag.Parse(); *binary == "" {
+		*binary = filepath.Join(dir, "meridian")
+		build := exec.Command("go", "build", "-buildvcs=false", "-o", *binary, "meridian/cmd/meridian")
+		if out, err := build.CombinedOutput(); err != nil {
+			fmt.Fprintf(os.Stderr, "moneytest: build meridian: %v\n%s", err, out)
+			return 1
+		}
 	}
+	emptyDatabase.Program, emptyDatabase.Dir = *binary, dir
 	return m.Run()
 }
 
@@ -64,6 +68,7 @@ func newInstallation(t *testing.T, flags ...string) *sandbox {
 	t.Helper()
 	host, _, _ := net.SplitHostPort(loopback.Free(t))
 	s := &sandbox{t: t, dir: filepath.Join(t.TempDir(), "billing"), host: host}
+	emptyDatabase.CopyTo(t, s.dir)
 	s.up(append(flags, "--host", host, "--api", host)...)
 	t.Cleanup(func() {
 		s.stop()
@@ -103,9 +108,10 @@ func (s *sandbox) up(flags ...string) {
 	// Each new connection parses and plans every statement again. With tables this small, a plan for each call's own
 	// arguments only costs time.
 	cmd.Env = append(os.Environ(), "MERIDIAN_CENTRAL_STORE_CONNECTIONS=8", "PGOPTIONS=-c plan_cache_mode=force_generic_plan")
-	s.must(cmd.Start())
+	leaveCPU, err := cpus.start(cmd)
+	s.must(err)
 	ended := make(chan struct{})
-	go func() { _ = cmd.Wait(); close(ended) }()
+	go func() { _ = cmd.Wait(); leaveCPU(); close(ended) }()
 	s.stop = func() { _ = cmd.Process.Signal(syscall.SIGTERM); <-ended }
 	s.await("meridian up", func() bool {
 		out, _ := os.ReadFile(log.Name())
@@ -121,7 +127,8 @@ func (s *sandbox) up(flags ...string) {
 func (s *sandbox) await(what string, done func() bool) {
 	s.t.Helper()
 	deadline := time.Now().Add(patience)
-	for pause := 2 * time.Millisecond; !done(); pause = min(pause+pause/4, 200*time.Millisecond) {
+	// Each look is a request, which takes CPU time from the work that it waits for.
+	for pause := 25 * time.Millisecond; !done(); pause = min(pause+pause/4, 200*time.Millisecond) {
 		if time.Now().After(deadline) {
 			s.t.Fatalf("still waiting for %s", what)
 		}

@@ -1,6 +1,7 @@
 package moneytest
 
 import (
+	"flag"
 	"fmt"
 	"strings"
 	"testing"
@@ -8,6 +9,8 @@ import (
 
 	"meridian/internal/testkit/oldisp"
 )
+
+var branchDays = flag.Int("branch-days", 110, "for how many days the prepaid branches are compared")
 
 // prepaidBranches are three old systems that go on beside the sandbox that has taken them over.
 type prepaidBranches struct {
@@ -86,7 +89,7 @@ func (p *prepaidBranches) compare(balances bool) {
 }
 
 // The customers pay late, freeze their lines, order other plans and have television. With the same payments, the same
-// balances mean the same charges.
+// balances mean the same charges. make soak plays the whole year, and the deep suite its first months.
 func TestAPrepaidBranchKeepsItsChargesAndItsDaysOnlineForAYear(t *testing.T) {
 	t.Parallel()
 	const accounts, daysBefore = 20, 365 + 22
@@ -99,7 +102,7 @@ func TestAPrepaidBranchKeepsItsChargesAndItsDaysOnlineForAYear(t *testing.T) {
 	}
 	s.settle()
 	p.compare(true)
-	for range 365 {
+	for range *branchDays {
 		today := p.old[0].Today
 		s.advance(object{"to": today.Add(12 * time.Hour).Format(time.RFC3339), "postpone_chores": true})
 		happened := false
