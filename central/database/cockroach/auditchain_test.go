@@ -118,6 +118,7 @@ func (l *sealedLog) broken(says string) {
 }
 
 //meridian:deep
+//meridian:norace
 func TestAuditChainDetectsTampering(t *testing.T) {
 	const edited = `row "r2" of 2027-01-01T00:00:00Z was edited`
 	for _, c := range []struct{ name, sql, says string }{

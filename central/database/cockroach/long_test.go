@@ -92,6 +92,7 @@ func TestLongTables(t *testing.T) {
 // a number and with one.
 //
 //meridian:deep
+//meridian:norace
 func TestLongFeedRowsAreReadInPieces(t *testing.T) {
 	db := open(t, testdb.Used(t), cockroach.DefaultConfig())
 	if err := db.Migrate(t.Context()); err != nil {

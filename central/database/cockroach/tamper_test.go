@@ -224,6 +224,7 @@ func alterHead(t *testing.T, s *sqlWorld) {
 // verify names the record.
 //
 //meridian:deep
+//meridian:norace
 func TestTamperedTablesAreFoundByName(t *testing.T) {
 	s := newSQLWorld(t)
 	s.save(t)

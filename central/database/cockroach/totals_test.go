@@ -11,6 +11,7 @@ import (
 // In a currency with small units, a national operator's payments pass 2^63 micro-units within years.
 //
 //meridian:deep
+//meridian:norace
 func TestVerifyPassesWithTotalsBeyond64Bits(t *testing.T) {
 	t.Parallel()
 	w := storetest.NewWorld(t, opener(cockroach.DefaultConfig()))

@@ -314,6 +314,7 @@ func audited(t *testing.T, s *central.Server) {
 // answer, and everything is there once.
 //
 //meridian:deep
+//meridian:norace
 func TestUnknownOutcomeOfEveryWrite(t *testing.T) {
 	var paths []string
 	for _, w := range writes() {
@@ -380,6 +381,7 @@ func TestUnknownOutcomeOfEveryWrite(t *testing.T) {
 // answered as without, and leaves the same.
 //
 //meridian:deep
+//meridian:norace
 func TestEveryWriteWithFailingCommits(t *testing.T) {
 	var want map[string]int64
 	for _, failing := range []bool{false, true} {

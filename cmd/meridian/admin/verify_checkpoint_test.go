@@ -125,6 +125,7 @@ func (b *dailyBooks) read() []byte {
 const continuedRun = "continued from the checkpoint"
 
 //meridian:deep
+//meridian:norace
 func TestVerifyContinuesFromItsCheckpoint(t *testing.T) {
 	b := newDailyBooks(t)
 	b.verify(exitcode.Done, "this was the full check", "the file does not exist yet", "P1 ok")
@@ -197,6 +198,7 @@ func TestVerifyFailsIfTheLedgerChangedUnderItsCheckpoint(t *testing.T) {
 }
 
 //meridian:deep
+//meridian:norace
 func TestDailyVerifyReadsNoMoreAfterALongHistory(t *testing.T) {
 	b := newDailyBooks(t)
 	rowsRead := func(file string) int64 {

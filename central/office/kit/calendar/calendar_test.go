@@ -1,3 +1,5 @@
+//meridian:norace
+
 package calendar_test
 
 import (

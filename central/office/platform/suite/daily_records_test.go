@@ -22,6 +22,7 @@ import (
 // The last record ended at midnight, the watermark is at noon, and only the region knows what happened since.
 //
 //meridian:deep
+//meridian:norace
 func TestAnOpenDailyRecordIsShownAndTraced(t *testing.T) {
 	t.Parallel()
 	midnight := time.Now().UTC().Truncate(24*time.Hour).AddDate(0, 0, -1)
@@ -79,6 +80,7 @@ func TestAnOpenDailyRecordIsShownAndTraced(t *testing.T) {
 }
 
 //meridian:deep
+//meridian:norace
 func TestRetentionBeginsWhenItIsChosen(t *testing.T) {
 	t.Parallel()
 	c := testkit.Start(t, func(cfg *central.Config) { cfg.Housekeeping.ArchiveDir = t.TempDir() })

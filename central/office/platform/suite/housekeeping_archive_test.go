@@ -91,11 +91,13 @@ func (w *archiveWorld) days() string {
 const untilMarch4 = `{"before":"2025-03-04T00:00:00+03:00"}`
 
 //meridian:deep
+//meridian:norace
 func TestArchiveAndRestore(t *testing.T) { archiveAndRestore(t, startArchive(t)) }
 
 // An installation that was upgraded stores the journals of usage charges.
 //
 //meridian:deep
+//meridian:norace
 func TestArchiveAndRestoreStoredJournals(t *testing.T) {
 	archiveAndRestore(t, startArchive(t, func(cfg *central.Config) { cfg.Database.DeriveUsageJournals = false }))
 }

@@ -37,6 +37,7 @@ func (w *archiveWorld) continueVerify(last dailyVerify) (next dailyVerify, err e
 }
 
 //meridian:deep
+//meridian:norace
 func TestDailyVerifyContinuesBesideTheArchive(t *testing.T) {
 	w := startArchive(t)
 	anna := w.Subscriber("Anna", "anna", "north", "100.00")

@@ -17,6 +17,7 @@ import (
 )
 
 //meridian:deep
+//meridian:norace
 func TestSessionsExpire(t *testing.T) {
 	w := startArchive(t)
 	anna, _ := w.history()

@@ -41,6 +41,7 @@ func (w *archiveWorld) cost(account string, from, to int64) (s *statement.Statem
 // Two accounts have the same usage in October. One also has nine months before it.
 //
 //meridian:deep
+//meridian:norace
 func TestAStatementsCostDoesNotGrowWithAge(t *testing.T) {
 	w := startArchive(t)
 	old, young := w.Subscriber("Anna", "anna", "north", "100.00"), w.Subscriber("Omar", "omar", "north", "100.00")

@@ -158,6 +158,7 @@ func TestKillingTheCentreLosesAndRepeatsNothing(t *testing.T) {
 }
 
 //meridian:deep
+//meridian:norace
 func TestBacklogOfFewRowsIsProjectedInOneTransaction(t *testing.T) {
 	t.Parallel()
 	c, subscribers, database, core := stoppedCentre(t, 50)

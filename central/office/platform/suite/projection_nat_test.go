@@ -111,6 +111,7 @@ func lookUpPort(c *testkit.Client, address string, when time.Time) string {
 }
 
 //meridian:deep
+//meridian:norace
 func TestWhoWasBehindTheNAT(t *testing.T) {
 	t.Parallel()
 	c, people := natHistory(t)

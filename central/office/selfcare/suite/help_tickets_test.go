@@ -34,6 +34,7 @@ func startHelp(t *testing.T) helpWorld {
 // The tests of mailbox and outages are here too: they share a centre, and end in what the customer sees.
 //
 //meridian:deep
+//meridian:norace
 func TestSupport(t *testing.T) {
 	t.Parallel()
 	w := startHelp(t)

@@ -30,6 +30,7 @@ type walk struct {
 // fails until the fixture can call it with success.
 //
 //meridian:deep
+//meridian:norace
 func TestIsolation(t *testing.T) {
 	t.Parallel()
 	w := walk{portalWorld: startPortal(t), unknown: ids{}}

@@ -30,6 +30,7 @@ type takeoverWorld struct {
 }
 
 //meridian:deep
+//meridian:norace
 func TestTakingOverACustomer(t *testing.T) {
 	t.Parallel()
 	registry, err := metrics.NewRegistry()

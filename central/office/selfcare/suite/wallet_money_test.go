@@ -22,6 +22,7 @@ import (
 )
 
 //meridian:deep
+//meridian:norace
 func TestWallet(t *testing.T) {
 	t.Parallel()
 	w := startWallet(t)

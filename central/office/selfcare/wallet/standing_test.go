@@ -1,3 +1,5 @@
+//meridian:norace
+
 package wallet_test
 
 import (

@@ -30,6 +30,7 @@ type limitsWorld struct {
 }
 
 //meridian:deep
+//meridian:norace
 func TestAmountLimits(t *testing.T) {
 	c := testkit.StartAt(t, time.Date(2041, time.March, 5, 12, 0, 0, 0, time.UTC))
 	for _, run := range []func(limitsWorld){

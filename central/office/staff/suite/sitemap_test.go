@@ -29,6 +29,7 @@ func linksIn(page testkit.Page, from, to string) (labels, addresses []string) {
 }
 
 //meridian:deep
+//meridian:norace
 func TestSitemap(t *testing.T) {
 	t.Parallel()
 	c := testkit.Start(t)

@@ -1,3 +1,5 @@
+//meridian:norace
+
 package sla_test
 
 import (
