@@ -21,6 +21,8 @@ func loadMetrics() []metrics.Metric {
 			Help: "Time spent waiting for a pool's database connections."},
 		{Name: "db_busy_seconds_total", Labels: []string{"kind"},
 			Help: "Time for which a kind of work has held database connections. The names of the kinds may change."},
+		{Name: "db_statements_total", Labels: []string{"kind"},
+			Help: "SQL statements that a kind of work has sent. The names of the kinds may change."},
 	}
 }
 
@@ -43,6 +45,9 @@ func (s *Server) loadSamples() (out []metrics.Sample) {
 	}
 	for work, took := range s.db.Busy() {
 		add("db_busy_seconds_total", took.Seconds(), work)
+	}
+	for work, sent := range s.db.Statements() {
+		add("db_statements_total", float64(sent), work)
 	}
 	return out
 }
