@@ -35,7 +35,7 @@ type Config struct {
 	Failovers   int           // how often the leader is killed
 	Backlog     int           // entries that wait for the centre when it is back
 	Rows        int           // of one import
-	Months      int           // by which a sandbox is advanced; 0: twelve
+	Months      int           // by which a sandbox is advanced, where 0 is twelve; of scale: of history
 	*Sizes                    // nil for the defaults; a pointer keeps Config comparable
 	Limit       time.Duration // at which it is given up
 	Dir         string        // of scale: where the installation is kept, or was; empty: a temporary one

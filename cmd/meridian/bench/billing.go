@@ -78,7 +78,7 @@ func (m *monthEnds) measure(ctx context.Context, size int) ([]Result, error) {
 		}
 		began := time.Now()
 		m.month = m.month.AddDate(0, 1, 0)
-		if err := runBilling(ctx, m.Plant, m.cfg, m.month.Format(time.RFC3339), size); err != nil {
+		if _, err := runBilling(ctx, m.Plant, m.cfg, m.month.Format(time.RFC3339), size); err != nil {
 			return nil, err
 		}
 		took := time.Since(began)
@@ -107,28 +107,28 @@ func (m *monthEnds) measure(ctx context.Context, size int) ([]Result, error) {
 	return results, err
 }
 
-// runBilling bills through the API, and checks the number of invoices.
-func runBilling(ctx context.Context, p *plant.Plant, cfg *Config, until string, size int) error {
+// runBilling bills through the API, and returns the number of invoices. Fewer than least are an error.
+func runBilling(ctx context.Context, p *plant.Plant, cfg *Config, until string, least int) (int, error) {
 	text, err := p.Centre.Send(ctx, "/v1/billing/runs", rand.Text(), map[string]string{"until": until})
 	for told := time.Now(); err == nil; {
 		var run runs.Run
 		if err := json.Unmarshal([]byte(text), &run); err != nil {
-			return err
+			return 0, err
 		}
 		if run.Finished() {
-			if run.Invoices != int64(size) {
-				return fmt.Errorf("%d accounts were not all billed: %s", size, text)
+			if run.Invoices < int64(least) || run.Failed > 0 {
+				return 0, fmt.Errorf("%d accounts were not all billed: %s", least, text)
 			}
-			return nil
+			return int(run.Invoices), nil
 		}
 		if time.Since(told) > 30*time.Second {
 			told = time.Now()
-			cfg.say("billing: %d of %d", run.Done, size)
+			cfg.say("billing: %d accounts are done", run.Done)
 		}
 		time.Sleep(100 * time.Millisecond)
 		text, err = p.Centre.Raw(ctx, "/v1/billing/runs/"+run.ID)
 	}
-	return err
+	return 0, err
 }
 
 // render returns the PDFs a second of each run.

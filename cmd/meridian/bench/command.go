@@ -17,7 +17,9 @@ func Command() *cobra.Command {
 		Use: "bench NAME", Short: "Measure performance on this machine",
 		Long: "Starts the parts to measure as separate processes, and prints each figure as the median of several runs, with the\n" +
 			"minimum and maximum. NAME is one of " + strings.Join(Names(), ", ") + ".",
-		Example: "  meridian bench radius --json\n  meridian bench centre\n  meridian bench sandbox --accounts 100 --months 3\n  meridian bench scale --customers 100000 --json",
+		Example: "  meridian bench radius --json\n  meridian bench centre\n  meridian bench sandbox --accounts 100 --months 3\n" +
+			"  meridian bench scale --customers 100000 --json\n" +
+			"  meridian bench scale --customers 5000 --regions 20 --months 36",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) != 1 {
 				return exitcode.Misuse("%d benchmarks were named: name one of %s", len(args), strings.Join(Names(), ", "))
@@ -34,6 +36,9 @@ func Command() *cobra.Command {
 			}
 			if cfg.Name == "sandbox" && !cmd.Flags().Changed("runs") {
 				cfg.Runs = 1
+			}
+			if cfg.Name == "scale" && !cmd.Flags().Changed("months") {
+				cfg.Months = 0 // three years of the default size need half a terabyte
 			}
 			var err error
 			if cfg.Logger, err = logging.New(os.Stderr, logging.Config{Level: "warn", Format: logging.Text}); err != nil {
@@ -59,7 +64,8 @@ func Command() *cobra.Command {
 	f.DurationVar(&cfg.Relay, "relay", 200*time.Millisecond,
 		"scale: how long the mail relay takes for a message; 0s turns e-mail off")
 	f.IntSliceVar(&cfg.Accounts, "accounts", cfg.Accounts, "billing and branch: the `sizes` of the customer base; one above 100000 is billed once, and each is migrated once; sandbox: the same, but 1000 by default")
-	f.IntVar(&cfg.Months, "months", 12, "sandbox: months to advance, 1 to 60; the figure is scaled to a year")
+	f.IntVar(&cfg.Months, "months", 12,
+		"sandbox: months to advance, 1 to 60; the figure is scaled to a year; scale: months of history, none unless given")
 	f.IntVar(&cfg.Failovers, "failovers", cfg.Failovers, "region: how many times the leader is killed, at least 1")
 	f.DurationVar(&cfg.Limit, "limit", cfg.Limit, "give up after this long")
 	f.StringVar(&cfg.Network, "network", cfg.Network, "first two `octets` of the loopback addresses to use")

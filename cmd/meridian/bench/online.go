@@ -63,7 +63,7 @@ func (d *onlineDay) run(ctx context.Context, name, offering string) (results []R
 	err = d.withNAS(ctx, func(of []*radtest.NAS) (err error) {
 		d.sessions = make([]*radtest.Session, d.size)
 		for n := range d.sessions {
-			if d.sessions[n], err = adoptLine(of[0], n); err != nil {
+			if d.sessions[n], err = d.adoptLine(of[0], n); err != nil {
 				return err
 			}
 		}
@@ -86,7 +86,7 @@ func (d *onlineDay) subscribe(ctx context.Context, offering string) error {
 	}
 	list := make([]apiclient.Subscriber, d.size)
 	for n := range list {
-		login := importRow(n).Login
+		login := d.customer(n).login
 		list[n] = apiclient.Subscriber{Name: login, Currency: plant.Currency, Home: plant.Region, Login: login,
 			Password: "pw-" + login,
 			Offering: offering, Deposit: "100.00"}
@@ -108,7 +108,7 @@ func (d *onlineDay) pass(ctx context.Context, length time.Duration) (s stored, _
 		if err := d.moveClock(ctx); err != nil {
 			return s, err
 		}
-		if _, err := d.each(ctx, 1, 0, 2*scaleNAS, func(n int) (err error) {
+		if _, err := d.each(ctx, 2*scaleNAS, d.oneIn(1, 0), func(n int) (err error) {
 			for at := d.passed - onlineStep + onlineInterim; at <= d.passed && err == nil; at += onlineInterim {
 				seconds := uint32(at / time.Second) //nolint:gosec // two days
 				used := radtest.Usage{SessionS: seconds, In: 10_007 * uint64(seconds), Out: 100_003 * uint64(seconds)}
@@ -119,16 +119,10 @@ func (d *onlineDay) pass(ctx context.Context, length time.Duration) (s stored, _
 			return s, err
 		}
 	}
-	if err := d.until(ctx, func() (bool, error) {
-		status, err := d.Nodes[0].Status(ctx)
-		return status.Backlog == 0, err
-	}); err != nil {
+	if err := d.awaitLedgers(ctx); err != nil {
 		return s, err
 	}
 	err := withStore(ctx, d.Plant, func(database *cockroach.DB) (err error) {
-		if err := d.Projected(ctx); err != nil {
-			return err
-		}
 		if s.entries, err = workload.AccountEntries.Read(ctx, database); err == nil {
 			s.bytes, err = workload.UsageBytes.Read(ctx, database)
 		}

@@ -35,7 +35,7 @@ func sandboxStart() time.Time { return time.Date(2027, time.January, 1, 9, 0, 0,
 // sandboxBench times how long a sandbox takes for a year. Each run has a new sandbox with one node, as meridian up makes it.
 func sandboxBench(ctx context.Context, cfg Config) (results []Result, _ error) {
 	cfg.Months = cmp.Or(cfg.Months, monthsPerYear)
-	if cfg.Months < 1 || cfg.Months > 60 || len(cfg.Accounts) == 0 || slices.Min(cfg.Accounts) < 10 || slices.Max(cfg.Accounts) > 100_000 {
+	if cfg.Months < 1 || cfg.Months > maxMonths || len(cfg.Accounts) == 0 || slices.Min(cfg.Accounts) < 10 || slices.Max(cfg.Accounts) > 100_000 {
 		return nil, exitcode.Misuse("--months %d, --accounts %v: use 1 to 60 months, and 10 to 100000 accounts", cfg.Months, cfg.Accounts)
 	}
 	for _, accounts := range cfg.Accounts {
@@ -50,7 +50,7 @@ func sandboxBench(ctx context.Context, cfg Config) (results []Result, _ error) {
 				return nil, err
 			}
 			years = append(years, took.Seconds()*monthsPerYear/float64(cfg.Months))
-			return nil, verifySandbox(ctx, p, cfg)
+			return nil, verifyBooks(ctx, p, cfg)
 		})
 		for range cfg.Runs {
 			if _, err := run(ctx, cfg); err != nil {
@@ -150,7 +150,7 @@ func advanceSandbox(ctx context.Context, p *plant.Plant, cfg Config) (took time.
 		counts["usage.charged"], counts["invoice.issued"], counts["payment.received"], counts["collection.step"]), nil
 }
 
-func verifySandbox(ctx context.Context, p *plant.Plant, cfg Config) error {
+func verifyBooks(ctx context.Context, p *plant.Plant, cfg Config) error {
 	cfg.say("the books are verified")
 	self, err := os.Executable()
 	if err != nil {

@@ -6,9 +6,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"meridian/central"
+	"meridian/central/database/cockroach"
+	"meridian/central/office/insight/reports/workload"
 	"meridian/cmd/meridian/config"
 )
 
@@ -22,26 +25,55 @@ func (g *growth) closeMonth(ctx context.Context) ([]Result, error) {
 		return nil, err
 	}
 	defer server.Close()
-	steps := []struct {
-		name, note string
-		run        func() error
-	}{
-		{"checks", "the closing checks of the first month", func() error { return g.awaitChecks(ctx, period) }},
+	return g.timeSteps([]timedStep{
+		{"checks", "the closing checks of the running month", func() error { return g.awaitChecks(ctx, period) }},
 		{"close", "its close, after the checks", func() error {
 			_, err := g.Centre.Send(ctx, period+"/close", rand.Text(), map[string]bool{"without_waiting": true})
 			return err
 		}},
+	})
+}
+
+// firstNight waits for the daily jobs that began with the centre. They see the copied regions for the first time.
+func (g *growth) firstNight(ctx context.Context) (int, error) {
+	_, err := g.runNight(ctx, time.Now().Add(-24*time.Hour), 0)
+	return g.aged, err
+}
+
+// timeNight times the jobs of the night after the stages. It stops the installation, as closeMonth does.
+func (g *growth) timeNight(ctx context.Context) (results []Result, _ error) {
+	g.cfg.say("%d customers: the next night's jobs", g.size)
+	const day = 24 * time.Hour
+	tomorrow := time.Now().Add(day)
+	server, err := g.startCentreAt(ctx, tomorrow)
+	if err != nil {
+		return nil, err
 	}
-	var results []Result
-	for _, step := range steps {
-		g.cfg.say("%d customers: %s", g.size, step.name)
-		began := time.Now()
-		if err := step.run(); err != nil {
-			return results, fmt.Errorf("%s: %w", step.name, err)
+	defer server.Close()
+	kinds, err := g.runNight(ctx, tomorrow, day)
+	for _, k := range kinds {
+		note := "beside the night's other jobs"
+		if k.Failed > 0 {
+			note = fmt.Sprintf("%d have failed: no region runs", k.Failed)
 		}
-		results = append(results, newResult("scale/"+step.name+"_ms", "ms", step.note, []float64{millisSince(began)}))
+		results = append(results, newResult("scale/night/"+k.Kind, "ms", note, []float64{k.Millis}))
 	}
-	return results, nil
+	return results, err
+}
+
+// runNight returns when none of the jobs since an instant is due. The centre's clock may be ahead. It starts revenue
+// assurance itself, because a server does not in its first half hour.
+func (g *growth) runNight(ctx context.Context, since time.Time, ahead time.Duration) (kinds []workload.JobKind, err error) {
+	if err := g.post(ctx, "/v1/assurance/runs", map[string]any{}); err != nil {
+		return nil, err
+	}
+	err = withStore(ctx, g.Plant, func(database *cockroach.DB) error {
+		return g.until(ctx, func() (_ bool, err error) {
+			kinds, err = workload.Jobs(ctx, database, since, time.Now().Add(ahead))
+			return len(kinds) > 1 && !slices.ContainsFunc(kinds, func(k workload.JobKind) bool { return k.Busy > 0 }), err
+		})
+	})
+	return kinds, err
 }
 
 // startCentreAt replaces all processes by one centre server in this process.

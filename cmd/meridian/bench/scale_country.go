@@ -25,6 +25,7 @@ type country struct {
 	*plant.Plant
 	regions []site
 	servers []*apiclient.Client
+	scripts []script // of the customers' names
 
 	centres, nodes []*plant.Process // besides the cluster's own
 }
@@ -38,7 +39,7 @@ type site struct {
 
 // openCountry configures the regions and starts the centre's servers. The caller must close the result, also after an error.
 func openCountry(ctx context.Context, p *plant.Plant, regions int) (*country, error) {
-	c := &country{Plant: p, servers: []*apiclient.Client{p.Centre}}
+	c := &country{Plant: p, servers: []*apiclient.Client{p.Centre}, scripts: scripts()}
 	for n := range regions {
 		if err := c.configureRegion(n); err != nil {
 			return c, err
@@ -50,8 +51,12 @@ func openCountry(ctx context.Context, p *plant.Plant, regions int) (*country, er
 	if err := c.startServers(ctx); err != nil || p.State.Founded {
 		return c, err
 	}
+	copied, err := p.Centre.OpenRegions(ctx)
 	for _, r := range c.regions[1:] {
-		if err := p.Centre.CreateRegion(ctx, r.name, r.name); err != nil {
+		if err == nil && !slices.Contains(copied, r.name) {
+			err = p.Centre.CreateRegion(ctx, r.name, r.name)
+		}
+		if err != nil {
 			return c, err
 		}
 		nas := apiclient.NAS{ID: r.nas.ID, Region: r.name, Address: r.nas.CoA.Addr().String(), Vendor: "generic",
@@ -61,6 +66,14 @@ func openCountry(ctx context.Context, p *plant.Plant, regions int) (*country, er
 		}
 	}
 	return c, nil
+}
+
+// regionName returns names of one length, as package multiply needs them.
+func regionName(n int) string {
+	if n == 0 {
+		return plant.Region
+	}
+	return fmt.Sprintf("r%0*d", len(plant.Region)-1, n+1)
 }
 
 // moved turns an address that ends in .1 into that of the n-th host after it.
@@ -77,7 +90,7 @@ func (c *country) configureRegion(n int) error {
 	s.Policy, s.Centre = config.DefaultEdge().Policy, []string{moved(c.CentreLink(), n%2)}
 	nas := c.Traffic().NAS[0]
 	if n > 0 {
-		s.Region = fmt.Sprintf("region-%d", n+1)
+		s.Region = regionName(n)
 		s.Node = s.Region + "-1"
 		s.Dir, s.Identity.Cert, s.Identity.Key = "data/"+s.Node, "keys/"+s.Node+".crt", "keys/"+s.Node+".key"
 		for _, address := range []*string{&s.RadiusAuth, &s.RadiusAcct, &s.HTTP, &s.Raft, &s.Forward, &s.Gossip, &s.SelfCare.HTTP} {

@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"meridian/central/database/cockroach"
 	"meridian/central/office/insight/reports/workload"
 	"meridian/radius/attr"
 	"meridian/radius/radtest"
@@ -54,9 +55,9 @@ func (g *growth) withNAS(ctx context.Context, send func(of []*radtest.NAS) error
 func (g *growth) use(ctx context.Context) (int, error) {
 	now := time.Now().Truncate(time.Second)
 	err := g.withNAS(ctx, func(of []*radtest.NAS) error {
-		_, err := g.each(ctx, meteredOneIn, meteredAt, scaleNAS, func(n int) error {
+		_, err := g.each(ctx, scaleNAS, g.isMetered, func(n int) error {
 			for i := range sessionsEach {
-				s, err := of[g.regionOf(n)].Adopt(fmt.Sprintf("%d-%d", n, i), importRow(n).Login, vendor.Profile{})
+				s, err := of[g.regionOf(n)].Adopt(fmt.Sprintf("%d-%d", n, i), g.customer(n).login, vendor.Profile{})
 				if err == nil {
 					err = s.Stop(ctx, now, radtest.Usage{SessionS: 1, In: 50e6, Out: 450e6}, attr.CauseUserRequest)
 				}
@@ -71,37 +72,24 @@ func (g *growth) use(ctx context.Context) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	metered, _ := g.withoutFee()
-	return metered * sessionsEach, g.await(ctx, workload.SessionsProjected, metered*sessionsEach)
+	return len(g.members(g.isMetered)) * sessionsEach, g.awaitLedgers(ctx)
 }
 
 func (g *growth) isOnline(n int) bool {
-	return n%meteredOneIn != meteredAt && n%debtorOneIn != debtorAt && n < linesPerNAS*len(g.regions)
-}
-
-func (g *growth) linesOnline() (count int) {
-	for n := range g.size {
-		if g.isOnline(n) {
-			count++
-		}
-	}
-	return count
+	return g.paysFee(n) && !g.hasLeft(n) && g.place(n) < linesPerNAS
 }
 
 // adoptLine gives a customer a session with an address of its own.
-func adoptLine(nas *radtest.NAS, n int) (*radtest.Session, error) {
+func (g *growth) adoptLine(nas *radtest.NAS, n int) (*radtest.Session, error) {
 	address := netip.AddrFrom4([4]byte{10, byte(n >> 16), byte(n >> 8), byte(n)}) //nolint:gosec // the low bytes are wanted
-	return nas.Adopt(fmt.Sprintf("%016X", n), importRow(n).Login, vendor.Profile{FramedIP: address})
+	return nas.Adopt(fmt.Sprintf("%016X", n), g.customer(n).login, vendor.Profile{FramedIP: address})
 }
 
 // connect reports the first five minutes of each flat-rate line. The sessions stay open.
 func (g *growth) connect(ctx context.Context) (int, error) {
-	return g.linesOnline(), g.withNAS(ctx, func(of []*radtest.NAS) error {
-		_, err := g.each(ctx, 1, 0, 4*scaleNAS, func(n int) error {
-			if !g.isOnline(n) {
-				return nil
-			}
-			s, err := adoptLine(of[g.regionOf(n)], n)
+	return len(g.members(g.isOnline)), g.withNAS(ctx, func(of []*radtest.NAS) error {
+		_, err := g.each(ctx, 4*scaleNAS, g.isOnline, func(n int) error {
+			s, err := g.adoptLine(of[g.regionOf(n)], n)
 			if err != nil {
 				return err
 			}
@@ -125,6 +113,17 @@ func (g *growth) closeRecords(ctx context.Context) (int, error) {
 	if err := all.Wait(); err != nil {
 		return 0, err
 	}
-	metered, _ := g.withoutFee()
-	return g.linesOnline(), g.await(ctx, workload.SessionsProjected, metered*sessionsEach+g.linesOnline())
+	return len(g.members(g.isOnline)), g.awaitLedgers(ctx)
+}
+
+// checkSessions fails if a session of the stages is missing. It is not timed, because it counts those of the history too.
+func (g *growth) checkSessions(ctx context.Context, since time.Time) error {
+	want := len(g.members(g.isMetered))*sessionsEach + len(g.members(g.isOnline))
+	return withStore(ctx, g.Plant, func(database *cockroach.DB) error {
+		got, err := workload.SessionsSince(since).Read(ctx, database)
+		if err == nil && got < int64(want) {
+			err = fmt.Errorf("%d sessions were sent, and the centre has %d", want, got)
+		}
+		return err
+	})
 }

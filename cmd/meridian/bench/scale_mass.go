@@ -12,10 +12,27 @@ import (
 
 const (
 	dearerOffering = "home-plus"
-	// massFilter selects about one customer in thirty, in all regions. They can all pay the dearer plan.
-	massFilter = "offering=" + flatOffering + "&min_balance=74"
-	massRoute  = "/v1/mass-changes"
+	// massFilter selects those who have made the payment, and a few more. They can all pay the dearer plan.
+	massFilter  = "offering=" + flatOffering + "&min_balance=74"
+	payment     = "100.00"
+	massRoute   = "/v1/mass-changes"
+	changeRoute = "/v1/service-changes"
 )
+
+func dearerPlan() string {
+	dearer := strings.NewReplacer("id: "+flatOffering, "id: "+dearerOffering, "Home", "Home plus", "24.90", "29.90")
+	return dearer.Replace(flatPlan)
+}
+
+func (g *growth) changePlan(ctx context.Context, n int, offering string) error {
+	return g.post(ctx, changeRoute,
+		map[string]any{"process": "plan_change", "subscription": g.customer(n).subscription, "offering": offering})
+}
+
+// changePlans moves one payer in ten, as a clerk would.
+func (g *growth) changePlans(ctx context.Context) (int, error) {
+	return g.each(ctx, 1, g.oneIn(10*payerOneIn, payerAt), func(n int) error { return g.changePlan(ctx, n, dearerOffering) })
+}
 
 // massChange is what the benchmark reads of a mass change.
 type massChange struct {
@@ -24,10 +41,6 @@ type massChange struct {
 }
 
 func (g *growth) previewMassChange(ctx context.Context) (int, error) {
-	plan := strings.NewReplacer("id: "+flatOffering, "id: "+dearerOffering, "Home", "Home plus", "24.90", "29.90")
-	if err := g.EnsureOffering(ctx, dearerOffering, plan.Replace(flatPlan)); err != nil {
-		return 0, err
-	}
 	text, err := g.Centre.Send(ctx, massRoute, rand.Text(), map[string]any{"action": "change_plan", "when": "now",
 		"offering": dearerOffering, "list": "subscriptions", "all": true, "filter": massFilter, "force": true,
 		"reason": "a benchmark"})

@@ -8,15 +8,14 @@ import (
 	"net/http"
 	"slices"
 	"time"
-
-	"meridian/cmd/meridian/local/plant"
 )
 
 // slowRequest is the time from which a request is not repeated.
 const slowRequest = 2 * time.Second
 
 // timeReads times each request, one at a time. Its error lists the requests that failed; the figures are then of the others.
-func timeReads(ctx context.Context, p *plant.Plant, cfg *Config, size int) ([]Result, error) {
+func (g *growth) timeReads(ctx context.Context) ([]Result, error) {
+	p, cfg, example := g.Plant, g.cfg, new(g.example())
 	first, err := awaitDashboard(ctx, p) // before the home page has it computed
 	if err != nil {
 		return nil, err
@@ -26,7 +25,7 @@ func timeReads(ctx context.Context, p *plant.Plant, cfg *Config, size int) ([]Re
 		return nil, err
 	}
 	defer c.browser.CloseIdleConnections()
-	s, err := newExamples(ctx, p, size)
+	s, err := newExamples(ctx, p, example)
 	if err != nil {
 		return nil, err
 	}
@@ -35,7 +34,7 @@ func timeReads(ctx context.Context, p *plant.Plant, cfg *Config, size int) ([]Re
 	if err := errors.Join(err, pagesErr); err != nil {
 		return nil, err
 	}
-	requests = slices.Concat(requests, searchRequests(size), pages)
+	requests = slices.Concat(requests, searchRequests(example), pages)
 	var results []Result
 	var failures []error
 	slowest, says := map[string]Result{}, cfg.counts("requests timed")
@@ -55,6 +54,7 @@ func timeReads(ctx context.Context, p *plant.Plant, cfg *Config, size int) ([]Re
 		}
 	}
 	return append(results, slowest[listProbe], slowest[searchProbe], slowest[pageProbe], slowest[reportProbe],
+		slowest[wholeMonthsProbe], slowest[runningMonthProbe],
 		newResult("scale/dashboard_ms", "ms", "until a server that has kept nothing has all figures", []float64{first}),
 		newResult("scale/failed_requests", "requests", fmt.Sprintf("of %d different ones", len(requests)), []float64{float64(len(failures))}),
 	), errors.Join(failures...)

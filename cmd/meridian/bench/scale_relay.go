@@ -64,10 +64,10 @@ func (g *growth) setMail(ctx context.Context, on bool) error {
 const mailFor = 30 * time.Second
 
 func (g *growth) mail(ctx context.Context) (int, error) {
-	_, debtors := g.withoutFee()
+	want := g.invoices - len(g.members(g.hasLeft)) // those who joined in their place have no address
 	began, before := time.Now(), g.relay.messages.Load()
 	err := g.until(ctx, func() (bool, error) {
-		return g.relay.messages.Load() >= int64(g.size-debtors) || time.Since(began) > mailFor, nil
+		return g.relay.messages.Load() >= int64(want) || time.Since(began) > mailFor, nil
 	})
 	if err == nil && g.relay.messages.Load() == 0 {
 		err = errors.New("the relay has got no message: see the centre's log")

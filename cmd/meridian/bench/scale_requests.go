@@ -21,6 +21,9 @@ const (
 	searchProbe = "search"
 	pageProbe   = "page"
 	reportProbe = "report"
+
+	wholeMonthsProbe  = "whole_months"
+	runningMonthProbe = "running_month"
 )
 
 // probe is one thing that a user reads.
@@ -41,22 +44,27 @@ type parameterDoc struct {
 	}
 }
 
-// examples has the values by which the benchmark fills paths and filters. They are of the last metered customer, so a
-// list that walks all rows to find them shows it.
+// examples has the values by which the benchmark fills paths and filters. They are of one metered customer.
 type examples struct {
 	paths   map[string]string   // by the beginning of a route, up to its first parameter
 	filters map[string][]string // by parameter, or by path, a space and parameter
 	needed  map[string]string   // by path, a parameter that is required unless another one is given
 }
 
-func newExamples(ctx context.Context, p *plant.Plant, size int) (*examples, error) {
-	n := (size - 1) / meteredOneIn * meteredOneIn
-	r, account := residentOf(scripts(), n), scaleAccount(n)
+// example is the first region's last metered customer who can have a history. A list that walks all rows to find them
+// shows it.
+func (g *growth) example() scaleCustomer {
+	last := withoutNew(g.size, len(g.regions)) - 1
+	return g.customer(last / meteredOneIn * meteredOneIn * len(g.regions))
+}
+
+func newExamples(ctx context.Context, p *plant.Plant, r *scaleCustomer) (*examples, error) {
+	account := r.account
 	s := &examples{
-		paths: map[string]string{"/v1/customers/{id}": r.id, "/v1/accounts/{id}": account, "/v1/subscriptions/{id}": scaleSubscription(n),
+		paths: map[string]string{"/v1/customers/{id}": r.id, "/v1/accounts/{id}": account, "/v1/subscriptions/{id}": r.subscription,
 			"/v1/cash/accounts/{account}": account, "/v1/offerings/{id}": postpaidOffering,
 			"/v1/network/regions/{name}": plant.Region, "/v1/network/nas/{id}": p.NASID(1)},
-		filters: map[string][]string{"customer": {r.id}, "account": {account}, "subscription": {scaleSubscription(n)}, "login": {r.login},
+		filters: map[string][]string{"customer": {r.id}, "account": {account}, "subscription": {r.subscription}, "login": {r.login},
 			"region": {plant.Region}, "offering": {flatOffering, plant.OfferingFamily}, "currency": {plant.Currency},
 			"nas":    {p.NASID(1)},
 			"method": {"card", "cheque"}, "reference": {"none"}, "segment": {"none"}, "tag": {"none"},
@@ -154,7 +162,9 @@ func (s *examples) apiRequests(ctx context.Context, p *plant.Plant) (out []probe
 		return nil, err
 	}
 	for _, report := range list.Items {
-		out = append(out, probe{reportProbe, "/v1/reports/" + report.Name + "?period=last_30_days"})
+		path := "/v1/reports/" + report.Name + "?period="
+		out = append(out, probe{reportProbe, path + "last_30_days"}, probe{wholeMonthsProbe, path + "last_month"},
+			probe{wholeMonthsProbe, path + "last_quarter"}, probe{runningMonthProbe, path + "this_month"})
 	}
 	return out, nil
 }
@@ -169,10 +179,9 @@ func isRead(route string, op *operationDoc) bool {
 }
 
 // searchRequests has each kind of search, for one customer.
-func searchRequests(size int) (out []probe) {
-	r := residentOf(scripts(), size-1)
+func searchRequests(r *scaleCustomer) (out []probe) {
 	for _, kind := range searchKinds() {
-		out = append(out, probe{searchProbe, fmt.Sprintf("/v1/customers?limit=%d&q=%s", searchLimit, url.QueryEscape(kind.query(&r, scaleAccount(size-1))))})
+		out = append(out, probe{searchProbe, fmt.Sprintf("/v1/customers?limit=%d&q=%s", searchLimit, url.QueryEscape(kind.query(&r.resident, r.account)))})
 	}
 	return out
 }

@@ -24,12 +24,31 @@ type stage struct {
 	serial []string
 }
 
+// timedStep is a part of the benchmark of which only the time is measured.
+type timedStep struct {
+	name, note string
+	run        func() error
+}
+
+func (g *growth) timeSteps(steps []timedStep) (results []Result, _ error) {
+	for _, step := range steps {
+		g.cfg.say("%d customers: %s", g.size, step.name)
+		began := time.Now()
+		if err := step.run(); err != nil {
+			return results, fmt.Errorf("%s: %w", step.name, err)
+		}
+		results = append(results, newResult("scale/"+step.name+"_ms", "ms", step.note, []float64{millisSince(began)}))
+	}
+	return results, nil
+}
+
 // reading is what the installation has used so far.
 type reading struct {
 	at                       time.Time
 	centres, database, nodes time.Duration // of CPU
 	bytes                    int64
 	busy                     map[string]float64
+	statements               int64
 }
 
 // measure runs a stage. Its serial share is the part of the time in transactions that its busiest serial work took.
@@ -53,6 +72,9 @@ func (g *growth) measure(ctx context.Context, s stage) ([]Result, error) {
 	results := []Result{
 		each("_us", "us", fmt.Sprintf("%s; %d in %.1f s, %s, %s", s.item, items, took.Seconds(), g.StoreKind(),
 			machine()), took.Microseconds()),
+		newResult("scale/"+s.name+"_per_s", "1/s", "", []float64{float64(items) / took.Seconds()}),
+		each("_statements", "statements", "of the centre's servers, with their background work",
+			after.statements-before.statements),
 		each("_cpu_us", "us", "the centre, its database and the nodes",
 			(centres + database + after.nodes - before.nodes).Microseconds()),
 		each("_centre_cpu_us", "us", "the centre's servers", centres.Microseconds()),
@@ -74,7 +96,7 @@ func (g *growth) measure(ctx context.Context, s stage) ([]Result, error) {
 	return results, nil
 }
 
-var busyLine = regexp.MustCompile(`(?m)^\w+_db_busy_seconds_total\{kind="([^"]+)"\} (\S+)$`)
+var workLine = regexp.MustCompile(`(?m)^\w+_db_(busy_seconds|statements)_total\{kind="([^"]+)"\} (\S+)$`)
 
 func (g *growth) read(ctx context.Context) (r reading, err error) {
 	r.busy = map[string]float64{}
@@ -87,9 +109,13 @@ func (g *growth) read(ctx context.Context) (r reading, err error) {
 		if err := errors.Join(err, body.Close()); err != nil {
 			return r, err
 		}
-		for _, line := range busyLine.FindAllStringSubmatch(string(text), -1) {
-			seconds, _ := strconv.ParseFloat(line[2], 64) // the server has formatted it
-			r.busy[line[1]] += seconds
+		for _, line := range workLine.FindAllStringSubmatch(string(text), -1) {
+			value, _ := strconv.ParseFloat(line[3], 64) // the server has formatted it
+			if line[1] == "statements" {
+				r.statements += int64(value)
+			} else {
+				r.busy[line[2]] += value
+			}
 		}
 	}
 	if r.centres, err = cpuOf(g.CentrePID(), g.centres); err != nil {

@@ -2,6 +2,7 @@ package workload
 
 import (
 	"context"
+	"time"
 
 	"meridian/central/base/store"
 	"meridian/central/database/db"
@@ -25,6 +26,11 @@ const (
 func InsertedPercent(table string) Figure {
 	return Figure(`SELECT (100 * n_tup_ins / greatest((SELECT count(*) FROM ` + table + `), 1))::INT8
 		FROM pg_stat_user_tables WHERE relname = '` + table + `'`)
+}
+
+// SessionsSince counts the sessions that were heard of since an instant.
+func SessionsSince(at time.Time) Figure {
+	return Figure(`SELECT count(*) FROM network_sessions WHERE last_seen >= '` + at.UTC().Format(time.RFC3339) + `'`)
 }
 
 // Read runs the statement.

@@ -14,9 +14,7 @@ type Probe string
 
 // The probes of a growing installation.
 const (
-	FeesProjected     Probe = `SELECT count(*) >= $1 FROM daily_charges WHERE kind = 'fee'`
-	SessionsProjected Probe = `SELECT count(*) >= $1 FROM network_sessions`
-	StatusesKnown     Probe = `SELECT count(*) >= $1 FROM subscription_status WHERE as_of IS NOT NULL`
+	StatusesKnown Probe = `SELECT count(*) >= $1 FROM subscription_status WHERE as_of IS NOT NULL`
 	// StatusesChecked is reached with a count of 0, when no paid line is due for a check.
 	StatusesChecked Probe = `SELECT count(*) <= $1 FROM subscription_status
 		WHERE paid_until IS NOT NULL AND check_at <= now()`
@@ -27,6 +25,11 @@ const (
 	RolledUp Probe = `SELECT count(*) <= $1 FROM rollups WHERE walk IS NOT NULL
 		OR EXISTS (SELECT 1 FROM rollup_changes WHERE topic <> '` + corerows.MonthsStale + `')`
 )
+
+// FeesProjected counts the fees of an account and of those after it. The id must need no quoting.
+func FeesProjected(account string) Probe {
+	return Probe(`SELECT count(*) >= $1 FROM daily_charges WHERE kind = 'fee' AND account >= '` + account + `'`)
+}
 
 // Reached runs the probe.
 func (p Probe) Reached(ctx context.Context, database store.Runner, count int) (bool, error) {
