@@ -90,6 +90,7 @@ func (x *discounted) live(d storedDiscount) bool {
 func (x *discounted) end() {
 	for k := range x.list {
 		if step := &x.list[k]; x.live(*step) {
+			step.WasEndless = step.Until == discounts.NoEnd
 			step.From, step.Until = min(step.From, x.now), x.now
 		}
 	}

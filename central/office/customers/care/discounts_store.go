@@ -32,6 +32,7 @@ type storedDiscount struct {
 	By     string `json:"by"`
 
 	ApprovedBy string `json:"approved_by,omitempty"`
+	WasEndless bool   `json:"was_endless,omitempty"` // it had no end until somebody ended it
 }
 
 func discountsRef(region, subscription string) regionsettings.Ref {
@@ -62,7 +63,11 @@ func (s *service) saveDiscounts(ctx context.Context, tx store.Tx, sub *accounts.
 			regions = append(regions, open[i].To)
 		}
 	}
-	list = list[max(len(list)-maxDiscounts, 0):]
+	if excess := len(list) - maxDiscounts; excess > 0 && list[0].WasEndless { // reports need it for its past fees
+		list = slices.Concat(list[:1], list[excess+1:])
+	} else if excess > 0 {
+		list = list[excess:]
+	}
 	for _, region := range slices.DeleteFunc(regions, func(name string) bool { return name == "" }) {
 		if err := regionsettings.Put(ctx, s.Env, tx, discountsRef(region, sub.ID), list); err != nil {
 			return err

@@ -193,7 +193,8 @@ func priceFor(fee *tariff.Recurring, p *timeline.Period) money.Amount {
 	return price
 }
 
-// discountOf finds the discount that has reduced a period. One without an end is an own price that a takeover has brought.
+// discountOf finds the discount that has reduced a period. One that a takeover has brought without an end is an own
+// price, also after it has been ended.
 func (s *service) discountOf(p *timeline.Period) (Bar, Names) {
 	from := p.From.Unix()
 	i := slices.IndexFunc(s.Discounts, func(d discount) bool {
@@ -204,7 +205,7 @@ func (s *service) discountOf(p *timeline.Period) (Bar, Names) {
 	}
 	d := &s.Discounts[i]
 	names := Names{d.By, d.ApprovedBy, d.Reason}
-	if d.Until == discounts.NoEnd {
+	if d.Until == discounts.NoEnd || d.WasEndless {
 		return OwnPrices, names
 	}
 	return Discounts, names

@@ -37,6 +37,7 @@ type discount struct {
 	By         string `json:"by"`
 	ApprovedBy string `json:"approved_by"`
 	Reason     string `json:"reason"`
+	WasEndless bool   `json:"was_endless"`
 }
 
 // bookedFee is a day's fees less refunds, as the books have them.
