@@ -28,10 +28,13 @@ const (
 
 // Columns of the two tables.
 const (
-	monthKey     = `account, month, subscription, offering, region, currency`
-	monthNumbers = string(counts) + `, ` + string(deferrals) +
-		`, charged, revenue, imported, download, upload, unpaid_days, tickets, lost`
-	monthColumns = monthKey + `, customer, branch, last_offering, since, left_on, reason, edition, ` + monthNumbers
+	monthKey   = `account, month, subscription, offering, region, currency`
+	monthFacts = `last_offering, since, left_on, reason`
+	// refreshedNumbers can change without a note of the account. See refreshMonths.
+	refreshedNumbers = `charged, revenue, imported, download, upload, unpaid_days, tickets, lost`
+
+	monthNumbers = string(counts) + `, ` + string(deferrals) + `, ` + refreshedNumbers
+	monthColumns = monthKey + `, customer, branch, ` + monthFacts + `, edition, ` + monthNumbers
 	totalColumns = `month, region, branch, currency, customer, ` + string(counts)
 )
 
@@ -93,8 +96,8 @@ func experienceFacts() []fact {
 		columns: columns{"month": `m.name`, "subscription": `x.subscription`, "lost": seconds}}
 	tickets := ticketFacts(`x.created_at`, columns{"subscription": unnamed, "tickets": `1`})
 	tickets.from = `(SELECT x.customer, x.created_at, coalesce(nullif(x.account, ''), o.account) AS account
-		FROM ` + tickets.from + ` JOIN (SELECT customer, min(id) AS account FROM published.accounts
-			WHERE id = ANY(@scope) GROUP BY customer) AS o ON o.customer = x.customer) AS x`
+		FROM ` + tickets.from + ` JOIN (SELECT DISTINCT ON (customer) customer, id AS account FROM published.accounts
+			WHERE id = ANY(@scope) ORDER BY customer, created_at, id) AS o ON o.customer = x.customer) AS x`
 	sessions := importedSessions().with(columns{"subscription": unnamed})
 	sessions.where = inTimes(`x.started_at`)
 	sessions = sessions.with(columns{"download": `x.bytes_out`, "upload": `x.bytes_in`})
@@ -142,6 +145,12 @@ func (p *plan) selectMonths() string {
 			LEFT JOIN published.accounts AS a ON a.id = f.account AND a.id = ANY(@scope)
 			LEFT JOIN branch_accounts AS b ON b.account = f.account AND b.` + inScope + `
 		GROUP BY 1, 2, 3, 4, 5, 6, 7, 8 HAVING ` + strings.Join(each(numbers, `sum(f.%s) <> 0`), ` OR `)
+}
+
+// freshAndStored is a subquery with the rows of a monthsPlan, with the sign 1, and those that are stored, with -1.
+func (p *plan) freshAndStored() string {
+	return `(SELECT ` + monthColumns + `, 1 AS sign FROM (` + p.selectMonths() + `) AS r
+		UNION ALL SELECT ` + monthColumns + `, -1 FROM rollup_months WHERE ` + inScope + ` AND month >= @since)`
 }
 
 // selectTotals counts the stored rows that meet a condition, which must take all or none of a customer's month.

@@ -219,7 +219,8 @@ func (s *Service) rollDays(ctx context.Context, all bool) error {
 }
 
 // RecheckRollUps repairs what has changed without a note: it compares the last days with
-// their source, and starts a walk over the accounts. Reports keep using the roll-ups meanwhile.
+// their source, has their months refreshed, and starts a walk over the accounts.
+// Reports keep using the roll-ups meanwhile.
 func (s *Service) RecheckRollUps(ctx context.Context) error {
 	v, err := store.Read(ctx, s.env.DB, "reports.rollups", rollup.Read)
 	if err != nil || len(v.States) == 0 {
@@ -236,6 +237,10 @@ func (s *Service) RecheckRollUps(ctx context.Context) error {
 		}
 	}
 	return s.env.DB.Do(ctx, "reports.walk", func(ctx context.Context, tx store.Tx) error {
+		oldest := []time.Time{s.today().AddDate(0, 0, -recheckDays)}
+		if err := corerows.NoteDays(ctx, tx, oldest, corerows.MonthsStale); err != nil {
+			return err
+		}
 		v, err := rollup.Read(ctx, tx)
 		state := v.States[corerows.ServicesChanged]
 		if err != nil || !state.Ready || state.Walk != nil {

@@ -41,11 +41,10 @@ func (s monthSettings) oldest() time.Time {
 	return time.Date(s.Last.Year()-keptYears, time.January, 1, 0, 0, 0, 0, time.UTC)
 }
 
-// tax returns the tax rules of the rows. It reports false for the rows of another release.
-func (s monthSettings) tax() (tax taxSettings, current bool) {
-	var services serviceSettings
-	err := json.Unmarshal([]byte(s.Always), &[]any{&tax, &services})
-	return tax, err == nil && services.Rules == serviceRules
+// services returns the rules and the zone of the rows, or the zero value.
+func (s monthSettings) services() (services serviceSettings) {
+	_ = json.Unmarshal([]byte(s.Always), &[]any{new(taxSettings), &services})
+	return services
 }
 
 func (s *Service) monthSettings(

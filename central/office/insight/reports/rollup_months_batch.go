@@ -214,26 +214,32 @@ func (s *Service) compareMonths(
 	if err != nil {
 		return nil, err
 	}
-	kept := parseMonthSettings(b.state.Settings())
-	p := monthsPlan(period{later(b.from, kept.First), kept.Last.AddDate(0, 1, 0)}, accounts)
-	known := s.parameters(p, c)
-	known["scope"], known["since"] = texts(p.scope), parameter{"DATE", b.from}
-	known["edition"] = parameter{"INT8", b.state.Edition}
-	if err := p.addNarrowScopes(ctx, tx, known); err != nil {
-		return nil, err
-	}
-	if err := s.addDeferrals(ctx, tx, p, known); err != nil {
+	p, known, err := s.prepareMonths(ctx, tx, c, b.state, b.from, accounts)
+	if err != nil {
 		return nil, err
 	}
 	sql, args := known.bind(`SELECT account, month, sum(sign) > 0 AS fresh, '` + serviceMonthsTable().name + `' AS target,
 			to_jsonb(` + textArray(each(namesIn(monthColumns), `%s::TEXT`)) + `)::TEXT AS cells
-		FROM (SELECT ` + monthColumns + `, 1 AS sign FROM (` + p.selectMonths() + `) AS r
-			UNION ALL SELECT ` + monthColumns + `, -1 FROM rollup_months WHERE ` + inScope + ` AND month >= @since) AS u
-		GROUP BY ` + monthColumns + ` HAVING sum(sign) <> 0`)
+		FROM ` + p.freshAndStored() + ` AS u GROUP BY ` + monthColumns + ` HAVING sum(sign) <> 0`)
 	differing, err := db.Rows[differingRow](ctx, tx, "compute monthly rows", sql, args...)
 	if err != nil || b.refresh { // a refresh is for other numbers, and reads no timelines
 		return differing, err
 	}
 	more, err := s.compareDifferences(ctx, tx, p, known)
 	return append(differing, more...), err
+}
+
+// prepareMonths returns the monthsPlan of some accounts from a month on, and its parameters.
+func (s *Service) prepareMonths(
+	ctx context.Context, tx store.Tx, c catalog, state rollup.State, from time.Time, accounts []string,
+) (*plan, parameters, error) {
+	kept := parseMonthSettings(state.Settings())
+	p := monthsPlan(period{later(from, kept.First), kept.Last.AddDate(0, 1, 0)}, accounts)
+	known := s.parameters(p, c)
+	known["scope"], known["since"] = texts(p.scope), parameter{"DATE", from}
+	known["edition"] = parameter{"INT8", state.Edition}
+	if err := p.addNarrowScopes(ctx, tx, known); err != nil {
+		return nil, nil, err
+	}
+	return p, known, s.addDeferrals(ctx, tx, p, known)
 }

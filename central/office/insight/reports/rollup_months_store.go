@@ -28,9 +28,9 @@ type monthsTable struct{ name, key, columns string }
 
 func serviceMonthsTable() monthsTable { return monthsTable{"rollup_months", monthKey, monthColumns} }
 
-// read returns the cells of the rows that meet a condition.
+// read returns the cells of the rows that meet a condition. NULL becomes an empty cell.
 func (t monthsTable) read(ctx context.Context, tx store.Tx, known parameters, condition string) ([][]string, error) {
-	cells := textArray(each(namesIn(t.columns), `%s::TEXT`))
+	cells := textArray(each(namesIn(t.columns), `coalesce(%s::TEXT, '')`))
 	sql, args := known.bind(`SELECT ` + cells + ` FROM ` + t.name + ` WHERE ` + condition)
 	return db.Values[[]string](ctx, tx, "read monthly rows", sql, args...)
 }

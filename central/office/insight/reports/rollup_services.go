@@ -75,7 +75,7 @@ func rolledServices(crowdedSince, users string, changed bool) string {
 }
 
 // serviceRules numbers the definitions of serviceRows and of the monthly rows. Raising it restarts their roll-ups.
-const serviceRules = 5
+const serviceRules = 6
 
 // serviceSettings is what the roll-up depends on besides its source.
 type serviceSettings struct {

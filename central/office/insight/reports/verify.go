@@ -39,7 +39,7 @@ func VerifyRollUps(ctx context.Context, env *feature.Env) (checked int64, _ erro
 	if err := verifyMonthTotals(ctx, database); err != nil {
 		return checked, err
 	}
-	if err := verifyDifferences(ctx, env); err != nil {
+	if err := verifyMonths(ctx, env); err != nil {
 		return checked, err
 	}
 	for after := ""; ; {

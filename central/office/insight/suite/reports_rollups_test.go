@@ -3,6 +3,7 @@ package suite_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -156,6 +157,7 @@ func (w *reportsWorld) testRolledDamage(t *testing.T) {
 		{`UPDATE rollup_customers SET weight = weight + 1`, "activity?by=region,branch", rebuild},
 		{`UPDATE rollup_month_totals SET weight = weight + 1`, "arpu?by=branch", rebuild},
 		{`UPDATE rollup_differences SET promotions = promotions + 1`, "list-price-to-cash?by=region,branch", rebuild},
+		{`UPDATE rollup_months SET deferred = deferred + 10000 WHERE account = 'a-dan'`, "arpu?by=branch", rebuild},
 		{`DELETE FROM rollup_reviews`, "list-price-to-cash?by=region,branch", rebuild},
 		{`DELETE FROM rollup_services WHERE account = 'a-ann'`, "arpu?by=region,branch,offering", recheck},
 	} {
@@ -168,6 +170,14 @@ func (w *reportsWorld) testRolledDamage(t *testing.T) {
 		testkit.Must(t, w.verifyRollUps())
 	}
 	sameAnswers(t, "after the repairs", w.answers(t), good)
+	for column := range strings.FieldsSeq("deferred_fees download") {
+		const change = `UPDATE rollup_months SET %[1]s = %[1]s + $1 WHERE account = 'a-ann' AND month = '2025-01-01'`
+		w.Exec(fmt.Sprintf(change, column), 1)
+		if err := w.verifyRollUps(); !errors.Is(err, reports.ErrDiffers) || !strings.Contains(err.Error(), "a-ann") {
+			t.Errorf("with a wrong %s, verify says %v", column, err)
+		}
+		w.Exec(fmt.Sprintf(change, column), -1)
+	}
 }
 
 // A file can bring a million services in one month, so reports must not look at each of them.
