@@ -209,6 +209,13 @@ func (w *world) checkMonthlyRows() {
 				all = append(all, report.Items...)
 			}
 		}
+		for last := dayOf(w.now); last > w.launched+10; last -= 23 { // the deferral within a month has its own roll-up
+			for _, name := range []string{"deferred-revenue", "arpu"} {
+				var report struct{ Items []object }
+				c.get("/v1/reports/"+name+"?by=offering&limit=1000&from="+(last-10).String()+"&through="+last.String(), &report)
+				all = append(all, report.Items...)
+			}
+		}
 		return all
 	}
 	source := read()

@@ -40,11 +40,12 @@ type fact struct {
 	books       bool // the rows are sums of the general ledger, and have no account
 	services    bool // the rows are those of serviceFacts
 	imported    bool // the rows are a branch's history, and x.region is the region of an account without a home
+	running     bool // the rows are the fees that cover later days, which countedFees can stand for
 
 	opened string     // of serviceFacts: whether a row was in force when its period began
 	stored storedPart // which numbers of the monthly rows can stand for these
 	daily  []string   // the daily roll-ups that together have these rows
-	// derive adds to the rows of those roll-ups the columns that follow from theirs.
+	// derive adds to the rows of those roll-ups, or of countedFees, the columns that follow from theirs.
 	derive func(fact) fact
 	// positions is set if the rows are the accounts' positions, which can start from the sums of a closed month.
 	positions *dayEnd

@@ -124,8 +124,7 @@ func incomeSteps() (out []fact) {
 	}
 	charges := chargeSteps(chargeFacts())
 	charges.derive = chargeSteps
-	own := deferralFacts()[:2]
-	return slices.Concat(db.Column(out, withIncludedTax), []fact{charges}, db.Column(own, withLaterCredits))
+	return slices.Concat(db.Column(out, withIncludedTax), []fact{charges}, ownDeferralFacts(withLaterCredits))
 }
 
 func chargeSteps(f fact) fact {

@@ -3,7 +3,9 @@ package reports
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"meridian/central/base/store"
@@ -48,7 +50,17 @@ const owedAt = `greatest(x.open, x.debt)`
 
 // facts has the accounts' positions.
 func (e dayEnd) facts(amounts columns) fact {
-	return fact{from: e.Positions() + ` AS x`, where: `(x.open <> 0 OR x.debt <> 0)`, columns: amounts, positions: &e}
+	return fact{from: e.Positions() + ` AS x`, where: `(x.open <> 0 OR x.debt <> 0)`, columns: amounts, positions: &e}.
+		with(columns{"currency": `x.currency`})
+}
+
+// unexplainedFacts are the accounts whose balance in the general ledger is not their debt. Only these few need a region.
+func unexplainedFacts() fact {
+	codes, end := journal.BalanceCodes(), endOfTime()
+	return fact{where: `TRUE`, columns: columns{"unexplained": `x.amount`}, positions: &end,
+		from: `(SELECT account, sum(amount) AS amount FROM (SELECT account, 0 - debt AS amount FROM ` + end.Debts() + ` AS d
+				UNION ALL SELECT account, amount FROM ` + corerows.CustomerDebts(codes[:]) + ` AS l) AS u
+			GROUP BY account HAVING sum(amount) <> 0) AS x`}
 }
 
 func positionFacts(carried dayend.Carried) fact {
@@ -56,16 +68,10 @@ func positionFacts(carried dayend.Carried) fact {
 }
 
 func balancesReport() definition {
-	codes := journal.BalanceCodes()
 	return definition{name: "customer-balances", title: web.Mark("Debts and prepayments"),
 		text:       web.Mark("Debts and prepayments at the period's end. Unexplained is today's ledger balance less documents and charges."),
 		dimensions: "region branch", by: "region",
-		facts: []fact{
-			positionFacts(dayend.Carried{}),
-			endOfTime().facts(columns{"unexplained": `0 - x.debt`}).and(`x.debt <> 0`),
-			{from: corerows.CustomerDebts(codes[:]) + ` AS x`, where: `x.amount <> 0`,
-				columns: columns{"unexplained": `x.amount`}},
-		},
+		facts: []fact{positionFacts(dayend.Carried{}), unexplainedFacts()},
 		measures: []measure{
 			total(monthend.Owed, web.Mark("Customer debts"), moneyKind),
 			total("open_items", web.Mark("Open items"), moneyKind),
@@ -89,10 +95,10 @@ func deferredFacts(carried dayend.Carried) []fact {
 }
 
 // useCarried lets deferred revenue and the accounts' positions start from the sums of a closed month.
-func (p *plan) useCarried(ctx context.Context, tx store.Tx) (err error) {
+func (p *plan) useCarried(ctx context.Context, tx store.Tx) error {
 	if p.name == deferredName {
-		p.carried, err = dayend.Read(ctx, tx, p.period.last())
-		p.facts = deferredFacts(p.carried)
+		carried, err := dayend.Read(ctx, tx, p.period.last())
+		p.facts = deferredFacts(carried)
 		return err
 	}
 	p.facts = slices.Clone(p.facts)
@@ -104,7 +110,7 @@ func (p *plan) useCarried(ctx context.Context, tx store.Tx) (err error) {
 		if err != nil {
 			return err
 		}
-		p.facts[i].from = f.positions.from(carried).Positions() + ` AS x`
+		p.facts[i].from = strings.Replace(f.from, f.positions.Debts(), f.positions.from(carried).Debts(), 1)
 	}
 	return nil
 }
@@ -122,12 +128,19 @@ func deferredReport() definition {
 }
 
 // zones has the time zone of each offering.
-func (c catalog) zones() parameter {
+func (c catalog) zones() map[string]string {
 	names := map[string]string{}
 	for id, versions := range c.offerings {
 		names[id] = cmp.Or(versions[len(versions)-1].Zone, "UTC")
 	}
-	return parameter{"JSONB", jsonOf(names)}
+	return names
+}
+
+// zoneNames lists the zones of the offerings and of the reports, in order.
+func (c catalog) zoneNames(reports *time.Location) []string {
+	names := slices.AppendSeq([]string{reports.String()}, maps.Values(c.zones()))
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // monthEndPlans lists the statements of MonthEnd.
@@ -162,7 +175,7 @@ func monthEndPlans(day time.Time, bySeller bool, carried dayend.Carried) []plan 
 	taxed := append(includedTaxFacts(), chargeFacts(), returnedTaxFacts()) // all other revenue has no tax
 	return []plan{
 		{period: month, keys: keys, definition: balances},
-		{period: month, keys: keys, definition: deferred, carried: carried},
+		{period: month, keys: keys, definition: deferred, closing: true},
 		{period: month, keys: keys, definition: definition{facts: append(income, cards, documents), measures: []measure{
 			total(monthend.Revenue, "", moneyKind), total(monthend.Invoiced, "", moneyKind),
 			total(monthend.MayRound, "", moneyKind), sumOf(monthend.TaxInPrices, "", moneyKind, `booked - revenue`),

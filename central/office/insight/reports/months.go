@@ -59,7 +59,7 @@ func (f fact) scoped() fact {
 	for name, accounts := range narrowScopes() {
 		f.from = strings.ReplaceAll(f.from, among(accounts), `account = ANY(@`+name+`)`)
 	}
-	f.from, f.rolled, f.daily = strings.ReplaceAll(f.from, allAccounts, inScope), nil, nil
+	f.from, f.rolled, f.daily, f.running = strings.ReplaceAll(f.from, allAccounts, inScope), nil, nil, false
 	return f.with(columns{"weight": `1`, "account": `x.account`})
 }
 
@@ -68,6 +68,9 @@ func (p *plan) addNarrowScopes(ctx context.Context, tx store.Tx, known parameter
 	for name, accounts := range narrowScopes() {
 		if !slices.ContainsFunc(p.facts, func(f fact) bool { return strings.Contains(f.from, `@`+name) }) {
 			continue
+		}
+		if err := known.addUnbilledAccounts(ctx, tx, accounts, inScope); err != nil {
+			return err
 		}
 		accounts = strings.ReplaceAll(accounts, allAccounts, inScope)
 		sql, args := known.bind(`SELECT DISTINCT account FROM (` + accounts + `) AS a`)

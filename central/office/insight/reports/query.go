@@ -10,7 +10,6 @@ import (
 
 	"meridian/central/base/fault"
 	"meridian/central/core/access"
-	"meridian/central/office/billing/invoices/dayend"
 )
 
 // ReportQuery is what a user asks of a report. The fields from Region on are filters.
@@ -84,7 +83,8 @@ type plan struct {
 	// changed is set if the stored differences from the list price hold, for all but these accounts and those to review.
 	changed []string
 
-	carried dayend.Carried // the sums that the facts start from
+	countsFees bool // the roll-up of running fees is usable
+	closing    bool // a close keeps the deferred revenue for ever, so it reads each fee
 
 	language string // of a file with the titles of the page
 }

@@ -1,12 +1,14 @@
 package reports
 
 import (
+	"context"
 	"maps"
 	"math"
 	"slices"
 	"strings"
 	"time"
 
+	"meridian/central/base/store"
 	"meridian/central/database/db"
 	"meridian/central/office/platform/projection"
 	"meridian/internal/pure/tariff"
@@ -83,8 +85,7 @@ const (
 	discountDays   = `400`
 	discountMicros = discountDays + ` * 86400000000`
 
-	movedAccounts = `SELECT account FROM published.operator_changes
-		WHERE done_at >= @start_us - ` + discountMicros + ` AND done_at < @end_us AND ` + allAccounts
+	movedAccounts   = `SELECT account FROM unnest(@unbilled_accounts) AS moved (account) WHERE ` + allAccounts
 	reducedAccounts = `SELECT account FROM ` + projection.DiscountedDays + ` AS d
 			WHERE day >= least(@from, @as_of) - ` + discountDays + ` AND day <= @through + 1 AND ` + allAccounts + `
 		UNION ALL SELECT account FROM published.imported_discounts WHERE ` + allAccounts + `
@@ -96,14 +97,38 @@ const (
 	reducedOrUnpaid = reducedAccounts + ` UNION ALL ` + unpaidAccounts
 )
 
+// addUnbilledAccounts adds the parameter of movedAccounts, if a text uses it: the accounts whose rows of unbilledMoves
+// may cover the start or the end of a part of the period. Most moves are billed at once, and cover neither.
+func (known parameters) addUnbilledAccounts(ctx context.Context, tx store.Tx, text, scope string) error {
+	const name = "unbilled_accounts"
+	if _, found := known[name]; found || !strings.Contains(text, `@`+name) {
+		return nil
+	}
+	moves := `(SELECT o.account, o.subscription, o.body::JSONB ->> 'offering' AS offering, o.done_at
+		FROM (SELECT subscription, done_at FROM published.operator_changes
+			WHERE done_at >= @start_us - ` + discountMicros + ` AND done_at < @end_us AND ` + scope + `) AS m
+		JOIN published.orders AS o ON o.subscription = m.subscription AND o.done_at = m.done_at
+		WHERE o.action = 'change_offering' AND o.status = 'executed')`
+	sql, args := known.bind(`SELECT DISTINCT account
+		FROM (SELECT account, done_at, ` + firstFeeAfter(`r.done_at`) + ` AS billed FROM ` + moves + ` AS r OFFSET 0) AS u
+		JOIN unnest(@month_starts || @month_ends) AS e (at) ON done_at < e.at AND e.at <= coalesce(billed, e.at)`)
+	found, err := db.Values[string](ctx, tx, "find moves that are not billed yet", sql, args...)
+	known[name] = texts(found)
+	return err
+}
+
+// firstFeeAfter is when the service r was first charged for its plan after a change, or NULL.
+func firstFeeAfter(changed string) string {
+	return `(SELECT ` + microsOf(`min(f.first_at)`) + ` FROM ` + projection.PricedFeeDays + ` AS f
+		WHERE f.account = r.account AND f.subscription = r.subscription AND f.offering = r.offering
+			AND f.day >= ` + dayOfMicros(changed) + ` - 1)`
+}
+
 // unbilledMoves keeps a service that the operator has moved at its old price, until the new plan's first fee shows
 // what it pays. For that time it has a row that adds the old plan, and one that takes the new plan back. The changes are looked
 // up by account and not joined, because the planner expects few moves and would compare all of a wave's in pairs.
 func unbilledMoves() string {
-	scope := among(movedAccounts)
-	firstFee := `(SELECT ` + microsOf(`min(f.first_at)`) + ` FROM ` + projection.PricedFees + ` AS f
-		WHERE f.account = r.account AND f.subscription = r.subscription AND f.offering = r.offering
-			AND f.day >= ` + dayOfMicros(`c.done_at`) + ` - 1)`
+	scope, firstFee := among(movedAccounts), firstFeeAfter(`c.done_at`)
 	return `SELECT r.account, r.subscription, r.home, r.offering,
 			CASE WHEN e.sign > 0 THEN c.old_offering ELSE r.offering END,
 			CASE WHEN e.sign > 0 THEN greatest(s.created_at, c.old_at) ELSE r.taken END, r.began,

@@ -17,6 +17,8 @@ import (
 const (
 	monthWorkers = 2   // half of the pool for reports
 	leastShare   = 500 // accounts that are worth another worker
+	// mostAccounts limits a batch. Planning a worker's statement costs as much as computing 700 accounts.
+	mostAccounts = 10_000
 )
 
 // errRegrouped means that a customer has gained an account since a batch was chosen.
@@ -40,13 +42,13 @@ type monthsBatch struct {
 // size is how many accounts the batch may have.
 func (b *monthsBatch) size(kept monthSettings) int {
 	months := period{later(b.from, kept.First), kept.Last}.days()/30 + 1
-	return min(monthBatch/max(months, 1), serviceBatch)
+	return min(monthBatch/max(months, 1), mostAccounts)
 }
 
 // choose takes the accounts with the oldest changes, or the next ones of a walk. A refresh takes turns with the changes.
 // Any other walk goes first, because it takes in the changes of the accounts that it passes.
 func (b *monthsBatch) choose(ctx context.Context, tx store.Tx, kept monthSettings) error {
-	changes, err := rollup.Pending(ctx, tx, corerows.MonthsChanged, serviceBatch)
+	changes, err := rollup.Pending(ctx, tx, corerows.MonthsChanged, mostAccounts)
 	if err != nil {
 		return err
 	}
@@ -70,17 +72,17 @@ func (b *monthsBatch) choose(ctx context.Context, tx store.Tx, kept monthSetting
 func (b *monthsBatch) walk(ctx context.Context, tx store.Tx, kept monthSettings) error {
 	var after string
 	b.from, after = splitPosition(*b.state.Walk)
-	next, err := accountsAfter(ctx, tx, after)
+	size := b.size(kept)
+	next, err := accountsAfter(ctx, tx, after, size)
 	if err != nil {
 		return err
 	}
-	size := b.size(kept)
 	if len(next) < size {
 		b.accounts = append(next, "")
 		b.state.Walk, b.state.Ready = nil, true
 		return nil
 	}
-	b.accounts = next[:size]
+	b.accounts = next
 	b.state.Walk = new(b.from.Format(monthLayout) + " " + next[size-1])
 	return nil
 }

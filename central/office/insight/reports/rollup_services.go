@@ -142,8 +142,9 @@ func withSiblings(ctx context.Context, tx store.Tx, accounts []string) ([]ownedA
 			FROM branch_accounts WHERE account = a.id))`, accounts)
 }
 
-func accountsAfter(ctx context.Context, tx store.Tx, after string) ([]string, error) {
-	return db.Values[string](ctx, tx, "walk the accounts", `SELECT id FROM published.accounts WHERE id > $1 ORDER BY id LIMIT $2`, after, serviceBatch)
+func accountsAfter(ctx context.Context, tx store.Tx, after string, limit int) ([]string, error) {
+	return db.Values[string](ctx, tx, "walk the accounts",
+		`SELECT id FROM published.accounts WHERE id > $1 ORDER BY id LIMIT $2`, after, limit)
 }
 
 // serviceDiff has the stored and the right rows of the accounts where they differ.
@@ -290,7 +291,7 @@ func (s *Service) rollServices(ctx context.Context) (more bool, _ error) {
 		}
 		accounts := rollup.Keys(changes)
 		if state.Walk != nil && len(changes) < serviceBatch {
-			next, err := accountsAfter(ctx, tx, *state.Walk)
+			next, err := accountsAfter(ctx, tx, *state.Walk, serviceBatch)
 			if err != nil {
 				return err
 			}

@@ -40,6 +40,7 @@ func dailySums() []dailySum {
 		of(corerows.InvoicesChanged, "invoices", "issue_date", documentFacts(), "region branch currency", "invoiced"),
 		// A move or a change of plan would change all days of traffic, so neither is a label.
 		of(corerows.TrafficChanged, "daily_traffic", "day", trafficFacts(), "branch", "download upload online"),
+		runningFeesSum(),
 	}
 }
 
@@ -51,11 +52,12 @@ func dailies() []rollup.Daily {
 func (d dailySum) selectDay(settings string, day time.Time) (string, []any, error) {
 	known := parameters{"from": {"DATE", day}, "through": {"DATE", day}, "minor_units": minorUnits()}
 	if settings != "" {
-		var tax taxSettings
-		if err := json.Unmarshal([]byte(settings), &tax); err != nil {
+		var kept feeSettings
+		if err := json.Unmarshal([]byte(settings), &kept); err != nil {
 			return "", nil, fmt.Errorf("read the settings of the roll-up %s: %w", d.Name, err)
 		}
-		known.addTax(tax.schedule())
+		known.addTax(kept.schedule())
+		known["zones"] = texts(kept.Zones)
 	}
 	sql, args := known.bind((&plan{keys: d.Labels}).selectFact(d.source, d.Sums))
 	return sql, args, nil
@@ -96,6 +98,12 @@ type taxSettings struct {
 	DefaultCode string            `json:"DefaultCode"`
 }
 
+// feeSettings is what both roll-ups of the fees depend on.
+type feeSettings struct {
+	taxSettings
+	Zones []string `json:"Zones"`
+}
+
 type taxSpan struct {
 	Entity string    `json:"Entity"`
 	Code   string    `json:"Code"`
@@ -131,8 +139,9 @@ func (s *Service) settings(ctx context.Context, tx store.Tx, c catalog) (map[str
 		return nil, err
 	}
 	months, err := s.monthSettings(ctx, tx, c, tax, services)
+	fees := jsonOf(feeSettings{tax, c.zoneNames(s.zone)})
 	return map[string]string{
-		corerows.FeesChanged: jsonOf(tax), corerows.UsageChanged: jsonOf(tax),
+		corerows.FeesChanged: fees, rollup.RunningFees: fees, corerows.UsageChanged: jsonOf(tax),
 		corerows.ServicesChanged: jsonOf(services), corerows.MonthsChanged: jsonOf(months),
 	}, err
 }
@@ -140,7 +149,7 @@ func (s *Service) settings(ctx context.Context, tx store.Tx, c catalog) (map[str
 // useRollUps replaces those of the plan's facts that a roll-up can answer, and adds their parameters. The other facts
 // keep reading their source.
 func (s *Service) useRollUps(ctx context.Context, tx store.Tx, p *plan, c catalog, known parameters) error {
-	isRolled := func(f fact) bool { return f.daily != nil || f.rolled != nil }
+	isRolled := func(f fact) bool { return f.daily != nil || f.rolled != nil || f.running }
 	if p.name != listPriceName && !slices.ContainsFunc(p.facts, isRolled) {
 		return nil
 	}
@@ -164,6 +173,9 @@ func (s *Service) useRollUps(ctx context.Context, tx store.Tx, p *plan, c catalo
 	}
 	if p.needsCustomers() {
 		return nil
+	}
+	if err := p.findCountedFees(ctx, tx, v, settings[rollup.RunningFees], known); err != nil {
+		return err
 	}
 	var facts []fact
 	for _, f := range p.facts {

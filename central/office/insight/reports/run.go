@@ -112,7 +112,7 @@ func (s *Service) parameters(p *plan, c catalog) parameters {
 		out["filter_"+key] = texts(values)
 	}
 	c.addLookups(out, asOf)
-	out["plan_zones"] = c.zones()
+	out["plan_zones"], out["zones"] = parameter{"JSONB", jsonOf(c.zones())}, texts(c.zoneNames(s.zone))
 	out.addTax(c.tax)
 	out["minor_units"] = minorUnits()
 	s.addParts(out, p)
@@ -155,7 +155,11 @@ func (s *Service) readOnce(ctx context.Context, tx store.Tx, p plan, c catalog, 
 	if err := s.addBelowList(ctx, tx, &p, known); err != nil {
 		return nil, nil, err
 	}
-	sql, args := known.bind(p.statement(listed != nil))
+	statement := p.statement(listed != nil)
+	if err := known.addUnbilledAccounts(ctx, tx, statement, allAccounts); err != nil {
+		return nil, nil, err
+	}
+	sql, args := known.bind(statement)
 	found, err := db.Rows[struct {
 		Total          bool
 		N              int64

@@ -71,7 +71,7 @@ func verifyServices(ctx context.Context, tx store.Tx, after string) ([]string, e
 	if histories, err := historyStarts(ctx, tx); err != nil || histories != settings.Histories {
 		return nil, err
 	}
-	accounts, err := accountsAfter(ctx, tx, after)
+	accounts, err := accountsAfter(ctx, tx, after, serviceBatch)
 	if err != nil {
 		return nil, err
 	}

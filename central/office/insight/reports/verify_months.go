@@ -84,10 +84,9 @@ func (c *monthsCheck) compare(ctx context.Context, tx store.Tx, env *feature.Env
 	if err != nil || !v.Usable(c.state.Name, settings[c.state.Name]) {
 		return err
 	}
-	if c.accounts, err = accountsAfter(ctx, tx, after); err != nil {
+	if c.accounts, err = accountsAfter(ctx, tx, after, new(monthsBatch).size(kept)/monthWorkers); err != nil {
 		return err
 	}
-	c.accounts = c.accounts[:min(new(monthsBatch).size(kept), len(c.accounts))]
 	scope, err := ofSameCustomers(ctx, tx, c.accounts)
 	if err != nil {
 		return err

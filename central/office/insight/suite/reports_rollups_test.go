@@ -27,7 +27,9 @@ var rolledQueries = strings.Fields(`revenue?by=region,branch,offering,service re
 	arpu?by=branch arpu?by=customer recurring-revenue?by=customer customer-base?by=month,region&period=this_year
 	activity?by=region,branch cohorts?by=cohort,region,branch&period=this_month cohorts?from=2025-02-01&through=2025-02-12
 	list-price-to-cash?by=region,branch list-price-to-cash?by=customer&period=this_year list-price-to-cash?by=employee,kind
-	list-price-to-cash?from=2025-02-11&through=2025-03-02`)
+	list-price-to-cash?from=2025-02-11&through=2025-03-02
+	deferred-revenue?by=region,branch,offering deferred-revenue?by=offering&from=2025-02-01&through=2025-02-12
+	arpu?by=month,offering&from=2025-01-05&through=2025-02-20`)
 
 var computedAt = regexp.MustCompile(`"computed_at": *"[^"]*"`)
 
@@ -154,6 +156,8 @@ func (w *reportsWorld) testRolledDamage(t *testing.T) {
 		repair         func()
 	}{
 		{`DELETE FROM rollup_days WHERE name = 'fees' AND day = '2025-02-10'`, "revenue-ledger?by=month", recheck},
+		{`DELETE FROM rollup_days WHERE name = 'running fees' AND day = '2025-02-10'`,
+			"deferred-revenue?by=region,branch,offering", recheck},
 		{`UPDATE rollup_customers SET weight = weight + 1`, "activity?by=region,branch", rebuild},
 		{`UPDATE rollup_month_totals SET weight = weight + 1`, "arpu?by=branch", rebuild},
 		{`UPDATE rollup_differences SET promotions = promotions + 1`, "list-price-to-cash?by=region,branch", rebuild},

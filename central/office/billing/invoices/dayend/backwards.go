@@ -7,7 +7,7 @@ import (
 	"meridian/central/base/store"
 )
 
-// ReadForPositions is Read for At.Positions alone, which can also go back from a month that ends up to a year later.
+// ReadForPositions is Read for At.Positions and At.Debts, which can also go back from a month that ends up to a year later.
 func ReadForPositions(ctx context.Context, tx store.Tx, day time.Time) (Carried, error) {
 	c, err := Read(ctx, tx, day.AddDate(1, 0, 0))
 	c.later = c.day.After(day)

@@ -54,6 +54,12 @@ func (e At) finalDebts(allocations string) []string {
 
 // Positions is a subquery with each account's open items and its whole debt, which is negative for credit.
 func (e At) Positions() string {
+	return `(SELECT account, currency, greatest(sum(open), 0) AS open, sum(debt) AS debt
+		FROM ` + e.Debts() + ` AS d GROUP BY account, currency)`
+}
+
+// Debts is a subquery with the rows that Positions adds up.
+func (e At) Debts() string {
 	before := `at_us < ` + e.Micros
 	shares := ` FROM invoice_shares AS l` + e.withInvoice() + ` WHERE ` + e.issued()
 	rows := append(e.finalDebts(`TRUE`),
@@ -76,9 +82,9 @@ func (e At) Positions() string {
 		`SELECT account, currency, 0, 0 - amount FROM daily_movements WHERE day <= `+e.Day,
 		e.movementsNearMidnight())
 	rows = append(rows, e.carriedBeyond()...)
-	return `(SELECT u.account, greatest(sum(u.open), 0) AS open, sum(u.open + u.other) AS debt
+	return `(SELECT u.account, o.currency, u.open, u.open + u.other AS debt
 		FROM (` + strings.Join(rows, ` UNION ALL `) + `) AS u
-		JOIN accounts AS o ON o.id = u.account AND u.unit IN ('', o.currency) GROUP BY u.account)`
+		JOIN accounts AS o ON o.id = u.account AND u.unit IN ('', o.currency))`
 }
 
 // movementsNearMidnight corrects the bonuses and the regions' cash, which daily_movements has by their day in UTC.

@@ -14,7 +14,6 @@ import (
 	"meridian/central/database/corerows"
 	"meridian/central/database/db"
 	"meridian/central/office/billing/invoices/charged"
-	"meridian/central/office/billing/invoices/dayend"
 	"meridian/central/office/customers/timeline"
 	"meridian/central/office/kit/feature"
 	"meridian/central/office/payments/books"
@@ -65,32 +64,27 @@ type service struct {
 
 // selectServices lists them for the end of day $1, which is the instant $2, or $3 in Unix microseconds.
 // scope is a condition on a column account.
-func selectServices(scope string, carried dayend.Carried) string {
-	fees := dayend.At{Day: `$1::DATE`, Instant: `$2::TIMESTAMPTZ`, Carried: carried}.Fees()
-	return `WITH running AS (SELECT account, subscription, min(day) AS since, sum(amount)::INT8 AS amount
-		FROM ` + fees + ` AS c WHERE ` + scope + `
-		GROUP BY account, subscription),
-	touched AS (SELECT r.subscription FROM running AS r JOIN ` + charged.Fees + ` AS c
-			ON c.account = r.account AND c.subscription = r.subscription AND c.day >= r.since
-			WHERE c.kind = 'fee_refund' AND c.day <= $1::DATE
+func selectServices(scope string) string {
+	const running = charged.Fees + ` AS f WHERE f.kind = 'fee' AND f.day <= $1::DATE AND f.period_end > $2::TIMESTAMPTZ`
+	return `WITH touched AS (SELECT c.subscription FROM ` + charged.Fees + ` AS c
+			WHERE c.kind = 'fee_refund' AND c.day <= $1::DATE AND ` + scope + ` AND EXISTS (SELECT 1 FROM ` + running + `
+				AND f.account = c.account AND f.subscription = c.subscription AND f.day <= c.day)
 		UNION SELECT subscription FROM published.fee_lines
-			WHERE corrects_line > 0 AND issue_date <= $1::DATE AND period_to > $1::DATE AND ` + scope + `
+			WHERE corrects <> '' AND corrects_line > 0 AND issue_date <= $1::DATE AND period_to > $1::DATE AND ` + scope + `
 		UNION SELECT o.subscription FROM published.orders AS o WHERE o.action = 'change_offering' AND o.status = 'executed'
 			AND o.subscription IN (SELECT subscription FROM ` + corerows.BegunFees + ` AS b) AND ` + scope + `)
 	SELECT s.id, s.account, e.subscription IS NOT NULL AS ended, past.as_of, coalesce(r.amount, 0) AS running
 	FROM touched AS t JOIN published.subscriptions AS s ON s.id = t.subscription
-	LEFT JOIN running AS r ON r.subscription = s.id
+	CROSS JOIN LATERAL (SELECT sum(f.amount)::INT8 AS amount FROM ` + running + `
+		AND f.account = s.account AND f.subscription = s.id) AS r
 	LEFT JOIN (SELECT DISTINCT subscription FROM published.orders
 		WHERE action = 'terminate' AND status = 'executed' AND done_at < $3 AND ` + scope + `) AS e ON e.subscription = s.id
 	LEFT JOIN published.backdated_ends AS past ON past.subscription = e.subscription
-	WHERE r.subscription IS NOT NULL OR e.subscription IS NULL AND (s.closed_at = 0 OR s.closed_at >= $3)`
+	WHERE r.amount IS NOT NULL OR e.subscription IS NULL AND (s.closed_at = 0 OR s.closed_at >= $3)`
 }
 
 // Edge is the end of a day. End is the following midnight.
-type Edge struct {
-	Day, End time.Time
-	Carried  dayend.Carried // may be the zero value
-}
+type Edge struct{ Day, End time.Time }
 
 // services lists none in a month that 0.4.0 has closed, so that the report still agrees with the books.
 func (e Edge) services(ctx context.Context, tx store.Tx, accounts []string) ([]service, error) {
@@ -105,7 +99,7 @@ func (e Edge) services(ctx context.Context, tx store.Tx, accounts []string) ([]s
 	if accounts != nil {
 		scope, args = `account = ANY($4::TEXT[])`, append(args, accounts)
 	}
-	return db.Rows[service](ctx, tx, "list services with reduced fees", selectServices(scope, e.Carried), args...)
+	return db.Rows[service](ctx, tx, "list services with reduced fees", selectServices(scope), args...)
 }
 
 // Reduced has the pairs of a service and a day that this package answers for, and their fees.

@@ -13,6 +13,9 @@ import (
 	"meridian/central/office/platform/projection"
 )
 
+// RunningFees names a second daily roll-up of the fees. The first has the same settings, and passes its changes on.
+const RunningFees = "running fees"
+
 // Daily is a roll-up by day. A day that has changed is summed again as a whole.
 type Daily struct {
 	Name         string // also the topic of its changes
@@ -37,17 +40,21 @@ func (d *Daily) Rows() string {
 // Changed returns the days from first through last that must be read from the source instead of Rows. If usable is
 // false, all must.
 func (d *Daily) Changed(ctx context.Context, tx store.Tx, v View, settings string, first, last time.Time) (days []time.Time, usable bool, err error) {
-	if !v.Usable(d.Name, settings) {
+	topic := d.Name // of the source's changes
+	if topic == RunningFees {
+		topic = corerows.FeesChanged
+	}
+	if !v.Usable(d.Name, settings) || !v.Usable(topic, settings) {
 		return nil, false, nil
 	}
-	if d.Name == corerows.FeesChanged || d.Name == corerows.UsageChanged { // until SpreadSellers has found the days
+	if topic == corerows.FeesChanged || topic == corerows.UsageChanged { // until SpreadSellers has found the days
 		if moved, err := Pending(ctx, tx, corerows.SellerChanged, 1); err != nil || len(moved) > 0 {
 			return nil, false, err
 		}
 	}
 	days, err = db.Values[time.Time](ctx, tx, "list changed days", `SELECT DISTINCT key::DATE
-		FROM `+corerows.Changes+` AS c WHERE topic = $1 AND key BETWEEN $2 AND $3`,
-		d.Name, first.Format(time.DateOnly), last.Format(time.DateOnly))
+		FROM `+corerows.Changes+` AS c WHERE topic IN ($1, $2) AND key BETWEEN $3 AND $4`,
+		d.Name, topic, first.Format(time.DateOnly), last.Format(time.DateOnly))
 	return append([]time.Time{}, days...), true, err
 }
 
@@ -160,6 +167,11 @@ func (d *Daily) Roll(ctx context.Context, scanner, database store.Runner, day ti
 		}
 		if d.Name == corerows.UsageChanged || d.Name == corerows.TrafficChanged { // their notes name no account
 			if err := corerows.NoteDays(ctx, tx, []time.Time{day}, corerows.MonthsStale); err != nil {
+				return err
+			}
+		}
+		if d.Name == corerows.FeesChanged {
+			if err := corerows.NoteDays(ctx, tx, []time.Time{day}, RunningFees); err != nil {
 				return err
 			}
 		}
