@@ -46,6 +46,11 @@ func (q *Queue) ScheduleChore(k Kind, period Period) {
 	q.schedules = append(q.schedules, &schedule{kind: k.Name, period: period, chore: true})
 }
 
+// Scheduled lists the kinds that have a schedule.
+func (q *Queue) Scheduled() []string {
+	return db.Column(q.schedules, func(s *schedule) string { return s.kind })
+}
+
 // Fire enqueues the jobs of new periods, with or without chores. The id names the period, so only one server's insert
 // counts. Serve calls it; others may do so only while Serve is paused.
 func (q *Queue) Fire(ctx context.Context, chores bool) error {
