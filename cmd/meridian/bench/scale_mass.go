@@ -24,9 +24,10 @@ func dearerPlan() string {
 	return dearer.Replace(flatPlan)
 }
 
+// changePlan takes effect at once. A downgrade would otherwise wait in a sales order, which package multiply cannot copy.
 func (g *growth) changePlan(ctx context.Context, n int, offering string) error {
-	return g.post(ctx, changeRoute,
-		map[string]any{"process": "plan_change", "subscription": g.customer(n).subscription, "offering": offering})
+	return g.post(ctx, changeRoute, map[string]any{"process": "plan_change", "date": "now",
+		"subscription": g.customer(n).subscription, "offering": offering})
 }
 
 // changePlans moves one payer in ten, as a clerk would.
