@@ -210,9 +210,10 @@ func (w *world) checkMonthlyRows() {
 			}
 		}
 		for last := dayOf(w.now); last > w.launched+10; last -= 23 { // the deferral within a month has its own roll-up
+			days := "?from=" + (last - 10).String() + "&through=" + last.String()
 			for _, name := range []string{"deferred-revenue", "arpu"} {
 				var report struct{ Items []object }
-				c.get("/v1/reports/"+name+"?by=offering&limit=1000&from="+(last-10).String()+"&through="+last.String(), &report)
+				c.get("/v1/reports/"+name+days+"&by=offering&limit=1000", &report)
 				all = append(all, report.Items...)
 			}
 		}

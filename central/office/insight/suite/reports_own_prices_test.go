@@ -16,7 +16,8 @@ func TestAnOwnPriceStaysOneAfterItHasEnded(t *testing.T) {
 	w := newReportsWorld(t)
 	w.join("max", "north", "home", "EUR", "01-02", "")
 	w.Tx(func(ctx context.Context, tx store.Tx) error {
-		d := contract.Discount{Offering: "home", Percent: tariff.Hundred / 4, From: at("01-01").Unix(), Until: discounts.NoEnd}
+		d := contract.Discount{Offering: "home", Percent: tariff.Hundred / 4}
+		d.From, d.Until = at("01-01").Unix(), discounts.NoEnd
 		return care.ImportDiscount(ctx, tx, w.Env, "north", "s-max", d, "loyal", "fay")
 	})
 	w.fee("max", "home", "01-02", "15", "price 20.00; Personal discount 25% (personal:discount) -5.00")

@@ -39,13 +39,17 @@ func (w *reportsWorld) answers(t *testing.T) map[string]string {
 		if path[0] != '/' {
 			path = february(path)
 		}
-		got := w.Do("GET", path, "", nil)
-		if got.Status != 200 {
-			t.Fatalf("%s: %d %s", path, got.Status, got.Body)
-		}
-		out[path] = strings.Join(strings.Fields(computedAt.ReplaceAllString(got.Body, "")), "")
+		out[path] = w.response(t, path)
 	}
 	return out
+}
+
+func (w *reportsWorld) response(t *testing.T, path string) string {
+	got := w.Do("GET", path, "", nil)
+	if got.Status != 200 {
+		t.Fatalf("%s: %d %s", path, got.Status, got.Body)
+	}
+	return strings.Join(strings.Fields(computedAt.ReplaceAllString(got.Body, "")), "")
 }
 
 func sameAnswers(t *testing.T, when string, got, want map[string]string) {
@@ -166,7 +170,8 @@ func (w *reportsWorld) testRolledDamage(t *testing.T) {
 		{`DELETE FROM rollup_services WHERE account = 'a-ann'`, "arpu?by=region,branch,offering", recheck},
 	} {
 		w.Exec(c.damage)
-		if path := february(c.report); w.answers(t)[path] == good[path] || !errors.Is(w.verifyRollUps(), reports.ErrDiffers) {
+		path := february(c.report)
+		if w.response(t, path) == good[path] || !errors.Is(w.verifyRollUps(), reports.ErrDiffers) {
 			t.Errorf("after %s, the report is unchanged, or verify finds nothing", c.damage)
 		}
 		c.repair()
