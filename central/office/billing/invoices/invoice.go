@@ -103,6 +103,8 @@ type Invoice struct {
 	Open       money.Amount
 	Credited   money.Amount // the sum of the credit notes that refer to it, as a positive amount
 	WrittenOff money.Amount
+
+	prepared bool // by Prepare, and not issued yet
 }
 
 // DefaultTermDays is the payment term of a document without a due date.

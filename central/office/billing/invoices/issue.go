@@ -136,11 +136,28 @@ func (v *Invoice) event(kind events.Kind) events.Event {
 		Data: map[string]string{"invoice": v.ID, "number": v.Number, "kind": string(v.Kind)}}
 }
 
-// prepare validates documents, fills in their defaults and parties, and removes their stored drafts.
-func (s *Service) prepare(ctx context.Context, tx store.Tx, docs []*Invoice) error {
-	var drafts []string
-	now, today := s.env.Now().Truncate(time.Microsecond), s.Today()
+// Prepare does the part of Issue that depends neither on money nor on numbers, so that it can run in an earlier
+// snapshot. It takes new documents, and writes nothing. The transaction that issues them must find that their accounts
+// have the same customers and payers, and that none of those is erased.
+func (s *Service) Prepare(ctx context.Context, tx store.Tx, docs []*Invoice) error {
+	err := s.prepare(ctx, tx, docs)
 	for _, v := range docs {
+		v.prepared = err == nil
+	}
+	return err
+}
+
+// prepare validates documents, fills in their defaults and parties, and removes their stored drafts.
+func (s *Service) prepare(ctx context.Context, tx store.Tx, all []*Invoice) error {
+	var drafts []string
+	var docs []*Invoice
+	now, today := s.env.Now().Truncate(time.Microsecond), s.Today()
+	for _, v := range all {
+		if v.prepared {
+			v.CreatedAt, v.prepared = now, false
+			continue
+		}
+		docs = append(docs, v)
 		if v.State == Draft {
 			drafts = append(drafts, v.ID)
 		} else if v.State != "" {
@@ -159,7 +176,7 @@ func (s *Service) prepare(ctx context.Context, tx store.Tx, docs []*Invoice) err
 				"make a credit note negative, and a debit note positive")
 		}
 	}
-	if err := s.DeleteDrafts(ctx, tx, drafts); err != nil {
+	if err := s.DeleteDrafts(ctx, tx, drafts); err != nil || len(docs) == 0 {
 		return err
 	}
 	if err := setLogins(ctx, tx, docs); err != nil {

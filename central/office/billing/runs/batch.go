@@ -102,6 +102,8 @@ func (b *batch) withFeeRates(x *bill) []projection.CutOff {
 type batch struct {
 	discountEnds map[[2]string]time.Time // by subscription and promotion
 
+	idPrefix string // see adjacent
+
 	bills []*bill
 	notes []*invoices.Invoice // the credit notes for refunds that apply has issued
 
@@ -257,8 +259,18 @@ func (s *Service) compose(ctx context.Context, b *batch, x *bill, run string) (*
 	if v.Total < 0 { // the core has refunded the money already
 		v.Kind, v.Booked = invoices.KindCreditNote, true
 	}
-	v.ID, v.Run = s.env.NewID(), run
+	v.ID, v.Run = b.adjacent(s.env.NewID()), run
 	return v, nil
+}
+
+// sharedDigits is how many leading digits the ids of a batch's invoices have in common.
+const sharedDigits = 4
+
+// adjacent gives a random id the batch's prefix. Ten indexes begin with an invoice's id, and a batch then changes a few
+// pages of each, and not one for every invoice. The prefixes are random, so batches still spread over all ranges.
+func (b *batch) adjacent(id string) string {
+	b.idPrefix = cmp.Or(b.idPrefix, id[:sharedDigits])
+	return b.idPrefix + id[sharedDigits:]
 }
 
 // periodStart is where the last invoice ended. A first invoice begins with the account or its earliest charge.

@@ -112,7 +112,13 @@ type lineMaker struct {
 // ctx has the invoice's language.
 func (m *lineMaker) lines(ctx context.Context, a *account) (lines []invoices.Line, err error) {
 	index := map[lineKey]int{}
-	charges := m.charges[a.ID]
+	charges, fees := m.charges[a.ID], 0
+	for i := range charges {
+		if charges[i].Kind == projection.Fee {
+			fees++
+		}
+	}
+	lines = make([]invoices.Line, 0, fees) // a long list would be copied many times as it grows
 	for i := range charges {
 		c := charges[i]
 		for _, r := range m.noted {
