@@ -252,7 +252,7 @@ func (a *API) once(r *http.Request, req request, record access.Answer, fn writer
 			}
 			return result{answer, false}, err
 		})
-		if !errors.Is(err, store.ErrExists) || len(fault.List(err)) > 0 {
+		if !errors.Is(err, store.ErrExists) || len(fault.List(err)) > 0 || store.KeysAreNew(r.Context()) {
 			break
 		}
 	}
@@ -267,6 +267,21 @@ func (a *API) perform(ctx context.Context, tx store.Tx, r *http.Request, req req
 	if err != nil {
 		return access.Answer{}, err
 	}
+	var kept records
+	if answer, err = kept.add(r, req, answer, did); err != nil {
+		return access.Answer{}, err
+	}
+	return answer, a.Access.KeepAll(ctx, tx, kept.answers, kept.lines)
+}
+
+// records are the idempotency records and audit rows of a transaction's requests.
+type records struct {
+	answers []access.Answer
+	lines   []access.Audit
+}
+
+// add notes what a request has done, and returns its response.
+func (k *records) add(r *http.Request, req request, answer access.Answer, did outcome) (_ access.Answer, err error) {
 	if did.stored == nil {
 		did.stored = did.after
 	}
@@ -283,12 +298,13 @@ func (a *API) perform(ctx context.Context, tx store.Tx, r *http.Request, req req
 	if did.accepted {
 		answer.Status = http.StatusAccepted
 	}
-	if err := a.Access.Keep(ctx, tx, answer); err != nil {
-		return access.Answer{}, err
-	}
+	k.answers = append(k.answers, answer)
+	k.lines = append(k.lines, access.Audit{
+		Operator: req.user.Login, From: req.from, Action: r.Method + " " + r.URL.Path,
+		Object: cmp.Or(did.object, strings.TrimPrefix(r.URL.Path, "/v1/")), Before: before, After: audited,
+	})
 	answer.Body = append(after, '\n')
-	return answer, a.Access.Record(ctx, tx, access.Audit{Operator: req.user.Login, From: req.from,
-		Action: r.Method + " " + r.URL.Path, Object: cmp.Or(did.object, strings.TrimPrefix(r.URL.Path, "/v1/")), Before: before, After: audited})
+	return answer, nil
 }
 
 func clientOf(r *http.Request) string {

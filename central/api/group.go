@@ -77,7 +77,6 @@ type member struct {
 	req    request
 	record access.Answer
 	answer *access.Answer // set once it is committed
-	only   bool           // the user had no other request when it came
 }
 
 // enter counts a request until leave. It returns the request's group, or nil if the user has few requests.
@@ -90,7 +89,6 @@ func (gs *groups) enter(m *member) (l *lane, g *group, first bool) {
 	}
 	// Once groups have formed, a request that ran beside them would only conflict with them.
 	l.requests++
-	m.only = l.requests == 1
 	if l.grouping = l.grouping || l.requests > groupAbove; !l.grouping {
 		return l, nil, false
 	}
@@ -127,8 +125,8 @@ func (a *API) changeInGroup(r *http.Request, route *Route, req request, record a
 		a.stats.Grouped.Add(1)
 		return *m.answer, nil
 	}
-	if g == nil && !m.only || g != nil && g.slow {
-		// Reading its key would abort the requests beside it, and slow a busy database further.
+	if g == nil || g.slow {
+		// Few keys are repeated. Reading them would cost statements, and abort the requests beside this one.
 		answer, err := a.change(r.WithContext(store.AssumeNewKeys(r.Context())), route, req, record)
 		if err == nil || store.CauseOf(err) != "" {
 			return answer, err
@@ -189,10 +187,15 @@ func (a *API) performGroup(ctx context.Context, tx store.Tx, route *Route, membe
 		}
 	}
 	did, err := route.groups.write(ctx, tx, fresh)
-	answers := make(map[*member]access.Answer, len(fresh))
-	for i := 0; i < len(fresh) && err == nil; i++ {
-		m := fresh[i]
-		answers[m], err = a.perform(ctx, tx, m.r, m.req, m.record, func(context.Context, store.Tx, request) (outcome, error) { return did[i], nil })
+	if err != nil || len(fresh) == 0 {
+		return nil, err
 	}
-	return answers, err
+	answers := make(map[*member]access.Answer, len(fresh))
+	var kept records
+	for i, m := range fresh {
+		if answers[m], err = kept.add(m.r, m.req, m.record, did[i]); err != nil {
+			return nil, err
+		}
+	}
+	return answers, a.Access.KeepAll(ctx, tx, kept.answers, kept.lines)
 }

@@ -103,6 +103,7 @@ func NewServices(b Backend, d Deps) *Services {
 	s := &Services{Changes: &observe.Hub{}}
 	s.Sequencer = feed.NewSequencer(d.Feed, b, b.Feed, d.Log)
 	appender := feed.NewAppender(b.Feed, s.Sequencer.Wake)
+	appender.WakeSoon = s.Sequencer.WakeSoon
 	books := ledger.NewBooks(b.Ledger)
 	s.Revenue = revenue.New(b, b.Revenue, b.Catalog, d.Now)
 	s.Budgets = budgets.New(budgets.Deps{Buckets: b.Buckets, Catalog: b.Catalog,

@@ -179,9 +179,19 @@ func (s *Service) Answered(ctx context.Context, tx store.Tx, operator, key strin
 
 // Keep stores the answer of a request, in the transaction of its effect.
 func (s *Service) Keep(ctx context.Context, tx store.Tx, a Answer) error {
-	a.At = s.wall().UnixMicro()
-	if err := s.stores(tx).InsertAnswer(ctx, a); err != nil {
-		return fmt.Errorf("store the answer of key %s: %w", a.Key, err)
+	return s.KeepAll(ctx, tx, []Answer{a}, nil)
+}
+
+// KeepAll is Keep for some answers and Record for some lines, in one statement. It sets their times and ids.
+func (s *Service) KeepAll(ctx context.Context, tx store.Tx, answers []Answer, lines []Audit) error {
+	for i := range answers {
+		answers[i].At = s.wall().UnixMicro()
+	}
+	for i := range lines {
+		lines[i].ID, lines[i].At = s.newID(), s.now().UnixMicro()
+	}
+	if err := s.stores(tx).InsertAnswers(ctx, answers, lines); err != nil {
+		return fmt.Errorf("store the answers of %d requests: %w", len(answers), err)
 	}
 	return nil
 }

@@ -60,8 +60,8 @@ type Store interface {
 	AuditAfter(ctx context.Context, at int64, id string, limit int) ([]Audit, error)
 	// Answer returns the stored answer, or store.ErrNotFound.
 	Answer(ctx context.Context, operator, key string) (Answer, error)
-	// InsertAnswer stores one; store.ErrExists when the key has one.
-	InsertAnswer(ctx context.Context, a Answer) error
+	// InsertAnswers stores answers, and adds lines to the audit log; store.ErrExists when a key has an answer.
+	InsertAnswers(ctx context.Context, answers []Answer, lines []Audit) error
 	// PurgeAnswers deletes the oldest answers of before a time, Unix microseconds, at
 	// most limit, and tells how many. PurgeAudit does so with the audit log.
 	PurgeAnswers(ctx context.Context, before int64, limit int) (int, error)

@@ -114,25 +114,20 @@ func BuyerTx(ctx context.Context, tx store.Tx, st Store, catalog Catalog, accoun
 			b.Kind, b.Segment = people[0].Kind, people[0].Segment
 		}
 	}
-	subs, err := st.SubscriptionsOf(ctx, account)
+	held, err := readHoldings(ctx, st, account)
 	if err != nil {
-		return nil, fmt.Errorf("read the subscriptions of account %s: %w", account, err)
+		return nil, err
 	}
-	plans := map[string]tariff.Offering{}
-	for i := range subs {
-		if subs[i].Terminated {
-			continue
+	for _, id := range held.offerings {
+		o, err := catalog.Latest(ctx, tx, "offering", id)
+		if err != nil {
+			return nil, err
 		}
-		o, read := plans[subs[i].Offering]
-		if !read {
-			if o, err = catalog.Latest(ctx, tx, "offering", subs[i].Offering); err != nil {
-				return nil, err
-			}
-			plans[subs[i].Offering] = o
+		others := held.count[id]
+		if held.of[but] == id {
+			b.Replaces, others = &o, others-1
 		}
-		if subs[i].ID == but {
-			b.Replaces = &o
-		} else {
+		if others > 0 {
 			b.Holds = append(b.Holds, o)
 		}
 	}

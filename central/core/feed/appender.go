@@ -22,11 +22,14 @@ import (
 type Appender struct {
 	stores func(store.Tx) Store
 	wake   func()
+
+	// WakeSoon is called in place of wake if nobody waits for the changes.
+	WakeSoon func()
 }
 
 // NewAppender builds an Appender; wake is called after each commit that appended.
 func NewAppender(stores func(store.Tx) Store, wake func()) *Appender {
-	return &Appender{stores: stores, wake: wake}
+	return &Appender{stores: stores, wake: wake, WakeSoon: wake}
 }
 
 // NewChange encodes an entity as a change of one region's feed. One that is larger than
@@ -76,7 +79,11 @@ func (a *Appender) append(ctx context.Context, tx store.Tx, changes []Change) er
 	if err := a.stores(tx).Append(ctx, changes); err != nil {
 		return fmt.Errorf("append %d feed rows: %w", len(changes), err)
 	}
-	tx.AfterCommit(a.wake)
+	if slices.ContainsFunc(changes, func(c Change) bool { return c.Class != Spare || c.Kind != feed.KindLease }) {
+		tx.AfterCommit(a.wake)
+	} else {
+		tx.AfterCommit(a.WakeSoon)
+	}
 	return nil
 }
 

@@ -79,6 +79,7 @@ type Sequencer struct {
 	signals map[string]chan struct{}
 	seen    map[string]uint64
 	leads   map[string]*lead
+	soon    time.Time // of the last wake-up that WakeSoon has granted
 }
 
 const (
@@ -109,6 +110,26 @@ func (s *Sequencer) Wake() {
 	select {
 	case s.wake <- struct{}{}:
 	default:
+	}
+}
+
+// WakeSoon is Wake for money that its accounts do not need yet. A steady stream of it gets four steps a second, and
+// the first ones do not wait.
+func (s *Sequencer) WakeSoon() {
+	const every, burst = 250 * time.Millisecond, 5 * time.Second
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	now := time.Now() //meridian:wallclock
+	if s.soon.After(now) {
+		return // that wake-up is still to come
+	}
+	if earliest := now.Add(-burst); s.soon.Before(earliest) {
+		s.soon = earliest
+	}
+	if s.soon = s.soon.Add(every); s.soon.After(now) {
+		time.AfterFunc(s.soon.Sub(now), s.Wake)
+	} else {
+		s.Wake()
 	}
 }
 

@@ -185,3 +185,35 @@ func TestAStreamOfChangesSharesItsSteps(t *testing.T) {
 		}
 	})
 }
+
+func TestAStreamOfSpareMoneySharesItsSteps(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		st := &counted{queue: queue{pending: map[Class][]Change{}}}
+		s := NewSequencer(DefaultConfig(), direct{}, func(store.Tx) Store { return st }, slog.New(slog.DiscardHandler))
+		s.Watched()
+		s.Start(t.Context())
+		defer s.Close()
+		steps := func(wake func(), times int, apart time.Duration) int64 {
+			synctest.Wait()
+			before := st.looked.Load()
+			for range times {
+				wake()
+				time.Sleep(apart)
+				synctest.Wait()
+			}
+			return st.looked.Load() - before
+		}
+		if n := steps(s.WakeSoon, 20, time.Millisecond); n != 20 {
+			t.Errorf("the first 20 payments got %d steps", n)
+		}
+		if n := steps(s.WakeSoon, 1000, 10*time.Millisecond); n != 40 {
+			t.Errorf("ten seconds of payments got %d steps, want 40", n)
+		}
+		if n := steps(s.Wake, 1, time.Millisecond); n != 1 {
+			t.Errorf("an urgent change among them got %d steps", n)
+		}
+		if n := steps(func() {}, 1, time.Second); n != 1 {
+			t.Errorf("the last payments got %d steps", n)
+		}
+	})
+}

@@ -2,6 +2,7 @@ package orders
 
 import (
 	"context"
+	"fmt"
 
 	"meridian/central/base/observe"
 	"meridian/central/base/readahead"
@@ -32,7 +33,17 @@ func (o *Order) Resolved(a *Answer) observe.Change {
 // notifyPlaced notifies the observers of a new order. They get those of a batch together.
 func (s *Service) notifyPlaced(ctx context.Context, tx store.Tx, o Order) error {
 	return readahead.Write(ctx, tx, "placed orders", []Order{o}, func(all []Order) error {
-		return s.Changes.Notify(ctx, tx, func() []observe.Change { return observe.Each(all, (*Order).Placed) })
+		changes := observe.Each(all, (*Order).Placed)
+		if len(all) == 1 && all[0].Action == feed.ActionChange { // its rules have read the account; the event log need not
+			found, err := s.Accounts(tx).Accounts(ctx, []string{all[0].Account})
+			if err != nil {
+				return fmt.Errorf("read account %s: %w", all[0].Account, err)
+			}
+			for i := range found {
+				changes[0].Customer = found[i].Customer
+			}
+		}
+		return s.Changes.Notify(ctx, tx, func() []observe.Change { return changes })
 	})
 }
 

@@ -85,12 +85,6 @@ func (t ledgerStore) InsertJournals(ctx context.Context, in []journal.Journal) e
 	if t.copies(len(in)) {
 		return t.copyJournals(ctx, in)
 	}
-	if err := t.later(ctx, "insert journals", `INSERT INTO journals (source, at_us, kind)
-		SELECT unnest($1::TEXT[]), unnest($2::INT8[]), unnest($3::TEXT[])`,
-		column(in, func(j journal.Journal) string { return j.Source }), column(in, func(j journal.Journal) int64 { return j.At }),
-		column(in, func(j journal.Journal) string { return j.Kind })); err != nil {
-		return err
-	}
 	var sources, codes, units []string
 	var numbers []int16
 	var amounts []int64
@@ -100,9 +94,14 @@ func (t ledgerStore) InsertJournals(ctx context.Context, in []journal.Journal) e
 			codes, units, amounts = append(codes, p.Account), append(units, string(p.Unit)), append(amounts, p.Amount)
 		}
 	}
-	return t.later(ctx, "insert postings", `INSERT INTO postings (source, n, account, unit, amount)
+	return t.later(ctx, "insert journals", `WITH heads AS (INSERT INTO journals (source, at_us, kind)
+			SELECT unnest($6::TEXT[]), unnest($7::INT8[]), unnest($8::TEXT[]) RETURNING 1)
+		INSERT INTO postings (source, n, account, unit, amount)
 		SELECT unnest($1::TEXT[]), unnest($2::INT2[]), unnest($3::TEXT[]), unnest($4::TEXT[]), unnest($5::INT8[])`,
-		sources, numbers, codes, units, amounts)
+		sources, numbers, codes, units, amounts,
+		column(in, func(j journal.Journal) string { return j.Source }),
+		column(in, func(j journal.Journal) int64 { return j.At }),
+		column(in, func(j journal.Journal) string { return j.Kind }))
 }
 
 // OwnSlot implements ledger.SlotOwner.

@@ -14,7 +14,6 @@ import (
 	"meridian/central/core/catalog"
 	"meridian/central/core/orders"
 	"meridian/central/core/payments"
-	"meridian/internal/pure/journal"
 	"meridian/internal/pure/money"
 	"meridian/internal/pure/tariff"
 )
@@ -204,12 +203,29 @@ func (t bucketStore) InsertBuckets(ctx context.Context, in []buckets.Bucket) err
 	return err
 }
 
+// bucketFields are where bucketRead is read to.
+func bucketFields(b *buckets.Bucket) []any {
+	return []any{&b.ID, &b.Account, (*string)(&b.Unit), &b.Home, &b.Priority, &b.ExpiresAt, &b.Allowance, &b.Credited,
+		&b.Debited, &b.Given, &b.Terms.Postpaid, &b.Terms.Limit, &b.Terms.Promised, &b.Owed, &b.Terms.UsageOnly,
+		&b.Fees.Uncounted, &b.Fees.Cleared, &b.Fees.Charges, &b.Fees.Overdue, &b.Fees.Capped}
+}
+
 func scanBucket(r pgx.CollectableRow) (b buckets.Bucket, err error) {
-	var unit string
-	err = r.Scan(&b.ID, &b.Account, &unit, &b.Home, &b.Priority, &b.ExpiresAt, &b.Allowance, &b.Credited, &b.Debited, &b.Given,
-		&b.Terms.Postpaid, &b.Terms.Limit, &b.Terms.Promised, &b.Owed, &b.Terms.UsageOnly, &b.Fees.Uncounted, &b.Fees.Cleared,
-		&b.Fees.Charges, &b.Fees.Overdue, &b.Fees.Capped)
-	b.Unit = journal.Unit(unit)
+	err = r.Scan(bucketFields(&b)...)
+	return b, err
+}
+
+// claimedBucket is a row of selectClaimed.
+type claimedBucket struct {
+	buckets.Bucket
+	claimed bool // it may have open claims, which few buckets have
+}
+
+const selectClaimed = `SELECT ` + bucketRead + `,
+	EXISTS (SELECT 1 FROM claims AS c WHERE c.bucket = buckets.id AND c.served < c.amount) FROM buckets`
+
+func scanClaimed(r pgx.CollectableRow) (b claimedBucket, err error) {
+	err = r.Scan(append(bucketFields(&b.Bucket), &b.claimed)...)
 	return b, err
 }
 
@@ -231,8 +247,8 @@ func (t bucketStore) Load(ctx context.Context, ids []string) ([]buckets.State, e
 	if t.write {
 		lock = " FOR UPDATE"
 	}
-	var found []buckets.Bucket
-	ask(t.tx, &found, "buckets", scanBucket, `SELECT `+bucketRead+` FROM buckets WHERE id = ANY($1::TEXT[]) ORDER BY id`+lock, ids)
+	var found []claimedBucket
+	ask(t.tx, &found, "buckets", scanClaimed, selectClaimed+` WHERE id = ANY($1::TEXT[]) ORDER BY id`+lock, ids)
 	return t.states(ctx, ids, &found)
 }
 
@@ -247,22 +263,23 @@ func (t bucketStore) ofAccounts(ctx context.Context, ids []string) ([]buckets.St
 	if len(ids) > 1 {
 		condition, arg = `account = ANY($1::TEXT[])`, ids
 	}
-	found, err := rows(ctx, t.tx, "buckets of an account", scanBucket,
-		`SELECT `+bucketRead+` FROM buckets WHERE `+condition+` ORDER BY id`, arg)
+	found, err := rows(ctx, t.tx, "buckets of an account", scanClaimed,
+		selectClaimed+` WHERE `+condition+` ORDER BY id`, arg)
 	if err != nil {
 		return nil, err
 	}
-	return t.withLeases(ctx, found)
+	return t.states(ctx, column(found, func(b claimedBucket) string { return b.ID }), &found)
 }
 
-// withLeases adds the leases to buckets that are sorted by id.
+// withLeases adds the leases and open claims to buckets that are sorted by id.
 func (t bucketStore) withLeases(ctx context.Context, found []buckets.Bucket) ([]buckets.State, error) {
-	return t.states(ctx, column(found, func(b buckets.Bucket) string { return b.ID }), &found)
+	all := column(found, func(b buckets.Bucket) claimedBucket { return claimedBucket{b, true} })
+	return t.states(ctx, column(found, func(b buckets.Bucket) string { return b.ID }), &all)
 }
 
-// states reads the leases and open claims of buckets in one round trip. The query for found may still be queued.
+// states reads the leases and open claims of buckets. The query for found may still be queued.
 // A lease has ended if a later epoch was issued, or its region was closed.
-func (t bucketStore) states(ctx context.Context, ids []string, found *[]buckets.Bucket) ([]buckets.State, error) {
+func (t bucketStore) states(ctx context.Context, ids []string, found *[]claimedBucket) ([]buckets.State, error) {
 	var leases []buckets.Lease
 	var claims []buckets.Claim
 	ask(t.tx, &leases, "leases", func(r pgx.CollectableRow) (l buckets.Lease, err error) {
@@ -270,17 +287,22 @@ func (t bucketStore) states(ctx context.Context, ids []string, found *[]buckets.
 		return l, err
 	}, `SELECT `+leaseColumns+`, coalesce((SELECT r.revoked OR l.epoch < r.epoch FROM regions AS r WHERE r.name = l.region), false)
 		FROM leases AS l WHERE bucket = ANY($1::TEXT[]) ORDER BY bucket, region, epoch`, ids)
-	ask(t.tx, &claims, "open claims", scanClaim, `SELECT `+claimColumns+` FROM claims
-		WHERE bucket = ANY($1::TEXT[]) AND served < amount ORDER BY bucket, id`, ids)
 	if err := t.wait(ctx); err != nil {
 		return nil, err
+	}
+	if slices.ContainsFunc(*found, func(b claimedBucket) bool { return b.claimed }) {
+		ask(t.tx, &claims, "open claims", scanClaim, `SELECT `+claimColumns+` FROM claims
+			WHERE bucket = ANY($1::TEXT[]) AND served < amount ORDER BY bucket, id`, ids)
+		if err := t.wait(ctx); err != nil {
+			return nil, err
+		}
 	}
 	open, leased := byBucket(claims), make(map[string][]buckets.Lease, len(*found))
 	for _, l := range leases {
 		leased[l.Bucket] = append(leased[l.Bucket], l)
 	}
-	return column(*found, func(b buckets.Bucket) buckets.State {
-		return buckets.State{Bucket: b, Leases: leased[b.ID], Claims: open[b.ID]}
+	return column(*found, func(b claimedBucket) buckets.State {
+		return buckets.State{Bucket: b.Bucket, Leases: leased[b.ID], Claims: open[b.ID]}
 	}), nil
 }
 

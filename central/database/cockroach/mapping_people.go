@@ -16,15 +16,27 @@ import (
 
 type accessStore struct{ *tx }
 
+const insertAudit = `INSERT INTO audit_log (id, at_us, operator, origin, action, object, before, after)
+	SELECT id, at_us, operator, origin, action, object, before, after
+	FROM unnest($1::TEXT[], $2::INT8[], $3::TEXT[], $4::TEXT[], $5::TEXT[], $6::TEXT[], $7::TEXT[], $8::TEXT[])
+		AS t (id, at_us, operator, origin, action, object, before, after)`
+
+// auditArrays returns the arguments of insertAudit.
+func auditArrays(lines []access.Audit) []any {
+	return []any{
+		column(lines, func(a access.Audit) string { return a.ID }),
+		column(lines, func(a access.Audit) int64 { return a.At }),
+		column(lines, func(a access.Audit) string { return a.Operator }),
+		column(lines, func(a access.Audit) string { return a.From }),
+		column(lines, func(a access.Audit) string { return a.Action }),
+		column(lines, func(a access.Audit) string { return a.Object }),
+		column(lines, func(a access.Audit) string { return string(a.Before) }),
+		column(lines, func(a access.Audit) string { return string(a.After) }),
+	}
+}
+
 func (t accessStore) AppendAudit(ctx context.Context, lines []access.Audit) error {
-	return t.later(ctx, "append to the audit log", `INSERT INTO audit_log (id, at_us, operator, origin, action, object, before, after)
-		SELECT id, at_us, operator, origin, action, object, before, after
-		FROM unnest($1::TEXT[], $2::INT8[], $3::TEXT[], $4::TEXT[], $5::TEXT[], $6::TEXT[], $7::TEXT[], $8::TEXT[])
-			AS t (id, at_us, operator, origin, action, object, before, after)`,
-		column(lines, func(a access.Audit) string { return a.ID }), column(lines, func(a access.Audit) int64 { return a.At }),
-		column(lines, func(a access.Audit) string { return a.Operator }), column(lines, func(a access.Audit) string { return a.From }),
-		column(lines, func(a access.Audit) string { return a.Action }), column(lines, func(a access.Audit) string { return a.Object }),
-		column(lines, func(a access.Audit) string { return string(a.Before) }), column(lines, func(a access.Audit) string { return string(a.After) }))
+	return t.later(ctx, "append to the audit log", insertAudit, auditArrays(lines)...)
 }
 
 func scanAudit(r pgx.CollectableRow) (a access.Audit, err error) {
@@ -52,9 +64,19 @@ func (t accessStore) Answer(ctx context.Context, operator, key string) (access.A
 	}, `SELECT operator, key, request_hash, status, body, at_us, user_hash FROM idempotency WHERE operator = $1 AND key = $2`, operator, key)
 }
 
-func (t accessStore) InsertAnswer(ctx context.Context, a access.Answer) error {
-	return t.later(ctx, "store an answer", `INSERT INTO idempotency (operator, key, request_hash, status, body, at_us, user_hash) VALUES ($1, $2, $3, $4, $5, $6, $7)`,
-		a.Operator, a.Key, a.RequestHash[:], a.Status, a.Body, a.At, a.UserHash[:])
+func (t accessStore) InsertAnswers(ctx context.Context, in []access.Answer, lines []access.Audit) error {
+	args := append(auditArrays(lines),
+		column(in, func(a access.Answer) string { return a.Operator }),
+		column(in, func(a access.Answer) string { return a.Key }),
+		column(in, func(a access.Answer) []byte { return a.RequestHash[:] }),
+		column(in, func(a access.Answer) int64 { return int64(a.Status) }),
+		column(in, func(a access.Answer) []byte { return a.Body }),
+		column(in, func(a access.Answer) int64 { return a.At }),
+		column(in, func(a access.Answer) []byte { return a.UserHash[:] }))
+	return t.later(ctx, "store answers", `WITH audited AS (`+insertAudit+` RETURNING 1)
+		INSERT INTO idempotency (operator, key, request_hash, status, body, at_us, user_hash)
+		SELECT unnest($9::TEXT[]), unnest($10::TEXT[]), unnest($11::BYTEA[]), unnest($12::INT8[]), unnest($13::BYTEA[]),
+			unnest($14::INT8[]), unnest($15::BYTEA[])`, args...)
 }
 
 func (t accessStore) PurgeAnswers(ctx context.Context, before int64, limit int) (int, error) {
@@ -254,20 +276,27 @@ func (t accountStore) Subscriptions(ctx context.Context, ids []string) ([]accoun
 }
 
 func (t accountStore) SubscriptionsOf(ctx context.Context, account string) ([]accounts.Subscription, error) {
-	read := func(ids []string) ([]accounts.Subscription, error) {
-		if len(ids) > 1 {
-			return t.SubscriptionsOfAll(ctx, ids)
-		}
-		return rowsOf(ctx, t.tx, "subscriptions", "subscriptions of an account", scanSubscription,
-			`SELECT `+subscriptionColumns+` FROM subscriptions WHERE account = $1 ORDER BY id`, ids[0])
-	}
+	read := func(ids []string) ([]accounts.Subscription, error) { return t.SubscriptionsOfAll(ctx, ids) }
 	return readahead.Rows(ctx, t.tx, "subscriptions of an account", readahead.Account, []string{account}, read,
 		func(s *accounts.Subscription) string { return s.Account })
 }
 
 func (t accountStore) SubscriptionsOfAll(ctx context.Context, accounts []string) ([]accounts.Subscription, error) {
-	return rows(ctx, t.tx, "subscriptions of accounts", scanSubscription,
-		`SELECT `+subscriptionColumns+` FROM subscriptions WHERE account = ANY($1::TEXT[]) ORDER BY id`, accounts)
+	condition, arg := `account = ANY($1::TEXT[])`, any(accounts)
+	if len(accounts) == 1 {
+		condition, arg = `account = $1`, accounts[0]
+	}
+	return rowsOf(ctx, t.tx, "subscriptions", "subscriptions of accounts", scanSubscription,
+		`SELECT `+subscriptionColumns+` FROM subscriptions WHERE `+condition+` ORDER BY id`, arg)
+}
+
+// Holdings implements accounts.HoldingsKeeper.
+func (t accountStore) Holdings(ctx context.Context, account string) (*accounts.Holdings, error) {
+	const bytesEach = 100
+	return derived(t.tx, "subscriptions", "holdings of "+account, func() (*accounts.Holdings, int, error) {
+		subs, err := t.SubscriptionsOf(ctx, account)
+		return accounts.HoldingsOf(subs), bytesEach * len(subs), err
+	})
 }
 
 func (t accountStore) LoginsTaken(ctx context.Context, logins []string) ([]string, error) {

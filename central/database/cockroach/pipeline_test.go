@@ -22,7 +22,7 @@ import (
 func TestQueuedWriteFailsItsTransaction(t *testing.T) {
 	db := open(t, testdb.Used(t), cockroach.DefaultConfig())
 	answer := func(ctx context.Context, tx store.Tx, key string) error {
-		return db.Access(tx).InsertAnswer(ctx, access.Answer{Operator: "o", Key: key, Body: []byte("{}")})
+		return db.Access(tx).InsertAnswers(ctx, []access.Answer{{Operator: "o", Key: key, Body: []byte("{}")}}, nil)
 	}
 	if err := db.Do(t.Context(), "test", func(ctx context.Context, tx store.Tx) error { return answer(ctx, tx, "taken") }); err != nil {
 		t.Fatal(err)

@@ -44,6 +44,29 @@ func rowsOf[T any](
 	return out, nil
 }
 
+// derived keeps a value that is computed from one table, as rowsOf keeps rows. compute also returns the value's size in
+// bytes. Callers share the value, and must not change it.
+func derived[T any](t *tx, table, key string, compute func() (T, int, error)) (T, error) {
+	t.forgetQueued()
+	if found := t.kept.results[key]; found != nil && t.failed == nil {
+		if value, ok := found.value.(T); ok {
+			return value, nil
+		}
+	}
+	value, size, err := compute()
+	if err == nil {
+		t.kept.add(key, &result{table: table, size: size, value: value})
+	}
+	return value, err
+}
+
+// forgetQueued drops the results that the queued statements may change.
+func (t *tx) forgetQueued() {
+	for i := range t.queue {
+		t.kept.forget(t.queue[i].sql)
+	}
+}
+
 // recall answers a query from memory if it can. Otherwise it queues the query, and will keep its result.
 func (t *tx) recall(q queued, table string) (known bool, _ error) {
 	key := keyOf(q.sql, q.args)
@@ -51,9 +74,7 @@ func (t *tx) recall(q queued, table string) (known bool, _ error) {
 		t.queue = append(t.queue, q)
 		return false, nil //nolint:nilerr // sending the queue reports t.failed
 	}
-	for i := range t.queue {
-		t.kept.forget(t.queue[i].sql)
-	}
+	t.forgetQueued()
 	read := q.read
 	if found := t.kept.results[key]; found != nil {
 		t.recalled++

@@ -14,6 +14,7 @@ type result struct {
 	table  string // the only one that the query reads; empty if that is not known
 	fields []pgconn.FieldDescription
 	rows   [][][]byte
+	value  any // in place of rows; see derived
 	size   int
 }
 

@@ -23,8 +23,9 @@ func testPurge(t *testing.T, open Opener) {
 		s := w.Backend.Access(tx)
 		for i, age := range ages {
 			id, at := fmt.Sprintf("old-%d", i), now.Add(-age).UnixMicro()
-			if err := errors.Join(s.InsertAnswer(ctx, access.Answer{Operator: "o", Key: id, Status: 201, Body: []byte("{}"), At: at}),
-				s.AppendAudit(ctx, []access.Audit{{ID: id, At: at, Operator: "o", Before: []byte("null"), After: []byte("{}")}})); err != nil {
+			answer := access.Answer{Operator: "o", Key: id, Status: 201, Body: []byte("{}"), At: at}
+			line := access.Audit{ID: id, At: at, Operator: "o", Before: []byte("null"), After: []byte("{}")}
+			if err := s.InsertAnswers(ctx, []access.Answer{answer}, []access.Audit{line}); err != nil {
 				return err
 			}
 		}

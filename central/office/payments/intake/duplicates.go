@@ -2,7 +2,9 @@ package intake
 
 import (
 	"context"
-	"errors"
+	"math"
+	"slices"
+	"strings"
 	"time"
 
 	"meridian/central/api"
@@ -22,32 +24,85 @@ const (
 // Unreversed is the SQL condition that no part of the payment p has been reversed.
 const Unreversed = `NOT EXISTS (SELECT 1 FROM claims AS cl WHERE cl.payment = p.id)`
 
-// FlagRepeatedCash is flagDuplicate for a receipt of the cash desk. Its reference does not count, because that has the
-// receipt's own number.
+// FlagRepeatedCash notes the earlier payment that a receipt of the cash desk probably repeats, and returns its id or "".
+// Its reference does not count, because that has the receipt's own number.
 func FlagRepeatedCash(ctx context.Context, tx store.Tx, p payments.Payment) (string, error) {
 	p.Reference = ""
-	return flagDuplicate(ctx, tx, &p)
-}
-
-// flagDuplicate notes the earlier payment that p probably repeats, and returns its id or "".
-func flagDuplicate(ctx context.Context, tx store.Tx, p *payments.Payment) (string, error) {
-	within := sameReferenceWithin
-	if p.Reference == "" {
-		within = noReferenceWithin
-	}
-	earlier, err := db.Value[string](ctx, tx, "look for a duplicate payment", `SELECT p.id FROM published.payments AS p
-		WHERE p.account = $1 AND p.at_us >= $2 AND p.id <> $3 AND p.amount = $4
-			AND (lower(p.reference) = lower($5::TEXT) OR $5::TEXT = '' AND p.key LIKE $7)
-			AND ($5::TEXT <> '' OR p.method = $6) AND `+Unreversed+` ORDER BY p.at_us DESC LIMIT 1`,
-		p.Account, p.At-within.Microseconds(), p.ID, int64(p.Amount), p.Reference, p.Method, Key("cashdesk", "%"))
-	if errors.Is(err, store.ErrNotFound) {
-		return "", nil
-	} else if err != nil {
+	rows, err := readRecent(ctx, tx, []string{p.Account}, duplicatesSince(&p))
+	if err != nil {
 		return "", err
 	}
-	_, err = db.Exec(ctx, tx, "flag a duplicate payment", `INSERT INTO payment_duplicates (payment, earlier)
-		VALUES ($1, $2) ON CONFLICT (payment) DO NOTHING`, p.ID, earlier)
-	return earlier, err
+	duplicateOf, err := flagDuplicates(ctx, tx, []payments.Payment{p}, rows)
+	return duplicateOf[p.ID], err
+}
+
+// checkRepeats compares payments that the transaction has booked with the accounts' earlier ones, in one read. It
+// applies flagDuplicates to those without a channel's id, and refuseRepeats to those that staff have not confirmed.
+func (s *Service) checkRepeats(
+	ctx context.Context, tx store.Tx, withoutID, unconfirmed []payments.Payment,
+) (duplicateOf map[string]string, _ error) {
+	unconfirmed = slices.DeleteFunc(unconfirmed, func(p payments.Payment) bool { return !mayBeTransfer(p.Key, p.Method) })
+	all := slices.Concat(withoutID, unconfirmed)
+	if len(all) == 0 {
+		return map[string]string{}, nil
+	}
+	since := int64(math.MaxInt64)
+	if len(unconfirmed) > 0 {
+		since = transfersSince(s.env.Now().AddDate(0, 0, -maxDaysBack-1))
+	}
+	for i := range withoutID {
+		since = min(since, duplicatesSince(&withoutID[i]))
+	}
+	rows, err := readRecent(ctx, tx, db.Column(all, func(p payments.Payment) string { return p.Account }), since)
+	if err != nil {
+		return nil, err
+	}
+	if err := refuseRepeats(unconfirmed, transfersAmong(s.env, rows)); err != nil {
+		return nil, err
+	}
+	return flagDuplicates(ctx, tx, withoutID, rows)
+}
+
+// duplicatesSince returns the first instant of a payment that p may repeat.
+func duplicatesSince(p *payments.Payment) int64 {
+	if p.Reference == "" {
+		return p.At - noReferenceWithin.Microseconds()
+	}
+	return p.At - sameReferenceWithin.Microseconds()
+}
+
+// repeatedBy reports whether p probably repeats r.
+func (r *recent) repeatedBy(p *payments.Payment) bool {
+	switch {
+	case r.Account != p.Account || r.Amount != p.Amount || r.At < duplicatesSince(p):
+		return false
+	case p.Reference != "":
+		return strings.EqualFold(r.Reference, p.Reference)
+	}
+	return r.Method == p.Method && (r.Reference == "" || strings.HasPrefix(r.Key, Key("cashdesk", "")))
+}
+
+// flagDuplicates notes the last of rows that each new payment probably repeats, and returns those by the new payments'
+// ids. Of two new payments, only the second is flagged.
+func flagDuplicates(ctx context.Context, tx store.Tx, made []payments.Payment, rows []recent) (map[string]string, error) {
+	duplicateOf := map[string]string{}
+	for i := range made {
+		p := &made[i]
+		for k := range rows {
+			r := &rows[k]
+			if r.repeatedBy(p) && !slices.ContainsFunc(made[i:], func(n payments.Payment) bool { return n.ID == r.ID }) {
+				duplicateOf[p.ID] = r.ID
+			}
+		}
+		if duplicateOf[p.ID] == "" {
+			continue
+		}
+		if _, err := db.Exec(ctx, tx, "flag a duplicate payment", `INSERT INTO payment_duplicates (payment, earlier)
+			VALUES ($1, $2) ON CONFLICT (payment) DO NOTHING`, p.ID, duplicateOf[p.ID]); err != nil {
+			return nil, err
+		}
+	}
+	return duplicateOf, nil
 }
 
 // Duplicate is a payment that probably repeats an earlier one.

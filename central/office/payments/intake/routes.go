@@ -133,13 +133,14 @@ func (s *Service) takePayments(ctx context.Context, tx store.Tx, calls []*api.Ca
 	if err != nil {
 		return nil, err
 	}
-	made, duplicateOf, err := s.receiveWithoutID(ctx, tx, keys, withoutID)
+	entered, err := s.receiveWithoutID(ctx, tx, keys, withoutID)
 	if err != nil {
 		return nil, err
 	}
 	out := make([]Deposit, len(in))
 	var unchecked []payments.Payment
 	var confirmed []string
+	made := entered
 	for i, call := range calls {
 		var got Receipt
 		request := &in[i]
@@ -158,10 +159,14 @@ func (s *Service) takePayments(ctx context.Context, tx store.Tx, calls []*api.Ca
 		call.Object = "payment/" + got.ID
 		out[i] = Deposit{ID: got.ID, Account: got.Account, Amount: got.Amount.String(), Currency: got.Currency, Method: got.Method, Reference: got.Reference,
 			At: time.UnixMicro(got.At).UTC().Format(time.RFC3339Nano), Channel: request.Channel, ChannelID: request.ID,
-			Repeated: got.Repeated, DuplicateOf: duplicateOf[got.ID]}
+			Repeated: got.Repeated}
 	}
-	if err := s.refuseRepeats(ctx, tx, unchecked); err != nil {
+	duplicateOf, err := s.checkRepeats(ctx, tx, entered, unchecked)
+	if err != nil {
 		return nil, err
+	}
+	for i := range out {
+		out[i].DuplicateOf = duplicateOf[out[i].ID]
 	}
 	return out, ConfirmSecond(ctx, tx, confirmed...)
 }
@@ -206,12 +211,10 @@ func checkOpen(channel string) error {
 	return nil
 }
 
-// receiveWithoutID books payments once for their users' idempotency keys, and returns the earlier payments that they
-// probably repeat, by id. An account's second payment waits for its first, so that only the second is flagged.
+// receiveWithoutID books payments once for their users' idempotency keys. An account's second payment waits for its first.
 func (s *Service) receiveWithoutID(
 	ctx context.Context, tx store.Tx, keys []string, in []Payment,
-) (all []payments.Payment, duplicateOf map[string]string, _ error) {
-	duplicateOf = map[string]string{}
+) (all []payments.Payment, _ error) {
 	for len(all) < len(in) {
 		var deposits []payments.Deposit
 		var targets []invoices.Target
@@ -229,15 +232,12 @@ func (s *Service) receiveWithoutID(
 			}
 		}
 		made, err := s.deposit(ctx, tx, deposits, targets, days)
-		for i := 0; i < len(made) && err == nil; i++ {
-			duplicateOf[made[i].ID], err = flagDuplicate(ctx, tx, &made[i])
-		}
 		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 		all = append(all, made...)
 	}
-	return all, duplicateOf, nil
+	return all, nil
 }
 
 // InvoiceOf returns the id of an account's invoice, given its number or id. An empty name gives an empty id.

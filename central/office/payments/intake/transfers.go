@@ -66,22 +66,37 @@ func mayBeTransfer(key, method string) bool {
 	return !slices.Contains([]string{"cash", "card", "import"}, method)
 }
 
-// Transfers lists the accounts' transfers in the order of booking. The list has all that can repeat, or be repeated by,
-// a transfer whose value date is from or later.
-func Transfers(ctx context.Context, tx store.Tx, env *feature.Env, accounts []string, from time.Time) ([]Transfer, error) {
-	rows, err := db.Rows[struct {
-		ID, Key, Account, Method, Reference string
-		Amount                              money.Amount
-		At                                  int64
-		Received                            *time.Time
-		Confirmed, Tied                     bool
-	}](ctx, tx, "read bank transfers", `SELECT p.id, p.key, p.account, p.method, p.reference, p.amount, p.at_us AS at,
+// recent is a payment of which no part is reversed.
+type recent struct {
+	ID, Key, Account, Method, Reference string
+	Amount                              money.Amount
+	At                                  int64
+	Received                            *time.Time
+	Confirmed, Tied                     bool
+}
+
+// readRecent lists the accounts' payments since an instant, in the order of booking.
+func readRecent(ctx context.Context, tx store.Tx, accounts []string, since int64) ([]recent, error) {
+	return db.Rows[recent](ctx, tx, "read recent payments", `SELECT p.id, p.key, p.account, p.method, p.reference, p.amount,
+			p.at_us AS at,
 			(SELECT v.received FROM `+valuedate.Rows+` AS v WHERE v.payment = p.id AND v.claim = '') AS received,
 			EXISTS (SELECT 1 FROM second_payments AS s WHERE s.payment = p.id) AS confirmed,
 			EXISTS (SELECT 1 FROM tied_payments AS t WHERE t.payment = p.id) AS tied
 		FROM published.payments AS p WHERE p.account = ANY($1::TEXT[]) AND p.at_us >= $2 AND `+Unreversed+`
-		ORDER BY p.at_us, p.key`, accounts, from.AddDate(0, 0, -daysAfter-1).UnixMicro())
-	var out []Transfer
+		ORDER BY p.at_us, p.key`, accounts, since)
+}
+
+// transfersSince returns the first instant at which a transfer of a value date may have been booked.
+func transfersSince(day time.Time) int64 { return day.AddDate(0, 0, -daysAfter-1).UnixMicro() }
+
+// Transfers lists the accounts' transfers in the order of booking. The list has all that can repeat, or be repeated by,
+// a transfer whose value date is from or later.
+func Transfers(ctx context.Context, tx store.Tx, env *feature.Env, accounts []string, from time.Time) ([]Transfer, error) {
+	rows, err := readRecent(ctx, tx, accounts, transfersSince(from))
+	return transfersAmong(env, rows), err
+}
+
+func transfersAmong(env *feature.Env, rows []recent) (out []Transfer) {
 	lines := map[string]int{} // places in out
 	for _, r := range rows {
 		if !mayBeTransfer(r.Key, r.Method) {
@@ -105,7 +120,7 @@ func Transfers(ctx context.Context, tx store.Tx, env *feature.Env, accounts []st
 		t.ByStatement = t.ByStatement || r.Tied
 		out = append(out, t)
 	}
-	return out, err
+	return out
 }
 
 // dayOfReference reads the bank's day, with which the reference of a statement's payment begins. Early releases stored
@@ -150,16 +165,7 @@ func NeedsConfirmation(err error) bool {
 }
 
 // refuseRepeats fails if a statement has already credited one of the payments that this transaction has booked.
-func (s *Service) refuseRepeats(ctx context.Context, tx store.Tx, entered []payments.Payment) error {
-	entered = slices.DeleteFunc(entered, func(p payments.Payment) bool { return !mayBeTransfer(p.Key, p.Method) })
-	if len(entered) == 0 {
-		return nil
-	}
-	accounts := db.Column(entered, func(p payments.Payment) string { return p.Account })
-	all, err := Transfers(ctx, tx, s.env, accounts, s.env.Now().AddDate(0, 0, -maxDaysBack-1))
-	if err != nil {
-		return err
-	}
+func refuseRepeats(entered []payments.Payment, all []Transfer) error {
 	for i := range all {
 		isNew := slices.ContainsFunc(entered, func(p payments.Payment) bool { return p.ID == all[i].Payment })
 		if isNew && slices.ContainsFunc(all, func(other Transfer) bool { return all[i].Repeats(&other) }) {

@@ -44,7 +44,7 @@ func transactionWith(trips []testdb.RoundTrip, text string) (statements []string
 // On CockroachDB each round trip crosses the network. Raise these limits only for what cannot share one.
 func TestStatementsOfAPayment(t *testing.T) {
 	t.Parallel()
-	const maxStatements, maxTrips = 27, 9 // with BEGIN and COMMIT, and the check of the token
+	const maxStatements, maxTrips = 22, 7 // with BEGIN and COMMIT, and the check of the token
 	c, database := behindProxy(t)
 	account := c.Subscriber("Ann", "ann", "north", "5.00").Account
 	recorded := database.Record()

@@ -66,7 +66,7 @@ func TestMassPlanChangesReadForTheBatch(t *testing.T) {
 
 func TestOnePlanChangeRepeatsNoRead(t *testing.T) {
 	t.Parallel()
-	const maxStatements = 36 // with BEGIN and COMMIT
+	const maxStatements = 32 // with BEGIN and COMMIT
 	w := massWorld{testkit.StartAt(t, nextMarch())}
 	w.publishFlat("near", "21", "")
 	line := w.Sell(testkit.Sale{Login: "anna", Deposit: "90"})

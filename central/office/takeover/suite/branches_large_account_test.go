@@ -18,7 +18,7 @@ import (
 var companyLines = flag.Int("company-lines", 200, "lines of the larger account in TestWorkOnOneAccount")
 
 // companyRows is one account with an add-on for each line. Of ten services, one is paused and one has given notice.
-// Only a few lines have a next plan, because each plan change reads the whole account.
+// Every tenth line has a next plan.
 func companyRows(lines int) []any {
 	rows := []any{
 		pack.Plan{ID: "tv", Price: 5 * eur, Service: "tv", AddOn: true}, pack.Plan{ID: "fast", Price: 30 * eur},
@@ -34,7 +34,7 @@ func companyRows(lines int) []any {
 			s.Status = "paused"
 		case i%10 == 2:
 			s.EndsAt = nextYear(6, 1)
-		case i%10 == 3 && i >= lines && i < lines+30:
+		case i%10 == 3 && i >= lines:
 			s.NextPlan, s.NextPlanAt = "fast", nextYear(5, 1)
 		}
 		rows = append(rows, s)

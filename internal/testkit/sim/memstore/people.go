@@ -75,8 +75,12 @@ func (t accessStore) Answer(_ context.Context, operator, key string) (access.Ans
 	return a, nil
 }
 
-func (t accessStore) InsertAnswer(_ context.Context, a access.Answer) error {
-	return insertAll(t.tx, t.s.answers, []access.Answer{a}, func(a access.Answer) answerKey { return answerKey{a.Operator, a.Key} })
+func (t accessStore) InsertAnswers(ctx context.Context, answers []access.Answer, lines []access.Audit) error {
+	key := func(a access.Answer) answerKey { return answerKey{a.Operator, a.Key} }
+	if err := insertAll(t.tx, t.s.answers, answers, key); err != nil {
+		return err
+	}
+	return t.AppendAudit(ctx, lines)
 }
 
 func (t accessStore) PurgeAnswers(_ context.Context, before int64, limit int) (int, error) {
