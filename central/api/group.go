@@ -128,7 +128,8 @@ func (a *API) changeInGroup(r *http.Request, route *Route, req request, record a
 	if g == nil || g.slow {
 		// Few keys are repeated. Reading them would cost statements, and abort the requests beside this one.
 		answer, err := a.change(r.WithContext(store.AssumeNewKeys(r.Context())), route, req, record)
-		if err == nil || store.CauseOf(err) != "" {
+		_, unknown := errors.AsType[*store.UnknownOutcomeError](err)
+		if err == nil || store.CauseOf(err) != "" || unknown && g == nil {
 			return answer, err
 		}
 	}
