@@ -26,7 +26,7 @@ func branchTemplateCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "template FILE", Short: "Write an empty migration package, to fill in from spreadsheets", Args: cobra.ExactArgs(1),
 		Long: "Writes a ZIP of CSV files that have only their header rows. Unpack it, fill in branch.csv and the tables that you\n" +
-			"have, and use the folder or a new ZIP of it as the package. docs/admin/migration-sources.md describes the columns.",
+			"have, and use the folder or a new ZIP of it as the package. docs/reference/package.md describes the columns.",
 		Example: cli.Examples("branch template FILE"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := writeBranchFile(args[0], func(w io.Writer) error { return pack.NewWriter(w, pack.Branch{}).Close() }); err != nil {

@@ -1,4 +1,4 @@
--- Queries for `meridian branch extract --queries FILE`. docs/admin/migration-sources.md describes every column,
+-- Queries for `meridian branch extract --queries FILE`. docs/reference/package.md describes every column,
 -- and docs/admin/migration-queries.md the rest.
 --
 -- Each heading below is followed by one SELECT in the source's own SQL, or in PostgreSQL's for files of tables.

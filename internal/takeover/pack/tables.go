@@ -1,5 +1,5 @@
 // Package pack is the migration package: a ZIP of CSV files that describes one branch, whatever system it came from.
-// Each type here is one file, and each csv tag is a column. docs/admin/migration-sources.md describes the format for users.
+// Each type here is one file, and each csv tag is a column. docs/reference/package.md describes the format for users.
 package pack
 
 import (

@@ -22,7 +22,7 @@ import (
 // RetirePlan is the action of a wave of package retire. No request can name it.
 const RetirePlan = "retire_plan"
 
-// Events that tell a customer of a wave, and of its withdrawal. docs/admin/webhooks.md lists their data.
+// Events that tell a customer of a wave, and of its withdrawal. docs/reference/events.md lists their data.
 const (
 	EventRetiring events.Kind = "plan.retiring"
 	EventKept     events.Kind = moves.EventKept

@@ -163,13 +163,13 @@ func TestFailuresAreRetriedAndReplayed(t *testing.T) {
 }
 
 func TestTheManualListsEachType(t *testing.T) {
-	manual, err := os.ReadFile("../../../../docs/admin/webhooks.md")
+	manual, err := os.ReadFile("../../../../docs/reference/events.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range append(webhooks.Types(), webhooks.TestType) {
 		if !strings.Contains(string(manual), "`"+name+"`") {
-			t.Errorf("docs/admin/webhooks.md lacks %s", name)
+			t.Errorf("docs/reference/events.md lacks %s", name)
 		}
 	}
 }
