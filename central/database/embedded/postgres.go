@@ -287,6 +287,10 @@ func (pg *postgres) adopt(ctx context.Context, password string) (server, error) 
 		}
 		found := parsePidFile(string(b))
 		if !slices.Contains(processesWith(pg.marker), found.pid) {
+			if worksIn(found.pid, pg.data()) {
+				return server{}, fmt.Errorf("%w: process %d, which Meridian did not start, runs in %s: stop it first",
+					ErrForeignStore, found.pid, pg.data())
+			}
 			break // the file is stale: its number is free or belongs to another program
 		}
 		if found.ready() {
@@ -315,6 +319,13 @@ func (pg *postgres) adopt(ctx context.Context, password string) (server, error) 
 		return server{}, fmt.Errorf("remove a stale file: %w", err)
 	}
 	return server{}, nil
+}
+
+// worksIn reports whether a process has the given working directory. That of PostgreSQL is its data directory.
+func worksIn(pid int, dir string) bool {
+	its, err := os.Stat(fmt.Sprintf("/proc/%d/cwd", pid))
+	ours, ourErr := os.Stat(dir)
+	return err == nil && ourErr == nil && os.SameFile(its, ours)
 }
 
 func postgresURL(user, password string, port int, db string) string {

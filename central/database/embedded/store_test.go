@@ -157,6 +157,24 @@ func TestPostgresLife(t *testing.T) {
 		}
 	})
 
+	t.Run("a server that somebody else started is left alone", func(t *testing.T) {
+		other := exec.Command("sleep", "600")
+		other.Dir = filepath.Join(cfg.Dir, "postgres", "data")
+		if err := other.Start(); err != nil {
+			t.Fatal(err)
+		}
+		defer other.Wait()
+		defer other.Process.Kill()
+		path := filepath.Join(other.Dir, "postmaster.pid")
+		write(t, path, fmt.Sprintln(other.Process.Pid), 0o600)
+		if _, err := Start(t.Context(), cfg); !errors.Is(err, ErrForeignStore) {
+			t.Errorf("Start = %v", err)
+		}
+		if _, err := os.Stat(path); err != nil {
+			t.Error(err)
+		}
+	})
+
 	t.Run("a stale pid file that names a living program is no obstacle", func(t *testing.T) {
 		stale := fmt.Sprintf("%d\n%s\n0\n%d\n.\n127.0.0.1\n\nready   \n", os.Getpid(), "/nowhere", first.Port())
 		path := filepath.Join(cfg.Dir, "postgres", "data", "postmaster.pid")
