@@ -85,7 +85,8 @@ func (g *growth) adoptLine(nas *radtest.NAS, n int) (*radtest.Session, error) {
 	return nas.Adopt(fmt.Sprintf("%016X", n), g.customer(n).login, vendor.Profile{FramedIP: address})
 }
 
-// connect reports the first five minutes of each flat-rate line. The sessions stay open.
+// connect reports the first second of each flat-rate line, because usage from before the import or the region's epoch
+// is quarantined. The sessions stay open.
 func (g *growth) connect(ctx context.Context) (int, error) {
 	return len(g.members(g.isOnline)), g.withNAS(ctx, func(of []*radtest.NAS) error {
 		_, err := g.each(ctx, 4*scaleNAS, g.isOnline, func(n int) error {
@@ -93,7 +94,7 @@ func (g *growth) connect(ctx context.Context) (int, error) {
 			if err != nil {
 				return err
 			}
-			return s.Interim(ctx, time.Now().Truncate(time.Second), radtest.Usage{SessionS: 300, In: 4e6, Out: 40e6})
+			return s.Interim(ctx, time.Now().Truncate(time.Second), radtest.Usage{SessionS: 1, In: 4e5, Out: 4e6})
 		})
 		return err
 	})
