@@ -274,6 +274,7 @@ func count(t *testing.T, url string) map[string]int64 {
 	// A change is pending or numbered: which of the two is the sequencer's pace.
 	out["feed_rows"], out["feed_pending"] = out["feed_rows"]+out["feed_pending"], 0
 	delete(out, "ledger_balances") // whose slot a payment adds to hangs on its id
+	delete(out, "schema_floor")    // only a database that no test has used before has its row
 	maps.DeleteFunc(out, func(table string, _ int64) bool { return unsteadyTables.MatchString(table) })
 	return out
 }
