@@ -174,4 +174,7 @@ func fillMonth(c *testkit.World) {
 	for _, table := range c.Texts(`SELECT table_name::TEXT FROM information_schema.tables WHERE table_schema = 'public' AND table_type = 'BASE TABLE'`) {
 		c.Exec(`ANALYZE ` + table)
 	}
+	// If another snapshot was open, the index still has the changes that the roll-up deleted, and they count as rows
+	// that are read. The next pass clears them.
+	testkit.Must(c.T, c.Server.Office().Reports.RollUp(c.T.Context()))
 }
